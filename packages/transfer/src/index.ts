@@ -65,6 +65,7 @@ export {
   type ListingEntry,
   type PhotoProperties,
   type PhotoService,
+  type Retries,
   readFrom,
 } from './sources/photo-service.js'
 export { showBytes } from './sources/name-encoding.js'

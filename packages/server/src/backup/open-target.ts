@@ -12,6 +12,7 @@ import { bucketFiles, storedObjects } from './off-site/bucket-files.js'
 import { claimFolder, lockFolder } from './off-site/claim-folder.js'
 import { encryptedFiles, type StoredFiles } from './off-site/encrypted-files.js'
 import { BackupKey } from './off-site/encryption.js'
+import { ObjectReader } from './off-site/object-reader.js'
 import type { BackupFiles } from './volumes/backup-files.js'
 import { directoryFiles } from './volumes/directory-files.js'
 
@@ -19,6 +20,7 @@ export const keyVariable = 'BACKPACK_BACKUP_KEY'
 const keyAdvice = 'To create one: (umask 077; openssl rand -hex 32 > backup.key)'
 const forgeryAdvice = 'If it should be encrypted, somebody has replaced it: do not restore it.'
 const retryMs = 120_000
+const damagedAfterMs = 30_000
 const connectionsMax = 16
 
 /** To be spread into the schema of the command. */
@@ -88,7 +90,12 @@ export async function withTarget<Result>(
       `A backup at an s3:// location is encrypted: give its key with --backup-key-file or ${keyVariable}.\n${keyAdvice}`,
     )
   const objects = new S3Photos(address, { connectionsMax, waitMs: retryMs, signal })
-  const place = { objects, folder, name: `s3://${address.bucket}/${folder}`, signal }
+  const location = { folder, name: `s3://${address.bucket}/${folder}`, signal }
+  const place = {
+    ...location,
+    objects,
+    reader: new ObjectReader(objects, { ...location, retryMs, damagedAfterMs }),
+  }
   try {
     return await work({
       name,

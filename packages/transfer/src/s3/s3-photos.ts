@@ -11,6 +11,7 @@ import {
   type GetOptions,
   type ListingEntry,
   type PhotoService,
+  type Retries,
 } from '../sources/photo-service.js'
 import type { SourceRejection } from '../sources/source.js'
 import { connectionErrors, hasCode, TransferError } from '../transfer-error.js'
@@ -108,7 +109,8 @@ export class S3Photos implements PhotoService {
     const headers =
       range === undefined ? { 'x-amz-checksum-mode': 'ENABLED' } : rangeHeader(range.start, range)
     const request = { method, target: pathOf(name), signal, headers }
-    const ask = () => this.#retried(signal, () => this.#send(request))
+    const { retries = () => this.#backoff(signal) } = options
+    const ask = () => this.#retried(signal, () => this.#send(request), retries())
     try {
       let response = await ask()
       // Google Cloud Storage unpacks a gzip-encoded object unless the client accepts gzip. The first request does not, because a
@@ -121,7 +123,9 @@ export class S3Photos implements PhotoService {
       const properties = propertiesOfObject(name, response)
       if (method === 'HEAD') return { properties, body: response.body.resume() }
       const { body } = response
-      const resumed = Readable.from(this.#resumed(request, response, range), { objectMode: false })
+      const resumed = Readable.from(this.#resumed(request, response, { wanted: range, retries }), {
+        objectMode: false,
+      })
       // A generator that is destroyed before its first read does not run, and would leave the connection open.
       body.on('error', () => undefined)
       return { properties, body: resumed.once('close', () => body.destroy()) }
@@ -163,10 +167,9 @@ export class S3Photos implements PhotoService {
   async *#resumed(
     request: DaemonRequest,
     first: NodeResponse,
-    wanted: GetOptions['range'],
+    { wanted, retries }: { wanted: GetOptions['range']; retries: () => Retries },
   ): AsyncGenerator<Buffer, void, undefined> {
-    const { waitMs } = this.#options
-    let backoff = new Backoff({ withinMs: waitMs, signal: request.signal })
+    let backoff = retries()
     let doneBytes = wanted?.start ?? 0
     for (let response: NodeResponse | undefined = first; ; response = undefined) {
       try {
@@ -183,7 +186,7 @@ export class S3Photos implements PhotoService {
           atBytes += chunk.length
           if (fresh.length === 0) continue
           doneBytes = atBytes
-          backoff = new Backoff({ withinMs: waitMs, signal: request.signal })
+          backoff = retries()
           yield fresh
         }
         return
@@ -195,8 +198,15 @@ export class S3Photos implements PhotoService {
     }
   }
 
-  async #retried<Result>(signal: AbortSignal | undefined, attempt: () => Promise<Result>): Promise<Result> {
-    const backoff = new Backoff({ withinMs: this.#options.waitMs, signal: signal ?? this.#options.signal })
+  #backoff(signal = this.#options.signal): Retries {
+    return new Backoff({ withinMs: this.#options.waitMs, signal })
+  }
+
+  async #retried<Result>(
+    signal: AbortSignal | undefined,
+    attempt: () => Promise<Result>,
+    backoff = this.#backoff(signal),
+  ): Promise<Result> {
     for (;;) {
       try {
         return await attempt()
@@ -207,7 +217,7 @@ export class S3Photos implements PhotoService {
   }
 
   /** Throws unless another attempt is due. Only an endpoint that cannot be reached gives a system error, which ends the run. */
-  async #pauseAfter(thrown: unknown, backoff: Backoff): Promise<void> {
+  async #pauseAfter(thrown: unknown, backoff: Retries): Promise<void> {
     const error = systemErrorOf(thrown) as NodeJS.ErrnoException
     const { code = '' } = error
     const isBroken = brokenExchange.has(code) || code === 'UND_ERR_RES_CONTENT_LENGTH_MISMATCH'
@@ -215,7 +225,8 @@ export class S3Photos implements PhotoService {
       detailOf(error, 'isTransient') === true ||
       (isBroken && code !== 'ETIMEDOUT') ||
       (this.#hasResponded && connectionErrors.has(code))
-    if (isTransient && (await backoff.pause(detailOf(error, 'retryAfterMs') as number | undefined))) return
+    if (isTransient && (await backoff.pause(detailOf(error, 'retryAfterMs') as number | undefined, error)))
+      return
     if (!isBroken || !this.#hasResponded) throw error
     throw new TransferError(
       'READ_FAILED',

@@ -38,6 +38,14 @@ export interface GetOptions {
   readonly listed?: ListingEntry
   /** Only for S3: the first and the last byte. If the service ignores it, the body continues beyond the last. */
   readonly range?: { readonly start: number; readonly end: number } | undefined
+  /** Only for S3: replaces its backoff. It is called for each request, and again whenever the body makes progress. */
+  readonly retries?: (() => Retries) | undefined
+}
+
+/** Decides over a series of transient failures. */
+export interface Retries {
+  /** Waits for the next attempt, or returns false to give up. `askedMs` is the wait that the service has asked for. */
+  pause(askedMs: number | undefined, error: unknown): Promise<boolean>
 }
 
 export interface PhotoService {

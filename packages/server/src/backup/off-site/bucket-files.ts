@@ -4,11 +4,13 @@ import { hasCode, type S3Photos, TransferError } from '@backpack/transfer'
 import type { BackupFiles, FileContent } from '../volumes/backup-files.js'
 import { encryptedFiles, type StoredFiles } from './encrypted-files.js'
 import { type BackupKey, DecryptionError } from './encryption.js'
+import { DamagedObject, type ObjectReader } from './object-reader.js'
 
 const checkHeader = 'x-amz-meta-backpack-check'
 
 export interface OffSitePlace {
   readonly objects: S3Photos
+  readonly reader: ObjectReader
   /** Empty, or ends with a slash. */
   readonly folder: string
   /** The URL of the folder, with a slash. */
@@ -16,7 +18,7 @@ export interface OffSitePlace {
   readonly signal: AbortSignal
 }
 
-export function storedObjects({ objects, folder, name, signal }: OffSitePlace): StoredFiles {
+export function storedObjects({ objects, reader, folder, name, signal }: OffSitePlace): StoredFiles {
   return {
     nameOf: (path) => name + path,
     async list(below) {
@@ -26,17 +28,18 @@ export function storedObjects({ objects, folder, name, signal }: OffSitePlace): 
       return sizes
     },
     async open(path, range) {
-      const found = await objects.get(folder + path, { range })
+      const found = await reader.get(path, { range })
       if (found === undefined) throw Object.assign(new Error(`${name}${path} is missing`), { code: 'ENOENT' })
       return { body: found.body, sizeBytes: found.properties.sizeBytes }
     },
-    isUnreadable: (error) => hasCode(error, 'ENOENT') || detailOf(error, 'status') === 416,
+    isUnreadable: (error) =>
+      error instanceof DamagedObject || hasCode(error, 'ENOENT') || detailOf(error, 'status') === 416,
   }
 }
 
 /** sync() does nothing, because a service acknowledges only what is durable. */
 export function bucketFiles(place: OffSitePlace, key: BackupKey): BackupFiles {
-  const { objects, folder } = place
+  const { objects, reader, folder } = place
   const files = encryptedFiles(storedObjects(place), key)
   return {
     ...files,
@@ -45,14 +48,17 @@ export function bucketFiles(place: OffSitePlace, key: BackupKey): BackupFiles {
       try {
         for await (const _chunk of files.read(path));
       } catch (error) {
-        if (!(error instanceof DecryptionError)) throw error
+        if (!(error instanceof DecryptionError || error instanceof DamagedObject)) throw error
         await objects.delete(folder + path)
         throw new TransferError('WRITE_FAILED', `${path} differs from what was uploaded`)
       }
     },
     remove: (path) => objects.delete(folder + path),
     async checkWithoutReading(path) {
-      const found = (await objects.get(folder + path, { method: 'HEAD' }))?.properties
+      const response = await reader.get(path, { method: 'HEAD' }).catch((error: unknown) => {
+        if (!(error instanceof DamagedObject)) throw error
+      })
+      const found = response?.properties
       if (found === undefined) return 'damaged'
       const check = found.headers?.[checkHeader]
       if (check === undefined || found.md5 === undefined) return 'unknown'
