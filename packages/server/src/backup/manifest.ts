@@ -83,7 +83,11 @@ const contentsSchema = z.object({
 })
 
 const fileSchema = z.union([
-  z.object({ format: z.literal(format), state: z.enum(['empty', 'restoring']) }),
+  z.object({
+    format: z.literal(format),
+    state: z.enum(['empty', 'restoring']),
+    finished: z.array(z.string()).optional(),
+  }),
   z.object({
     format: z.literal([format, heldFormat, splitFormat]),
     state: z.literal('complete'),
@@ -99,7 +103,12 @@ export type Vanished = NonNullable<BackupContents['vanished']>
 
 /** 'empty': the first backup has not finished. 'restoring': this is no backup, but the directory of an unfinished restore. */
 export type Manifest =
-  | { readonly state: 'empty' | 'restoring'; readonly contents?: undefined }
+  | {
+      readonly state: 'empty' | 'restoring'
+      readonly contents?: undefined
+      /** The fingerprints of the volumes that the restore has finished. */
+      readonly finished?: readonly string[] | undefined
+    }
   | { readonly state: 'complete'; readonly contents: BackupContents }
 
 /** Undefined if there is none. `isSpare`: backup.json is damaged or missing. Refuses if both files are unusable. */
@@ -171,12 +180,14 @@ export function totalsOf(contents: Pick<BackupContents, 'shards'>): {
   }
 }
 
-function encode({ state, contents: given }: Manifest): object {
-  const hasGenerations = keepsHistory(given?.keep) || (given?.earlierCount ?? 0) > 0
-  const contents = given && hasGenerations ? { ...given, shards: given.shards.map(hideUuids) } : given
-  const wholeFormat = given?.vanished === undefined ? format : heldFormat
-  const head = { format: given?.split === undefined ? wholeFormat : splitFormat, state }
-  return { ...head, ...(contents && { sha256: checksumOf(contents), contents }) }
+function encode(manifest: Manifest): object {
+  if (manifest.state !== 'complete') return { format, state: manifest.state, finished: manifest.finished }
+  const { state, contents: given } = manifest
+  const hasGenerations = keepsHistory(given.keep) || (given.earlierCount ?? 0) > 0
+  const contents = hasGenerations ? { ...given, shards: given.shards.map(hideUuids) } : given
+  const wholeFormat = given.vanished === undefined ? format : heldFormat
+  const head = { format: given.split === undefined ? wholeFormat : splitFormat, state }
+  return { ...head, sha256: checksumOf(contents), contents }
 }
 
 /**

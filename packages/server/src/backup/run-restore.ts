@@ -1,5 +1,5 @@
 // `backpack restore`. Until it has finished, the new directory has a `backup.json`, which makes `backpack start` refuse it.
-import { anySignal, identifyDisk, spaceOf, syncDirectory } from '@backpack/system'
+import { anySignal, syncDirectory } from '@backpack/system'
 import { isInFuture, type ShardStore, writeModelForStores } from '@backpack/cluster-model'
 import {
   actAsOwner,
@@ -19,10 +19,11 @@ import {
   usageError,
 } from '@backpack/command-line'
 import { checkLocalPath } from '@backpack/transfer'
+import { existsSync } from 'node:fs'
 import { rm } from 'node:fs/promises'
 import { join, resolve } from 'node:path'
 import * as z from 'zod'
-import { dataFiles, entriesOf } from '../directory/data-directory.js'
+import { dataFiles } from '../directory/data-directory.js'
 import { checkDisks } from '../disks/check-places.js'
 import { recordOrigin } from '../directory/server-tree.js'
 import { exitCodeOfProblems, refuse, withAdvice } from './problems.js'
@@ -31,7 +32,8 @@ import { type Generation, pickGeneration, readGenerations } from './generations.
 import { listGenerations } from './list-generations.js'
 import { type BackupContents, readManifest, totalsOf, writeManifest } from './manifest.js'
 import { type Target, targetShape, withTarget } from './open-target.js'
-import type { BackupFiles } from './volumes/backup-files.js'
+import { findUnfinished, placeStores, removeAllButVolumes } from './restore-places.js'
+import { turnEventsOff, withoutAlerts } from './drill.js'
 import { directoryFiles } from './volumes/directory-files.js'
 import { SegmentFiles } from './volumes/segment-files.js'
 import { restoreStore } from './volumes/restore-store.js'
@@ -51,6 +53,7 @@ const schema = z.object({
   at: untilTimeArgument.optional(),
   ...targetShape,
   skipDamaged: z.boolean(),
+  drill: z.boolean().default(false),
   json: z.boolean(),
   quiet: z.boolean(),
 })
@@ -60,6 +63,7 @@ export async function runRestore(given: unknown, signal: AbortSignal): Promise<n
   const { backup, directory, list } = options
   if (list ? (directory ?? options.at ?? options.disk[0]) !== undefined : directory === undefined)
     throw usageError('Give either a directory to restore to, or --list.')
+  if (list && options.drill) throw usageError('drill: not with --list, which restores nothing')
   const reading = { ...options, signal, isReadOnly: true }
   if (directory === undefined)
     return withTarget(backup, reading, (target) => listGenerations(target, options.json, signal))
@@ -67,15 +71,20 @@ export async function runRestore(given: unknown, signal: AbortSignal): Promise<n
   const report = await withTarget(backup, reading, (target) =>
     restore(target, { ...options, directory }, signal),
   ).catch((error: unknown) => {
-    throw withAdvice(error, 'The restore is unfinished. Run the same command again when that is corrected.')
+    throw withAdvice(
+      error,
+      'The restore is unfinished. Run the same command again when that is corrected: it resumes.',
+    )
   })
-  const { createdAt, sizeBytes, problems, startCommand, startNotes } = report
+  const { createdAt, sizeBytes, resumedBytes, problems, startCommand, startNotes } = report
   for (const problem of problems) printNote(`${problem}.`)
   if (options.json) printJson(report)
   else {
     printLine(
       `Restored the backup of ${formatLocalTime(Date.parse(createdAt))} to ${directory}: ${formatBytes(sizeBytes)}, verified.`,
     )
+    if (resumedBytes > 0)
+      printLine(`An interrupted restore had written ${formatBytes(resumedBytes)} of that.`)
     printStartAdvice({ startCommand, startNotes })
   }
   return problems.length === 0 ? exitCodes.done : exitCodeOfProblems
@@ -86,7 +95,7 @@ async function restore(
   options: z.output<typeof schema> & { directory: string },
   signal: AbortSignal,
 ) {
-  const { backup, directory, skipDamaged } = options
+  const { backup, directory, skipDamaged, drill } = options
   const { generations, problems: ofManifests } = await readGenerations(target)
   const { at: atMs = Infinity } = options
   // A minute that has begun is not in the future.
@@ -100,10 +109,10 @@ async function restore(
   const disks = options.disk.map((disk) => resolve(disk))
   if (isSingleStore && disks.length > 0) throw usageError('disk: the backup is that of a single store')
   checkDisks(disks, [directory])
-  const destinations = [directory, ...disks].map((path) => ({ path, files: directoryFiles(path) }))
-  for (const { path, files } of destinations) {
+  const destinations = [directory, ...disks]
+  for (const path of destinations) {
     checkDestination(path, [backup])
-    await findUnfinished(path, files)
+    await findUnfinished(path)
   }
   const { sizeBytes, damagedBytes } = totalsOf(contents)
   const problems = [
@@ -136,23 +145,34 @@ async function restore(
   const enabled = !options.json && !options.quiet
   const progress = new Progress({ label: 'restoring', unit: 'bytes', total: sizeBytes, enabled })
   try {
-    for (const { path, files } of destinations) {
+    for (const path of destinations) {
       claims.push(await claimDirectory(path, signal))
-      const unfinished = await findUnfinished(path, files)
-      await writeManifest(files, { state: 'restoring' })
-      for (const name of unfinished) await rm(join(path, name), { recursive: true })
+      await findUnfinished(path)
+      if (!existsSync(join(path, dataFiles.backup)))
+        await writeManifest(directoryFiles(path), { state: 'restoring' })
     }
     const claimed = anySignal(claims.map((claim) => claim.signal))
-    const diskOfShard = await spreadShards(contents, disks)
+    const names = await placeStores(contents, disks)
+    const storePaths = names.map((name) => resolve(directory, name))
+    for (const path of destinations) await removeAllButVolumes(path, storePaths)
+    const { finished, onFinished } = await openCheckpoint(directory)
+    let resumedBytes = 0
     const segments = new SegmentFiles(target.files, { signal: claimed })
     const stores: ShardStore[] = []
     const backupMs = Date.parse(createdAt)
     for (const [at, shard] of contents.shards.entries()) {
-      const name = isSingleStore ? '.' : join(diskOfShard.get(shard.id) ?? '', `store-${at + 1}`)
+      const name = names[at] as string
       const storeUuid = await restoreStore(resolve(directory, name), {
         segments,
         signal: claimed,
         onBrokenSegment,
+        finished,
+        onFinished(fingerprint) {
+          // After a long pause, another restore may have finished here, and its directory must not look unfinished again.
+          for (const claim of claims) claim.confirm()
+          return onFinished(fingerprint)
+        },
+        onResumed: (bytes) => (resumedBytes += bytes),
         volumes: shard.stores.flatMap(({ volumes }) => volumes),
         history: contents.damage.length === 0 && shard.history ? { ...shard.history, backupMs } : undefined,
         onBytes: (bytes) => progress.advance(bytes / 2),
@@ -160,7 +180,8 @@ async function restore(
       stores.push({ shardId: shard.id, directory: name, storeUuid })
     }
     for (const claim of claims) claim.confirm()
-    const inherited = inheritOptions(contents.startOptions, { directory, isRestored: true })
+    const original = inheritOptions(contents.startOptions, { directory, isRestored: true })
+    const inherited = drill && original ? withoutAlerts(original) : original
     await writeImageSettings(directory, inherited)
     if (!isSingleStore)
       await writeModelForStores({
@@ -169,8 +190,10 @@ async function restore(
         stores,
         startOptions: inherited && JSON.stringify(inherited),
       })
+    // This precedes the removal of the marker, so that no kill leaves a drill that can start with its event targets.
+    const drillNotes = drill && !isSingleStore ? await turnEventsOff(directory) : []
     // The data directory comes last. A disk in use must not look unfinished, or another restore would erase it.
-    for (const { path } of destinations.toReversed()) {
+    for (const path of destinations.toReversed()) {
       await rm(join(path, dataFiles.backup))
       await syncDirectory(path)
     }
@@ -185,10 +208,13 @@ async function restore(
       directory,
       createdAt,
       sizeBytes: restoredBytes,
+      resumedBytes,
+      isDrill: drill,
       damagedBytes,
       problems,
       isSingleStore,
-      ...advice,
+      startCommand: advice.startCommand,
+      startNotes: [...drillNotes, ...advice.startNotes],
     }
   } finally {
     progress.stop()
@@ -206,59 +232,14 @@ function describeHeld(generations: readonly Generation[], picked: BackupContents
   )
 }
 
-/** The disk of each shard: the largest shard first, each on the disk with the most room left. Empty without disks. */
-async function spreadShards(
-  { shards }: BackupContents,
-  disks: readonly string[],
-): Promise<Map<string, string>> {
-  if (disks.length === 0) return new Map()
-  const pools = new Map<string, number>()
-  const rooms: { path: string; pool: string; ownBytes: number; takenBytes: number }[] = []
-  for (const path of disks) {
-    const pool = (await identifyDisk(path))?.pool ?? path
-    const { freeBytes } = await spaceOf(path)
-    pools.set(pool, Math.max(freeBytes, pools.get(pool) ?? 0))
-    rooms.push({ path, pool, ownBytes: freeBytes, takenBytes: 0 })
+/** Returns the volumes that interrupted restores have finished, and a function that adds one to them durably. */
+async function openCheckpoint(directory: string) {
+  const files = directoryFiles(directory)
+  const manifest = await readManifest(files)
+  const finished = new Set(manifest?.state === 'restoring' ? manifest.finished : [])
+  const onFinished = (fingerprint: string) => {
+    finished.add(fingerprint)
+    return writeManifest(files, { state: 'restoring', finished: [...finished] })
   }
-  // A directory has less room than its pool if it has a quota.
-  const roomOf = ({ pool, ownBytes, takenBytes }: (typeof rooms)[number]) =>
-    Math.min(pools.get(pool) ?? 0, ownBytes - takenBytes)
-  const sizes = shards.map((shard) => ({ id: shard.id, ...totalsOf({ shards: [shard] }) }))
-  const chosen = new Map<string, string>()
-  for (const { id, sizeBytes } of sizes.sort((one, other) => other.sizeBytes - one.sizeBytes)) {
-    // Within a pool, the measurements differ by the writes of other programs, so they do not decide.
-    const [disk] = rooms
-      .filter((room) => roomOf(room) >= sizeBytes)
-      .sort(
-        (one, other) =>
-          (pools.get(other.pool) ?? 0) - (pools.get(one.pool) ?? 0) || one.takenBytes - other.takenBytes,
-      )
-    if (disk === undefined)
-      refuse(
-        `No disk has room for the ${formatBytes(sizeBytes)} of shard ${id}`,
-        'A shard cannot be divided. Give a further or larger --disk.',
-      )
-    disk.takenBytes += sizeBytes
-    pools.set(disk.pool, (pools.get(disk.pool) ?? 0) - sizeBytes)
-    chosen.set(id, disk.path)
-  }
-  return chosen
-}
-
-/** Returns what an interrupted restore has written. Refuses a directory with anything else. */
-async function findUnfinished(directory: string, files: BackupFiles): Promise<string[]> {
-  const entries = entriesOf(directory)
-  const isUnfinished =
-    entries.includes(dataFiles.backup) && (await readManifest(files))?.state === 'restoring'
-  // A single store that has run since has further files.
-  const isOwn = (name: string) =>
-    /^(?:store-\d+|volumes|(?:store|history|images)\.json(?:\.tmp)?)$/.test(name) ||
-    name.startsWith(dataFiles.model)
-  const foreign = entries.find((name) => !isUnfinished || !(isOwn(name) || name === dataFiles.backup))
-  if (foreign !== undefined)
-    refuse(
-      `${directory} is not empty: it has ${foreign}`,
-      'Restore to a new or empty directory. Nothing is ever overwritten.',
-    )
-  return entries.filter(isOwn)
+  return { finished, onFinished }
 }

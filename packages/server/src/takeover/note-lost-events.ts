@@ -13,7 +13,7 @@ export async function noteLostEvents(directory: string): Promise<void> {
     await using queue = await replication.openEvents()
     await queue.requireRepair(events.id, Math.max(1, createdAtMs))
     printNote(
-      `Warning: Bucket ${name} will send events to ${events.receiver}, first the notice that some were lost. If this is only a trial, run \`backpack bucket notify ${name} --off --force\` on it before you start it.`,
+      `Warning: Bucket ${name} will send events to ${events.receiver}, first the notice that some were lost. If this is only a trial, run \`backpack bucket notify ${name} --off --force\` on it before you start it. \`backpack restore --drill\` does that for you.`,
     )
   }
 }

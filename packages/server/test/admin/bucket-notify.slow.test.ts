@@ -216,6 +216,10 @@ test('a change whose event cannot be queued fails, and its repetition has the ev
   // A restored server lacks the events that were waiting.
   expect(await runHosted('backpack', ['backup', directory, join(root, 'backup')])).toMatchObject({ code: 0 })
   await stop()
+  const drill = await runHosted('backpack', ['restore', join(root, 'backup'), join(root, 'drill'), '--drill'])
+  expect([drill.code, drill.stdout]).toEqual([0, expect.stringContaining('bucket photos are turned off')])
+  const hasTarget = (path: string) => readFileSync(join(path, 'cluster.json'), 'utf8').includes(receiver.url)
+  expect([hasTarget(directory), hasTarget(join(root, 'drill'))]).toEqual([true, false])
   const restored = await runHosted('backpack', ['restore', join(root, 'backup'), join(root, 'restored')])
   expect([restored.code, restored.stderr]).toEqual([0, expect.stringContaining('will send events')])
   await start(join(root, 'restored'))

@@ -119,6 +119,12 @@ export const restoreCommand: Command = {
       describe:
         'Put the photos into this empty directory instead; repeat it to spread the shards over several disks',
     },
+    drill: {
+      type: 'boolean',
+      default: false,
+      describe:
+        'Restore as a trial: turn the event targets off, and leave the alert and heartbeat URLs out of the start command',
+    },
     'skip-damaged': {
       type: 'boolean',
       default: false,
@@ -131,11 +137,12 @@ export const restoreCommand: Command = {
   },
   examples: [
     ['$0 restore /backup/photos ./restored', 'Then serve it with `backpack start ./restored`'],
+    ['$0 restore /backup/photos ./trial --drill', 'Test the backup without reaching the application'],
     ['$0 restore /backup/photos --list', 'Show the generations'],
     ['$0 restore /backup/photos ./restored --at 3d', 'Restore the state of three days ago'],
   ],
   epilogue:
-    "The new directory has one copy of every photo, the buckets and the keys. It refers to none of the original's disks or replicas.\nTo restore a bucket or folder into a running server, use `backpack rewind --from-backup`.\nExit code 0: done. 1: failed or refused. 3: done, but photos may be missing.",
+    "The new directory has one copy of every photo, the buckets and the keys. It refers to none of the original's disks or replicas.\nIf the restore is interrupted, repeat the command: it resumes.\nTo restore a bucket or folder into a running server, use `backpack rewind --from-backup`.\nExit code 0: done. 1: failed or refused. 3: done, but photos may be missing.",
   load: () => loadOwnerWork('restore'),
 }
 
