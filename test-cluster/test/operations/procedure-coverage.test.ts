@@ -6,7 +6,7 @@ import { procedurePages, readPage } from '../../src/helpers/page-commands.js'
 
 const testFiles = [
   'packages/coordinator/test/core/consistency/lost-buckets.slow.test.ts',
-  'packages/server/test/backup/off-site/off-site.release.test.ts',
+  'packages/server/test/backup/off-site/off-site.slow.test.ts',
   'packages/server/test/backup/off-site/services.release.test.ts',
   'packages/server/test/backup/round-trip.slow.test.ts',
   'packages/server/test/start/copies.release.test.ts',

@@ -5,9 +5,10 @@ import { checkLocalPath, explainRemote, s3Arguments, s3FolderOf, S3Photos } from
 import { stat } from 'node:fs/promises'
 import { resolve } from 'node:path'
 import type * as z from 'zod'
-import { entriesOf } from '../directory/data-directory.js'
+import { dataFiles, entriesOf } from '../directory/data-directory.js'
 import { checkingEncryption } from './check-encryption.js'
 import { checkDestination, type Claim, claimDirectory } from './claim-directory.js'
+import { spareManifest } from './manifest.js'
 import { bucketFiles, storedObjects } from './off-site/bucket-files.js'
 import { claimFolder, lockFolder } from './off-site/claim-folder.js'
 import { encryptedFiles, type StoredFiles } from './off-site/encrypted-files.js'
@@ -21,6 +22,7 @@ const keyAdvice = 'To create one: (umask 077; openssl rand -hex 32 > backup.key)
 const forgeryAdvice = 'If it should be encrypted, somebody has replaced it: do not restore it.'
 const retryMs = 120_000
 const damagedAfterMs = 30_000
+const probedPaths = [dataFiles.backup, spareManifest]
 const connectionsMax = 16
 
 /** To be spread into the schema of the command. */
@@ -94,7 +96,7 @@ export async function withTarget<Result>(
   const place = {
     ...location,
     objects,
-    reader: new ObjectReader(objects, { ...location, retryMs, damagedAfterMs }),
+    reader: new ObjectReader(objects, { ...location, probedPaths, retryMs, damagedAfterMs }),
   }
   try {
     return await work({

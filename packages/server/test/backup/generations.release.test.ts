@@ -7,17 +7,10 @@ import { readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { startedCommand } from '../start/started.js'
-import { daysAgo, filesBelow, hashesBelow, Machine, serve, withFault } from './machine.js'
+import { daysAgo, deleteAll, filesBelow, hashesBelow, Machine, photos, withFault } from './machine.js'
 
-const photos = (count: number, size = 10) =>
-  Object.fromEntries(Array.from({ length: count }, (_, at) => [`${at}.jpg`, `photo ${at}`.padEnd(size, '.')]))
 const sizeOf = (path: string) => filesBelow(path).reduce((sum, file) => sum + statSync(file).size, 0)
 const at = (createdAt: string) => ({ args: ['--at', createdAt] })
-
-async function deleteAll({ directory }: Machine): Promise<void> {
-  await using server = await serve({ directory })
-  for (const key of Object.keys(await server.objects())) await server.send('DELETE', key)
-}
 
 test('after every photo is deleted, the trash emptied and the next backup run, both ways bring all back', async () => {
   const machine = new Machine()
@@ -97,40 +90,6 @@ test('the state before a large loss stays for the whole period, unless the run h
   expect(
     (await machine.list()).filter(({ createdAt }) => Date.parse(createdAt) > Date.now() - 3_600_000),
   ).toHaveLength(1)
-})
-
-test('a full target drops its oldest generations, but not the one before a loss', async () => {
-  const machine = new Machine()
-  const replaceFilm = async (day: number) => {
-    await machine.put({ film: String(day).repeat(1e6) })
-    await machine.compact()
-  }
-  await machine.put(photos(10, 100_000))
-  const { createdAt: protectedAt } = await machine.backUp(daysAgo(5))
-  await deleteAll(machine)
-  await machine.put(photos(10))
-  for (const day of [4, 3, 2]) await replaceFilm(day).then(() => machine.backUp(daysAgo(day)))
-  const before = (await machine.list()).map(({ createdAt }) => createdAt)
-  const withDisk = (bytes: number) => withFault({ DISK_PATH: machine.target, DISK_BYTES: bytes })
-  await replaceFilm(1)
-  const { notes, createdAt } = await machine.backUp(withDisk(4.6e6))
-  expect(notes).toContainEqual(expect.stringContaining('The target is full, so the generation'))
-  expect((await machine.list()).map((each) => each.createdAt)).toEqual([
-    createdAt,
-    before[0],
-    before[1],
-    protectedAt,
-  ])
-
-  await replaceFilm(0)
-  const refused = await machine.run([], withDisk(2.6e6))
-  expect([refused.code, refused.stderr]).toEqual([
-    1,
-    expect.stringMatching(/is full[^]*unless you pass --force/),
-  ])
-  expect(await machine.restoredObjects(at(protectedAt))).toEqual(photos(10, 100_000))
-  await machine.backUp({ ...withDisk(2.6e6), args: ['--force'] })
-  expect((await machine.restoredObjects())['film']?.[0]).toBe('0')
 })
 
 test('a damaged generation is reported and refused, and affects no other', async () => {

@@ -5,7 +5,16 @@ import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { runHosted } from '@backpack/test-cluster/command-host'
 import { untilSettled } from '@backpack/test-cluster/until-settled'
 import { createHash } from 'node:crypto'
-import { mkdirSync, readdirSync, readFileSync, renameSync, rmdirSync, statSync, writeFileSync } from 'node:fs'
+import {
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmdirSync,
+  statSync,
+  utimesSync,
+  writeFileSync,
+} from 'node:fs'
 import { join } from 'node:path'
 import { expect, onTestFinished } from 'vitest'
 import { type BackpackOptions, startBackpack } from '../../src/index.js'
@@ -174,4 +183,17 @@ export function withFault(
   const preload = join(import.meta.dirname, 'inject-fault.cjs')
   const variables = Object.entries(faults).map(([name, value]) => [name, String(value)] as const)
   return { env: { NODE_OPTIONS: `--require "${preload}"`, ...Object.fromEntries(variables) } }
+}
+
+export const photos = (count: number, size = 10): Record<string, string> =>
+  Object.fromEntries(Array.from({ length: count }, (_, at) => [`${at}.jpg`, `photo ${at}`.padEnd(size, '.')]))
+
+export async function deleteAll({ directory }: Machine): Promise<void> {
+  await using server = await serve({ directory })
+  for (const key of Object.keys(await server.objects())) await server.send('DELETE', key)
+}
+
+/** Makes the volumes look old, so that a backup trusts their stamps. */
+export function settle({ directory }: Machine): void {
+  for (const path of filesBelow(directory)) utimesSync(path, 1, 1)
 }

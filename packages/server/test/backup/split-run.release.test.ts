@@ -1,10 +1,8 @@
 // The format for large backups.
 // @module-tag release-1-3-0
 import { runHosted } from '@backpack/test-cluster/command-host'
-import { runCommand, startCommand } from '@backpack/test-cluster/run-command'
-import { until } from '@backpack/test-cluster/until'
-import { once } from 'node:events'
-import { existsSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs'
+import { runCommand } from '@backpack/test-cluster/run-command'
+import { readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { releaseFolder } from '../../../../tools/setup/releases.mjs'
@@ -17,6 +15,7 @@ import {
   hashesBelow,
   Machine,
   serve,
+  settle,
   volumesOfSize,
   withFault,
 } from './machine.js'
@@ -27,10 +26,6 @@ const latestOf = async ({ target }: Machine): Promise<BackupContents> =>
   (await readManifest(directoryFiles(target)))!.contents!
 const pathOf = ({ target }: Machine, { sha256 }: { sha256: string }) =>
   join(target, 'segments', sha256.slice(0, 2), sha256)
-
-function settle({ directory }: Machine): void {
-  for (const path of filesBelow(directory)) utimesSync(path, 1, 1)
-}
 
 async function withPhotos(): Promise<Machine> {
   const machine = new Machine()
@@ -108,33 +103,6 @@ test('damaged lists, catalogues and segments are survived and repaired', async (
   rmSync(join(machine.target, 'segments'), { recursive: true })
   await machine.backUp({ endsWith: 'problems' })
   expect(await machine.restoredObjects()).toEqual(photos)
-})
-
-test('a first run shows its progress, and resumes after a kill without reading finished volumes', async () => {
-  const machine = new Machine()
-  const { directory, target } = machine
-  const films = Object.fromEntries(['one', 'two', 'six'].map((name) => [name, name.repeat(400_000)]))
-  await machine.put({ ...films, long: 'long'.repeat(1e7) }, { store: volumesOfSize(2e6) })
-  settle(machine)
-  const command = startCommand('backpack', ['backup', directory, target, '--split', '--rate', '1mb'])
-  const checkpoint = join(target, 'unfinished.json')
-  await until(
-    () => existsSync(checkpoint) && readFileSync(checkpoint, 'utf8').includes('"id":2'),
-    'a checkpoint',
-  )
-  const status = async () => (await runHosted('backpack', ['status', '--file', directory])).stdout
-  await expect.poll(status).toMatch(/no successful run yet, copying \(.* of 41.6 MB, expected to end at /)
-  command.kill('SIGKILL')
-  await once(command.child, 'close')
-  // Only a run that reads this volume again would report it.
-  damage(join(directory, 'store-1'), 'oneone')
-  settle(machine)
-  expect((await machine.backUp()).notes).toContainEqual(expect.stringContaining('Resuming'))
-  expect([existsSync(checkpoint), await status()]).toEqual([
-    false,
-    expect.not.stringMatching(/copying|verified/),
-  ])
-  await machine.restore()
 })
 
 test('a run that is killed at any step leaves a state that restores, and the next one leaves no waste', async () => {

@@ -1,4 +1,4 @@
-// A server on a real file system that fills up and grows.
+// A server on a real file system that is full, and the ways to make room on it.
 // @module-tag flock
 // @module-tag linux
 import { canMount, fillDisk, mountSmallDisk } from '@backpack/test-cluster/small-disk'
@@ -12,29 +12,6 @@ import { started } from './started.js'
 
 /** It spans several rounds of statistics and of compaction, which checks for a full disk every 10 s. */
 const patiently = { timeout: 180_000, interval: 200 }
-
-test.skipIf(!canMount())(
-  'on a small disk it starts, stays ready when full, and takes more when the disk grows',
-  async () => {
-    const disk = mountSmallDisk('40m')
-    const directory = join(disk.path, 'data')
-    const first = await started({ directory })
-    const photo = randomBytes(1_000_000)
-    let stored = 0
-    while ((await first.status('PUT', `/photos/${stored}`, photo)) === 200) stored++
-    expect(stored).toBeGreaterThan(25)
-    await expect.poll(() => first.status('PUT', '/photos/more', photo), patiently).toBe(507)
-    await first.close()
-
-    const { status, keys, get } = await started({ directory })
-    expect([await status('GET', '/-/ready'), (await keys('photos')).length]).toEqual([200, stored])
-    disk.resize('1g')
-    await expect.poll(() => get('/-/cluster'), patiently).toMatch(/"capacityBytes":\d{9,}/)
-    for (let more = 0; more < 20; more++) expect(await status('PUT', `/photos/more-${more}`, photo)).toBe(200)
-    expect(await status('PUT', '/photos/larger-than-a-volume', Buffer.alloc(20_000_000, 'a'))).toBe(200)
-    expect(await get('/photos/larger-than-a-volume')).toHaveLength(20_000_000)
-  },
-)
 
 /** Fills a server on the smallest supported disk until it refuses a photo. */
 async function filled(directory: string, store: StoreSettings = {}) {

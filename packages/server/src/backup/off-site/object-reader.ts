@@ -4,8 +4,6 @@ import { detailOf } from '@backpack/protocol'
 import { Backoff } from '@backpack/system'
 import { type FoundPhoto, hasCode, type Retries, type S3Photos } from '@backpack/transfer'
 import { finished } from 'node:stream/promises'
-import { dataFiles } from '../../directory/data-directory.js'
-import { spareManifest } from '../manifest.js'
 
 const failuresMin = 3
 
@@ -14,6 +12,8 @@ export interface ObjectReaderOptions {
   /** The URL of the folder, with a slash. */
   readonly name: string
   readonly signal: AbortSignal
+  /** Objects that every backup has. Reading one shows that the service works. */
+  readonly probedPaths: readonly string[]
   /** How long a request is retried. */
   readonly retryMs: number
   /** How long an object must keep failing while another one can be read, before it counts as damaged. */
@@ -67,9 +67,9 @@ export class ObjectReader {
   }
 
   async #canReadOtherThan(path: string): Promise<boolean> {
-    const { folder, signal } = this.#options
+    const { folder, probedPaths, signal } = this.#options
     const retries = () => ({ pause: () => Promise.resolve(false) })
-    for (const other of [dataFiles.backup, spareManifest].filter((each) => each !== path)) {
+    for (const other of probedPaths.filter((each) => each !== path)) {
       try {
         const found = await this.#objects.get(folder + other, { range: { start: 0, end: 1_023 }, retries })
         if (found === undefined) continue

@@ -10,7 +10,6 @@ import {
   indexFileName,
   nodeDiskFiles as files,
   type OwnHistory,
-  readAt,
   readIdentity,
   rebuildIndex,
   StoreError,
@@ -21,9 +20,10 @@ import {
 } from '@backpack/store/internal'
 import { hasCode } from '@backpack/transfer'
 import { hash } from 'node:crypto'
-import { existsSync, statSync } from 'node:fs'
+import { createReadStream, existsSync, statSync } from 'node:fs'
 import { readdir, rm } from 'node:fs/promises'
 import { join } from 'node:path'
+import { buffer } from 'node:stream/consumers'
 import { type Segment, segmentBytesOf, type SegmentFiles, type VolumeBackup } from './segment-files.js'
 import { listIdOf, segmentsIn } from './segment-list.js'
 
@@ -74,8 +74,9 @@ async function placeVolumes(folder: string, volumes: readonly VolumeBackup[]): P
   for (const name of names.sort()) {
     const id = Number.parseInt(name, 10)
     if (name !== volumeFileName(id)) continue
-    const file = await files.open(join(folder, name), 'r')
-    const superblock = decodeSuperblock(await readAt(file, 0, superblockBytes).finally(() => file.close()))
+    const superblock = decodeSuperblock(
+      await buffer(createReadStream(join(folder, name), { end: superblockBytes - 1 })),
+    )
     if (superblock?.volumeId !== id) continue
     const key = encodeSuperblock({ ...superblock, volumeId: 1 }).toString('hex')
     idsBySuperblock.set(key, [...(idsBySuperblock.get(key) ?? []), id])

@@ -17,6 +17,7 @@ async function readSegment(intercept: (exchange: Exchange) => unknown): Promise<
     folder,
     name: 's3://old/',
     signal,
+    probedPaths: ['backup.json'],
     retryMs: 60_000,
     damagedAfterMs: 0,
   })

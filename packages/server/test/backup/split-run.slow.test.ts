@@ -1,0 +1,36 @@
+// An interrupted run in the format for large backups.
+import { runHosted } from '@backpack/test-cluster/command-host'
+import { startCommand } from '@backpack/test-cluster/run-command'
+import { until } from '@backpack/test-cluster/until'
+import { once } from 'node:events'
+import { existsSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, test } from 'vitest'
+import { damage, Machine, settle, volumesOfSize } from './machine.js'
+
+test('a first run shows its progress, and resumes after a kill without reading finished volumes', async () => {
+  const machine = new Machine()
+  const { directory, target } = machine
+  const films = Object.fromEntries(['one', 'two', 'six'].map((name) => [name, name.repeat(400_000)]))
+  await machine.put({ ...films, long: 'long'.repeat(1e7) }, { store: volumesOfSize(2e6) })
+  settle(machine)
+  const command = startCommand('backpack', ['backup', directory, target, '--split', '--rate', '1mb'])
+  const checkpoint = join(target, 'unfinished.json')
+  await until(
+    () => existsSync(checkpoint) && readFileSync(checkpoint, 'utf8').includes('"id":2'),
+    'a checkpoint',
+  )
+  const status = async () => (await runHosted('backpack', ['status', '--file', directory])).stdout
+  await expect.poll(status).toMatch(/no successful run yet, copying \(.* of 41.6 MB, expected to end at /)
+  command.kill('SIGKILL')
+  await once(command.child, 'close')
+  // Only a run that reads this volume again would report it.
+  damage(join(directory, 'store-1'), 'oneone')
+  settle(machine)
+  expect((await machine.backUp()).notes).toContainEqual(expect.stringContaining('Resuming'))
+  expect([existsSync(checkpoint), await status()]).toEqual([
+    false,
+    expect.not.stringMatching(/copying|verified/),
+  ])
+  await machine.restore()
+})
