@@ -34,11 +34,12 @@ export function SafetyCards({ safety }: { safety: Safety }): VNode {
         {backups?.targets.length === 0 && (
           <p>Copies do not protect against a fire, or a mistake that is noticed late.</p>
         )}
-        {backups?.targets.map(({ target, succeededAtMs, verifiedAtMs, isUncertain }) => (
+        {backups?.targets.map(({ target, succeededAtMs, verifiedAtMs, isSampled, isUncertain }) => (
           <p>
             <code>{target}</code>: {succeededAtMs ? formatTime(succeededAtMs) : 'no successful run yet'}
             {isUncertain && ', which may lack changes because a copy was unreachable'}
             {verifiedAtMs !== undefined && `, verified ${ago(verifiedAtMs)}`}
+            {isSampled === true && ' by checksums and a sample'}
           </p>
         ))}
       </Card>

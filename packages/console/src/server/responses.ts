@@ -185,6 +185,7 @@ export interface Safety {
           readonly isUncertain?: boolean | undefined
           readonly succeededAtMs?: number | undefined
           readonly verifiedAtMs?: number | undefined
+          readonly isSampled?: boolean | undefined
         }[]
         readonly advice: readonly Advice[]
       }
