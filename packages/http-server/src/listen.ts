@@ -54,6 +54,8 @@ export interface Listener {
   readonly connections: number
   /** The limit in effect. It is below `limits.connectionsMax` if descriptors are short. */
   readonly connectionsMax: number
+  /** Whether clients get a certificate that has expired. */
+  readonly isCertificateExpired: boolean
   /** Reads the certificates again. An invalid one is logged, and the previous one stays in use. Never rejects. */
   reload(): Promise<void>
   /** Stops accepting, waits for requests in flight (at most drainMs) and closes the rest. Idempotent. */
@@ -139,6 +141,9 @@ export async function listen(handler: ListenHandler, options: ListenerOptions): 
     },
     get connectionsMax() {
       return counted.connectionsMax
+    },
+    get isCertificateExpired() {
+      return secured.some(({ isExpired }) => isExpired)
     },
     reload: async () => void (await Promise.all(secured.map((secure) => secure.reread()))),
     drain: () => (draining ??= end()),

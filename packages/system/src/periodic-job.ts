@@ -1,7 +1,6 @@
 // Runs the background jobs of a daemon, and reports how they are doing. Runs of one job never overlap, and no job keeps the process
 // alive.
 import { messageOf } from '@backpack/protocol'
-import * as z from 'zod'
 import type { DaemonLog } from './log.js'
 import { shareTick, untilTickMs } from './share-tick.js'
 
@@ -46,19 +45,6 @@ export interface JobStatus {
     | { readonly atMs: number; readonly code: string | undefined; readonly message: string }
     | undefined
 }
-
-/** Reads the status that another daemon reports. */
-export const jobStatusSchema = z.object({
-  name: z.string(),
-  running: z.boolean(),
-  failing: z.boolean(),
-  failingForMs: z.number().optional(),
-  lastRunAtMs: z.number().optional(),
-  nextRunAtMs: z.number().optional(),
-  lastError: z.object({ atMs: z.number(), code: z.string().optional(), message: z.string() }).optional(),
-})
-
-export type ReportedJob = z.output<typeof jobStatusSchema>
 
 /** The jobs of one daemon. Whoever starts a job closes it. */
 export class Jobs {

@@ -40,7 +40,7 @@ export function takeCounts(core: Core, images: ImageService | undefined): Worker
     uploads: take(status.uploads, uploadCounters),
     responses: served.responses.take(),
     outcomes: served.outcomes.take(),
-    failingJobs: status.failingJobs,
+    failingJobs: core.status.jobs.status().filter(({ failing }) => failing),
     lostLines: requestLog?.takeLostLines() ?? 0,
     images:
       images === undefined

@@ -92,7 +92,7 @@ async function start(
       },
     }
   }
-  const group = new WorkerGroup({ count, attend, drainMs: limits.drainMs, log })
+  const group = new WorkerGroup({ count, attend, drainMs: limits.drainMs, log, jobs: core.status.jobs })
   await group.start()
   served.workers = { count, group }
 

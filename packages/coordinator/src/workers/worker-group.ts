@@ -5,6 +5,8 @@ import {
   childDirectory,
   type DaemonLog,
   findBuiltFile,
+  type Jobs,
+  type PeriodicJob,
   sleepUnlessAborted,
   within,
 } from '@backpack/system'
@@ -26,6 +28,7 @@ export interface WorkerGroupOptions {
   readonly attend: (worker: () => Channel<WorkerApi>, pid: number) => Attendant
   readonly drainMs: number
   readonly log: DaemonLog
+  readonly jobs: Jobs
 }
 
 interface Member {
@@ -52,7 +55,7 @@ export class WorkerGroup {
   readonly #options: WorkerGroupOptions
   readonly #members = new Set<Member>()
   readonly #closing = new AbortController()
-  #timer: NodeJS.Timeout | undefined
+  #job: PeriodicJob | undefined
 
   constructor(options: WorkerGroupOptions) {
     this.#options = options
@@ -85,7 +88,12 @@ export class WorkerGroup {
       await this.drain()
       throw error
     }
-    this.#timer = setInterval(() => this.#checkRound(), collect.everyMs).unref()
+    this.#job = this.#options.jobs.start({
+      name: 'workers',
+      failure: 'a worker process is not running',
+      everyMs: collect.everyMs,
+      run: () => this.#checkRound(),
+    })
   }
 
   /** Fetches the counts of the workers that respond in time. Never rejects. */
@@ -101,7 +109,7 @@ export class WorkerGroup {
   /** Lets the workers finish their requests, and waits until they have ended. Never rejects. */
   async drain(): Promise<void> {
     this.#closing.abort()
-    clearInterval(this.#timer)
+    void this.#job?.close()
     const stop = async ({ process, channel, attendant, exited, isReady }: Member) => {
       const drain = () =>
         channel
@@ -195,5 +203,6 @@ export class WorkerGroup {
         member.process.kill('SIGKILL')
       }
     }
+    if (this.#ready.length < this.#options.count) throw new Error('A worker has not been replaced yet')
   }
 }

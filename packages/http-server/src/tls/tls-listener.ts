@@ -135,9 +135,13 @@ export class TlsListener {
     this.#watch.watch([certFile, keyFile, ...targets])
   }
 
+  get isExpired(): boolean {
+    return this.#certificate.endsAtMs <= Date.now()
+  }
+
   #warnIfExpired(): void {
     const { endsAtMs } = this.#certificate
-    if (endsAtMs > Date.now()) return
+    if (!this.isExpired) return
     this.#context.log.warn({ ended: new Date(endsAtMs).toISOString() }, 'the certificate is no longer valid')
   }
 

@@ -177,6 +177,8 @@ export class ModelCopier {
         if (target.failure?.isReported === true)
           this.#resolve({ store: place }, `${place} has the current buckets and keys`)
         target.failure = undefined
+        if (!this.#hasReadFailed && [...this.#targets.values()].every(({ failure }) => !failure))
+          this.#job.noteSuccess()
       }
     } catch (error) {
       if (this.#isClosed || this.#supersededError !== undefined) return
@@ -185,6 +187,7 @@ export class ModelCopier {
       const waitMs = Math.min(retryMs.max, retryMs.first + failingMs)
       target.retry = setTimeout(() => this.#update(target), waitMs).unref()
       const graceMs = target.node.storeUuid === undefined ? warnAfterMs.new : warnAfterMs.known
+      if (target.failure.isReported) this.#job.noteFailure(error, { store: place })
       if (failingMs < graceMs || target.failure.isReported) return
       target.failure.isReported = true
       this.#warn(

@@ -1,15 +1,17 @@
+// @module-tag openssl
 // @module-tag redis
 // @module-tag zookeeper
 // Each machine is heard, and is ready only if no other one would serve its clients better.
 import type { Core } from '@backpack/coordinator/core'
 import { sigV4Time } from '@backpack/protocol'
+import { makeCertificate } from '@backpack/test-cluster/make-certificate'
 import { PartitionProxy } from '@backpack/test-cluster/partition-proxy'
 import { sharedServers } from '@backpack/test-cluster/shared-servers'
 import { webhookReceiver } from '@backpack/test-cluster/webhook-receiver'
 import aws4 from 'aws4'
 import { join } from 'node:path'
 import { mkdirSync, rmSync } from 'node:fs'
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { dataFiles } from '../../src/directory/data-directory.js'
 import { key } from '../start/started.js'
 import { clusterOn, type TestMachine } from './machines.js'
@@ -104,4 +106,16 @@ test('a server that refuses correct signatures for their time raises an alarm, a
   expect(outcomes.hasFailures).toBe(false)
   await expect.poll(() => sendLate(key)).toContain('REQUESTS_FAILING')
   expect(await readiness(machine)).toEqual([200])
+})
+
+test('an expired certificate raises an alarm, although no request arrives', async () => {
+  const machine = await clusterOn(servers).machine()
+  const tls = makeCertificate(machine.root, 'server')
+  const realNow = Date.now
+  const clock = vi.spyOn(Date, 'now').mockImplementation(() => realNow() + 2 * 86_400_000)
+  onTestFinished(() => clock.mockRestore())
+  await machine.start({ member: undefined, limits, tls })
+  const jobs = async () => (await statusOf(machine).alarms.look()).alarms.map(({ job }) => job)
+  await expect.poll(jobs).toEqual(['certificate-check'])
+  await machine.stop()
 })

@@ -52,7 +52,7 @@ interface PortOptions extends Endpoint, Pick<ListenerOptions, 'rules' | 'fastPat
 
 /** Like listen(). */
 export async function openPort(
-  { limits, log, served }: Core,
+  { limits, log, served, status }: Core,
   handler: ListenHandler,
   { host, port, tls, beforeDrain, ...options }: PortOptions,
 ): Promise<CombinedListening> {
@@ -70,7 +70,20 @@ export async function openPort(
       'the limit on open files lowers the connection limit: raise it with ulimit -n or LimitNOFILE',
     )
   served.listeners.add(listener)
-  const close = () => listener.drain().finally(() => served.listeners.delete(listener))
+  // Clients that refuse the certificate send no request that could fail.
+  const check =
+    tls &&
+    status.jobs.start({
+      name: 'certificate-check',
+      failure: 'the TLS certificate has expired, so clients cannot connect',
+      everyMs: limits.failingAfterMs / 6,
+      run() {
+        if (listener.isCertificateExpired) throw new Error(`Renew ${tls.files().certFile}`)
+      },
+    })
+  const close = async () => {
+    await Promise.all([check?.close(), listener.drain().finally(() => served.listeners.delete(listener))])
+  }
   let draining: Promise<void> | undefined
   const drain = () => (draining ??= beforeDrain?.(listener)?.then(close) ?? close())
   return { url: listener.url, port: listener.port, reload: listener.reload, drain }

@@ -35,7 +35,7 @@ const explanations: readonly Explanation[] = [
       'BUCKET_UNREADABLE',
       'BUCKET_UNLISTABLE',
     ],
-    failures: [...storeErrors, 'KEY_MAP_AWAY'],
+    failures: [...storeErrors, 'KEY_MAP_AWAY', 'model-copy'],
   },
   {
     alarms: ['PHOTOS_DAMAGED', 'PARTS_MISSING'],
@@ -51,6 +51,7 @@ const explanations: readonly Explanation[] = [
       'ENOSPC',
       'EDQUOT',
       'ballast',
+      'model-copy',
     ],
   },
   { alarms: ['ZOOKEEPER_AWAY'], failures: ['TREE_AWAY', 'TREE_DAMAGED', 'MODEL_OUTDATED'] },

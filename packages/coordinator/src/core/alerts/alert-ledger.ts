@@ -60,12 +60,14 @@ export class AlertLedger {
     }
   }
 
-  /** For a process that is not the sender: it keeps only the alarms that last, in case it becomes the sender. */
-  leaveToOthers(): void {
-    for (const [key, entry] of this.#entries) {
-      entry.isSent = false
-      if (entry.endsAtMs !== undefined) this.#entries.delete(key)
-    }
+  /**
+   * For a process that is not the sender. It keeps the alarms that last, in case it becomes the sender. Returns the ends that it still
+   * owes, because the sender may never learn that this process has sent their beginning.
+   */
+  leaveToOthers(nowMs: number): AlarmNews {
+    for (const [key, { isSent, endsAtMs }] of this.#entries)
+      if (!isSent && endsAtMs !== undefined) this.#entries.delete(key)
+    return { begun: [], ended: this.due(nowMs).ended }
   }
 
   /** An alarm that has ended before it could be sent is in both lists. */

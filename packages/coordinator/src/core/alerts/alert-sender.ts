@@ -114,8 +114,7 @@ export class AlertSender {
     await this.#saveRecord()
   }
 
-  async #send(ledger: AlertLedger, signal: AbortSignal): Promise<void> {
-    const news = ledger.due(performance.now())
+  async #send(ledger: AlertLedger, signal: AbortSignal, news = ledger.due(performance.now())): Promise<void> {
     if (news.begun.length + news.ended.length === 0) return
     this.#failures++
     await sendWebhook(this.#url, { json: alertBodyOf(news, hostname()), signal })
@@ -156,9 +155,9 @@ export class AlertSender {
     }
     this.#senderSeenAtMs = performance.now()
     if (this.#isUnsaved) await this.#saveRecord((await this.#readRecord()) ?? [])
+    await this.#send(this.#ledger, signal, this.#ledger.leaveToOthers(performance.now()))
     this.#isUnsaved = false
     this.#failures = 0
-    this.#ledger.leaveToOthers()
   }
 
   /** Undefined if the tree does not respond. */

@@ -1,7 +1,6 @@
 // What the core knows about the cluster and about itself, for status routes and metrics.
 import type { QueueFigures, ReplicationQueue, ClusterSnapshot } from '@backpack/cluster-model'
 import type { Secret } from '@backpack/protocol'
-import type { JobStatus } from '@backpack/system'
 import type { AlarmWatch } from '../alarms/alarm-watch.js'
 import { completeSinceOfShards } from '../history/versions/query-complete-since.js'
 import type { NodeFigures } from '../nodes/measurements.js'
@@ -58,6 +57,8 @@ export class ClusterStatus {
   readonly events: Pick<CoreContext['events'], 'push'>
   /** The counts of workers are added here. */
   readonly uploads: CoreContext['uploads']
+  /** Listeners add their checks here. */
+  readonly jobs: CoreContext['jobs']
   readonly #context: StatusContext
   #alerts: AlertSender | undefined
 
@@ -68,6 +69,7 @@ export class ClusterStatus {
     this.queue = context.queue.queue
     this.events = context.events
     this.uploads = context.uploads
+    this.jobs = context.jobs
     this.#context = context
   }
 
@@ -108,10 +110,6 @@ export class ClusterStatus {
       sendsAlerts: alarms.isNotifying && this.#alerts?.isWorkingSender === true,
       clock: alarms.clock.verdict,
     }
-  }
-
-  get failingJobs(): JobStatus[] {
-    return this.#context.jobs.status().filter(({ failing }) => failing)
   }
 
   /** False while there is no cluster at this root. */

@@ -52,3 +52,11 @@ test('an alert fits into a message of ntfy, and has the worst alarm first', () =
   expect(body.begun[0]?.code).toBe('SHARD_AWAY')
   expect(body.begun.length + body.omitted).toBe(201)
 })
+
+test('a process that is no longer the sender still sends the end of what it has sent', () => {
+  const ledger = new AlertLedger(30_000)
+  ledger.note({ begun: [down('1'), down('2'), down('3')], ended: [] }, 0)
+  ledger.noteSent({ begun: [down('1')], ended: [] })
+  ledger.note({ begun: [], ended: [down('1'), down('2')] }, 1)
+  expect(ledger.leaveToOthers(1)).toEqual({ begun: [], ended: [down('1')] })
+})
