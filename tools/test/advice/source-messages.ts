@@ -36,7 +36,13 @@ export function readDeclarations(): Map<string, Declaration> {
       ),
     )
     .filter((file) => /(?<!\.d)\.tsx?$/.test(file))
-  return new Map(files.flatMap((file) => declarationsIn(file, readFileSync(join(packages, file), 'utf8'))))
+  const all = new Map(
+    files.flatMap((file) => declarationsIn(file, readFileSync(join(packages, file), 'utf8'))),
+  )
+  // Most names are those of local variables.
+  return new Map(
+    [...all].map(([id, { texts, uses }]) => [id, { texts, uses: uses.filter((used) => all.has(used)) }]),
+  )
 }
 
 /** The ids of `roots`, and of everything that they use. */
@@ -46,7 +52,7 @@ export function reachableFrom(
 ): Set<string> {
   const ids = new Set(roots)
   for (const id of ids) {
-    for (const used of declarations.get(id)?.uses ?? []) if (declarations.has(used)) ids.add(used)
+    for (const used of declarations.get(id)?.uses ?? []) ids.add(used)
   }
   return ids
 }
