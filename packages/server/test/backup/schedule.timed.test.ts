@@ -32,7 +32,7 @@ test('a server backs up when a night was missed, verifies, and refuses a target 
     /^Backups .*backup: last backup \d+ s ago, verified .* 1 generation, scheduled daily$/m,
   )
   await server.stop()
-  expect(await status(await machine.restore())).toContain('Backups\n  none recorded')
+  expect(await status(await machine.restore())).toContain('Backups  none recorded')
 
   await ageRecords(machine, 7)
   const mount = unmount(target)
