@@ -39,7 +39,7 @@ test('a server backs up when a night was missed, verifies, and refuses a target 
   server = await start()
   await server.command.printed(/Backup: .* is empty, but should have an earlier backup/)
   await server.command.printed(/Problem: The last successful backup to the target of --backup-to is of/)
-  expect(await status(directory)).toMatch(/Failing jobs\n {2}backup of the coordinator/)
+  await expect.poll(() => status(directory)).toMatch(/The backup to \S+ failed at/)
   await server.stop()
   expect(readdirSync(target)).toEqual([])
 
