@@ -59,17 +59,18 @@ function stagesOf(mode: string): TestUserConfig[] {
     const testTimeout = 30 * minuteMs
     const releaseCounts = { ...fixedSeed, BACKPACK_FAULTS_RELEASE: '1' }
     const histories = 'test-cluster/test/consistency'
+    const timed = `${tests}/*.timed.release.test.ts`
     return [
       {
         name: 'release',
         include: [`${tests}/*.release.test.ts`],
-        exclude: [...defaultExclude, `${histories}/**`],
+        exclude: [...defaultExclude, `${histories}/**`, timed],
         env: releaseCounts,
         testTimeout,
       },
       {
         name: 'histories',
-        include: [`${histories}/*history.timed.test.ts`, `${histories}/**/*.release.test.ts`],
+        include: [`${histories}/*history.timed.test.ts`, `${histories}/**/*.release.test.ts`, timed],
         env: releaseCounts,
         maxWorkers: 1,
         testTimeout,

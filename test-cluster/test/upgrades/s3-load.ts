@@ -1,4 +1,5 @@
 // S3 requests of every kind to a cluster whose daemons are being replaced, and a record of what they must leave behind.
+import { setTimeout as sleep } from 'node:timers/promises'
 import { setTimeout } from 'node:timers/promises'
 import { expect } from 'vitest'
 import type { HttpRequest } from '../../src/cluster/cluster-client.js'
@@ -8,6 +9,8 @@ import { until } from '../../src/helpers/until.js'
 const retryMs = 100
 const triesMax = 600
 const roundsMsMax = 300_000
+/** An unbounded rate would take the CPU from the daemons that are starting. */
+const roundMsMin = 500
 const firstPart = 'p'.repeat(5 * 2 ** 20)
 
 type Sent = Pick<HttpRequest, 'body' | 'headers'>
@@ -58,7 +61,7 @@ export class Load {
   async during(work: (moreRounds: () => Promise<void>) => Promise<void>): Promise<void> {
     let isLoading = true
     const loading = (async () => {
-      while (isLoading) await this.round()
+      while (isLoading) await Promise.all([this.round(), sleep(roundMsMin)])
     })()
     // A failure is reported by the next call of moreRounds(), or at the end.
     loading.catch(() => undefined)

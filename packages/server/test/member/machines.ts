@@ -112,7 +112,8 @@ export class TestMachine {
   async untilHealthy(): Promise<void> {
     const problems = async () =>
       (await this.alarms()).filter((alarm) => !/^(COPIES_TOGETHER|SINGLE_MACHINE)/.test(alarm))
-    await expect.poll(problems).toEqual([])
+    // Each attempt runs a command, which takes the CPU from the servers.
+    await expect.poll(problems, { interval: 500 }).toEqual([])
     await this.server!.coordinator.whenReady()
   }
 
