@@ -14,6 +14,8 @@ const notQuick = [...defaultExclude, '**/*.{slow,timed,release}.test.ts']
 /** Tests wait for servers more than they compute, so it takes this many files to keep two cores busy. */
 const sharingWorkers = 5
 const overloadedWorkers = 8
+/** The seeds of the model tests mostly wait, so the long forms divide them among this many processes. */
+const modelShares = Math.min(6, process.env['BACKPACK_MODEL_SEEDS']?.split(',').length ?? Infinity)
 const fixedSeed = { BACKPACK_TEST_SEED: process.env['BACKPACK_TEST_SEED'] ?? '1' }
 
 /** The mutation tests use these settings too. Timeouts only end tests that hang. */
@@ -45,14 +47,27 @@ export default defineConfig(({ mode }) => ({
 
 function stagesOf(mode: string): TestUserConfig[] {
   if (mode === 'faults') {
+    const models = `${tests}/faults/owner/*.test.ts`
+    const long = {
+      env: { BACKPACK_FAULTS_FULL: '1' },
+      testTimeout: 120 * minuteMs,
+      hookTimeout: 10 * minuteMs,
+    }
     return [
       {
+        ...long,
         name: 'faults',
         include: [`${tests}/faults/**/*.test.ts`, ...filesWithLongCounts()],
-        env: { BACKPACK_FAULTS_FULL: '1' },
-        testTimeout: 120 * minuteMs,
-        hookTimeout: 10 * minuteMs,
+        exclude: [...defaultExclude, models],
       },
+      ...Array.from({ length: modelShares }, (_, share) => ({
+        ...long,
+        name: `models-${share + 1}`,
+        include: [models],
+        env: { ...long.env, BACKPACK_MODEL_SHARE: `${share}/${modelShares}` },
+        maxWorkers: modelShares,
+        sequence: { groupOrder: 2 },
+      })),
     ]
   }
   if (mode === 'release') {

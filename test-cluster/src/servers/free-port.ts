@@ -22,6 +22,16 @@ export async function freePort(): Promise<number> {
   throw new Error(`Somebody listens on each port from ${firstPort} to ${firstPort + ports - 1}`)
 }
 
+/** The first of `count` consecutive free ports. */
+export async function freePorts(count: number): Promise<number> {
+  let first = await freePort()
+  for (let found = 1; found < count; found++) {
+    const port = await freePort()
+    if (port !== first + found) [first, found] = [port, 0]
+  }
+  return first
+}
+
 async function isFree(port: number): Promise<boolean> {
   const server = createServer()
   try {

@@ -3,7 +3,7 @@ import { openTree, readCluster, readModelNodes } from '@backpack/cluster-model'
 import { Secret } from '@backpack/protocol'
 import { silentLog } from '@backpack/system'
 import { runHosted } from '@backpack/test-cluster/command-host'
-import { freePort } from '@backpack/test-cluster/servers/free-port'
+import { freePorts } from '@backpack/test-cluster/servers/free-port'
 import type { sharedServers } from '@backpack/test-cluster/shared-servers'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { randomUUID } from 'node:crypto'
@@ -124,13 +124,4 @@ export class TestMachine {
   async untilOnDisk(names: readonly string[], disk = this.disk): Promise<void> {
     await expect.poll(() => keysOnDisk(disk)).toEqual(names)
   }
-}
-
-export async function freePorts(count: number): Promise<number> {
-  let first = await freePort()
-  for (let found = 1; found < count; found++) {
-    const port = await freePort()
-    if (port !== first + found) [first, found] = [port, 0]
-  }
-  return first
 }

@@ -24,6 +24,11 @@ export class Application {
     this.#site = site
   }
 
+  /** How many requests it has received, including those that it has refused. */
+  get attempts(): number {
+    return this.#receiver?.attempts ?? 0
+  }
+
   get #messages() {
     return this.#receiver?.messages ?? []
   }

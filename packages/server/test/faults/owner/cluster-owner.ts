@@ -1,14 +1,18 @@
 // The steps of the cluster's model test: faults that last until a later step ends them, and the owner's commands in between.
-import { type Machine, machinesOf, openTree, readCluster } from '@backpack/cluster-model'
+import { type Machine, machinesOf, openTree, readCluster, treePaths } from '@backpack/cluster-model'
 import { runHosted } from '@backpack/test-cluster/command-host'
+import type { CommandResult } from '@backpack/test-cluster/run-command'
 import type { SeededRandom } from '@backpack/test-cluster/seeded-random'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { cpSync, existsSync, mkdirSync, renameSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
-import { expect } from 'vitest'
-import { key, started } from '../../start/started.js'
+import { expect, vi } from 'vitest'
+import { s3Client } from '../../start/s3-client.js'
+import { clusterOutages, findWrongReadiness } from './cluster-outages.js'
 import { type Bodies, ClusterPhotos, names, send } from './cluster-photos.js'
-import { MemberProcess, type Places } from './member-process.js'
+import { key, MemberProcess, type Places } from './member-process.js'
+import { fillSpool, tryRequests } from './outages.js'
+import { eventually, type FindFault } from './violation.js'
 
 interface Fault {
   readonly machine: MemberProcess
@@ -20,6 +24,8 @@ type Choice = [weight: number, run: () => unknown]
 
 const faultsMax = 3
 const shardsMax = 3
+/** Long enough for an alert, or for a machine to step back, with the shortened limits. */
+const observedMs = 20_000
 const healing = { interval: 1_000, timeout: 120_000 }
 /** How `machine remove` says that changes are lost, and not merely that they may be. */
 const namesLoss = /has changes that no other copy has/
@@ -57,6 +63,8 @@ export class ClusterOwner {
     await this.#replaceWiped()
     await this.write()
     await this.#read()
+    // Not after every step, because the next fault must also come before the cluster has noticed this one.
+    if (random.chance(0.3)) await this.#checkRequests()
     if (random.chance(0.4)) return
     await this.#command(random.pick(this.#running))
     await this.#read()
@@ -85,13 +93,54 @@ export class ClusterOwner {
     await Promise.all(writes)
   }
 
+  async checkStatus(): Promise<CommandResult[]> {
+    const results: CommandResult[] = []
+    for (const machine of this.#running) results.push(await machine.admin('status', '--check'))
+    return results
+  }
+
+  /** For a healthy cluster. Clients keep using the other machine, and no alert may be sent. */
+  async stopAsPlanned(): Promise<void> {
+    const machine = this.#random.pick(this.#machines)
+    note(`${machine.name} stops as planned`)
+    await machine.stop('SIGTERM')
+    await observe(() => findWrongReadiness(this.#running, this.#running))
+    await machine.start()
+    await this.heal()
+    this.#places.monitor.requireNoAlert()
+    await this.#places.monitor.requireAllClear()
+  }
+
+  /** For a healthy cluster of two machines, in which no other alarm can hide a missing one. */
+  async playOutage(name: string): Promise<void> {
+    const { monitor } = this.#places
+    const sender = await this.#findSender()
+    const follower = this.#machines.find((machine) => machine !== sender)!
+    const [victim, other] = this.#random.chance(0.75) ? [follower, sender] : [sender, follower]
+    note(`The outage ${name} begins on ${victim.name}, while ${sender.name} sends the alerts`)
+    const scene = { sender, victim, other, disksOfVictim: await this.#disksOf(victim) }
+    const { attempt, end, faultless } = await clusterOutages[name]!(scene)
+    await eventually(async () => ((await attempt()) ? undefined : `Test: ${name} has no effect`))
+    note(`Fails: ${await monitor.requireTold(attempt)}. Alerts: ${monitor.unresolved.join()}`)
+    if (faultless) await eventually(() => findWrongReadiness(this.#running, [faultless]))
+    else await observe(() => findWrongReadiness(this.#running, []))
+    note('The outage ends')
+    await end()
+    // A proxy sends no request to a machine that is not ready, so it must return without one.
+    for (const machine of this.#machines)
+      await eventually(async () =>
+        (await machine.isReady()) ? undefined : `Readiness: ${machine.name} does not return`,
+      )
+    await monitor.requireAllClear(attempt)
+  }
+
   /** Ends all faults. The cluster must then recover without its owner. */
   async heal(): Promise<void> {
     for (const fault of this.#faults) await this.#end(fault)
     await expect.poll(() => this.#replaceWiped(), healing).toBe(0)
     for (const machine of this.#machines) {
       const unhealed = async () => {
-        const { alarms } = JSON.parse((await machine.run('status', '--json')).stdout) as {
+        const { alarms } = JSON.parse((await machine.admin('status', '--json')).stdout) as {
           alarms: { code: string }[]
         }
         return alarms.filter(({ code }) => /^(COPY_OUTDATED|NODE_)/.test(code))
@@ -113,6 +162,28 @@ export class ClusterOwner {
   /** What the machines have printed since their last start. */
   describe(): string {
     return this.#machines.map(({ name, output }) => `${name}:\n${output.slice(-6_000)}`).join('\n')
+  }
+
+  /** Whichever faults overlap, requests must succeed, or the owner must be told. */
+  async #checkRequests(): Promise<void> {
+    const { monitor } = this.#places
+    const running = this.#running
+    const failure = await monitor.requireTold(async () =>
+      (await Promise.all(running.map(tryRequests))).find(Boolean),
+    )
+    if (failure !== undefined) note(`Fails: ${failure}. Alerts: ${monitor.unresolved.join()}`)
+    const faulty = [...this.#faults.map(({ machine }) => machine), ...this.#wiped.values()]
+    const faultless = running.filter((machine) => machine.cuts.size === 0 && !faulty.includes(machine))
+    await eventually(() => findWrongReadiness(running, faultless))
+  }
+
+  async #findSender(): Promise<MemberProcess> {
+    await using tree = await this.#openTree()
+    const find = async () => {
+      const holder = (await tree.get(treePaths.alertSender))?.data.toString()
+      return this.#machines.find(({ pid }) => holder?.endsWith(`:${pid}`))
+    }
+    return await vi.waitUntil(find, healing)
   }
 
   async #read(): Promise<void> {
@@ -161,6 +232,7 @@ export class ClusterOwner {
       [2, cut(other.name)],
       [2, cut(other.name, other)],
       [1, cut('ZooKeeper')],
+      [1, () => begin('has a full spool', () => undefined, fillSpool(machine))],
     ])
     const kept = random.between(1, faultsMax)
     while (this.#faults.length > kept || this.#running.length === 0) await this.#end(this.#faults[0]!)
@@ -247,13 +319,17 @@ export class ClusterOwner {
     if (code !== 0) return code
     const directory = join(temporaryDirectory(), 'restored')
     expect(await runHosted('backpack', ['restore', target, directory])).toMatchObject({ code: 0 })
-    const server = await started({ directory, accessKey: key.accessKeyId, secretKey: key.secretAccessKey })
+    const { build } = this.#places
+    const { url, error } = await build.order({
+      start: { directory, accessKey: key.accessKeyId, secretKey: key.secretAccessKey },
+    })
+    expect(error).toBeUndefined()
     const { mayBeStale } = this.photos
     this.photos.mayBeStale = false
-    if (!(await this.photos.check(server, `The backup of ${machine.name}`)))
+    if (!(await this.photos.check(s3Client(url!, key), `The backup of ${machine.name}`)))
       this.#report(`The restored backup of ${machine.name} fails requests`)
     this.photos.mayBeStale = mayBeStale
-    await server.close()
+    await build.order({ stop: true })
     return code
   }
 
@@ -288,8 +364,12 @@ export class ClusterOwner {
     this.#marks = []
   }
 
+  #openTree() {
+    return openTree({ zookeeper: this.#places.zookeeper, root: '/backpack' })
+  }
+
   async #snapshot() {
-    await using tree = await openTree({ zookeeper: this.#places.zookeeper, root: '/backpack' })
+    await using tree = await this.#openTree()
     return await readCluster(tree)
   }
 
@@ -314,8 +394,17 @@ export class ClusterOwner {
   }
 }
 
+/** Keeps checking for a while, because a machine may do the wrong thing only after it has noticed its fault. */
+async function observe(findFault: FindFault): Promise<void> {
+  const untilMs = performance.now() + observedMs
+  await eventually(
+    async () =>
+      (await findFault()) ?? (performance.now() < untilMs ? 'Test: too little patience' : undefined),
+  )
+}
+
 async function run(machine: MemberProcess, ...words: string[]) {
-  const { code, stdout, stderr } = await machine.run(...words)
+  const { code, stdout, stderr } = await machine.admin(...words)
   note(`${machine.name}: backpack ${words.join(' ')} exits with ${code} ${stderr.trim()}`)
   return { code, output: stdout + stderr }
 }

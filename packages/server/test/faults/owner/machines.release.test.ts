@@ -1,30 +1,41 @@
 // The model test for a cluster: requests, overlapping faults and commands in generated orders. A request may fail and a command may
-// refuse, but no answer may be stale, and nothing may be lost unless the owner was told.
+// refuse, but no answer may be stale, and nothing may be lost unless the owner was told. The owner must also be told of whatever
+// keeps failing, and the readiness of the machines must lead clients to one that works.
 // @module-tag flock
 // @module-tag redis
 // @module-tag zookeeper
 import { faultCount } from '@backpack/test-cluster/fault-count'
 import { SeededRandom } from '@backpack/test-cluster/seeded-random'
-import { expect, onTestFailed, test } from 'vitest'
+import { afterAll, expect, onTestFailed, test } from 'vitest'
+import { clusterOutages } from './cluster-outages.js'
 import { ClusterOwner } from './cluster-owner.js'
 import { startPlaces } from './member-process.js'
+import { Monitor } from './monitor.js'
+import { seedsToPlay } from './seeds.js'
+import { Build } from './site.js'
 
 const stepCount = 10
-const first = Number(process.env['BACKPACK_TEST_SEED'] ?? 1)
-const seeds =
-  process.env['BACKPACK_MODEL_SEEDS']?.split(',').map(Number) ??
-  Array.from({ length: faultCount('sequences', { short: 4, full: 40 }) }, (_, at) => first + at)
+const seeds = seedsToPlay(faultCount('sequences', { short: 5, full: 40 }))
+const outageNames = Object.keys(clusterOutages)
+const build = new Build()
+
+afterAll(() => build.kill())
 
 test.each(seeds)(
-  'the machines of seed %i give no stale answer, and they and their backups end with every photo',
+  'the machines of seed %i give no stale answer, report what fails, and end with every photo',
   async (seed) => {
     console.log(`Seed ${seed}`)
-    const owner = new ClusterOwner(await startPlaces(), new SeededRandom(Math.imul(seed, 0x9e3779b1)))
+    const random = new SeededRandom(Math.imul(seed, 0x9e3779b1))
+    const monitor = await Monitor.start(() => owner.checkStatus(), { hasHeartbeat: seed % 2 === 0 })
+    const owner: ClusterOwner = new ClusterOwner({ ...(await startPlaces()), monitor, build }, random)
     onTestFailed(() => console.log(owner.describe()))
     await owner.join()
     await owner.join()
     await owner.heal()
     await owner.write()
+    await monitor.requireAllClear()
+    if (seed % 3 === 0) await owner.stopAsPlanned()
+    await owner.playOutage(outageNames[(seed - 1) % outageNames.length]!)
     for (let step = 0; step < stepCount; step++) await owner.step()
     await owner.finish()
     console.log('Answered:', owner.photos.answered)

@@ -8,15 +8,18 @@ import {
   type RunningCommand,
   startCommand,
 } from '@backpack/test-cluster/run-command'
+import { freePorts } from '@backpack/test-cluster/servers/free-port'
 import { RedisProcess } from '@backpack/test-cluster/servers/redis-process'
 import { emptyZooKeeper } from '@backpack/test-cluster/shared-servers'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
-import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { onTestFinished } from 'vitest'
-import { freePorts, secret } from '../../member/machines.js'
 import { s3Client } from '../../start/s3-client.js'
-import { key, keyVariables } from '../../start/started.js'
+import { send } from './cluster-photos.js'
+import type { Monitor } from './monitor.js'
+import type { Server } from './outages.js'
+import type { Build } from './site.js'
 
 /** What a machine leaves to the one that replaces it. */
 interface Place {
@@ -28,6 +31,8 @@ interface Place {
 export interface Places {
   readonly zookeeper: string
   readonly places: readonly Place[]
+  readonly monitor: Monitor
+  readonly build: Build
 }
 
 /** A store takes the lowest free port, so this is enough for three shards and a disk that is being replaced. */
@@ -36,9 +41,12 @@ const preload = new URL(
   '../../../../../test-cluster/test/consistency/harness/daemon-preload.mjs',
   import.meta.url,
 )
-const limits = { sizesEveryMs: 200, knownPlaceMs: 500 }
+const serverPreload = new URL('server-preload.mjs', import.meta.url)
+const secret = 'the secret of the whole cluster, 0123456789'
+export const key = { accessKeyId: 'app', secretAccessKey: 'the secret of the app' }
+const keyVariables = { BACKPACK_ACCESS_KEY: key.accessKeyId, BACKPACK_SECRET_KEY: key.secretAccessKey }
 
-export async function startPlaces(): Promise<Places> {
+export async function startPlaces(): Promise<Pick<Places, 'zookeeper' | 'places'>> {
   const places: Place[] = []
   for (const name of ['one', 'two', 'three']) {
     const redis = await RedisProcess.start()
@@ -48,7 +56,7 @@ export async function startPlaces(): Promise<Places> {
   return { zookeeper: (await emptyZooKeeper()).connectString, places }
 }
 
-export class MemberProcess {
+export class MemberProcess implements Server {
   readonly root = temporaryDirectory()
   readonly directory = join(this.root, 'data')
   readonly place: Place
@@ -57,23 +65,29 @@ export class MemberProcess {
   readonly cuts = new Set<string>()
   readonly #links = new Map<string, PartitionProxy[]>()
   readonly #startWords: string[] = []
-  readonly #env = { NODE_OPTIONS: `--import=${preload.href}`, BACKPACK_TEST_SETTINGS: this.root }
+  readonly #env = {
+    NODE_OPTIONS: `--import=${preload.href} --import=${serverPreload.href}`,
+    BACKPACK_TEST_SETTINGS: this.root,
+  }
+  readonly #proxyPorts: Record<number, number> = {}
+  readonly #command: string
+  #clockOffsetMs = 0
   #process: RunningCommand | undefined
   #url = ''
-  #disks = 0
+  #directories = 0
 
-  private constructor(place: Place) {
+  private constructor(place: Place, command: string) {
+    this.#command = command
     this.place = place
   }
 
   /** It is not started yet. */
-  static async create({ zookeeper, places }: Places, place: Place): Promise<MemberProcess> {
-    const machine = new MemberProcess(place)
-    const proxyPorts: Record<number, number> = {}
+  static async create({ zookeeper, places, monitor, build }: Places, place: Place): Promise<MemberProcess> {
+    const machine = new MemberProcess(place, build.command)
     for (const { name, storePort, redis } of places.filter((other) => other !== place))
       for (const port of [redis.port, ...Array.from({ length: storePortCount }, (_, at) => storePort + at)])
-        proxyPorts[port] = portOf(await machine.#addLink(name, port))
-    writeFileSync(`${machine.directory}.json`, JSON.stringify({ clockOffsetMs: 0, proxyPorts, limits }))
+        machine.#proxyPorts[port] = portOf(await machine.#addLink(name, port))
+    machine.setClock(0)
     const secretFile = join(machine.root, 'secret')
     writeFileSync(secretFile, secret, { mode: 0o600 })
     machine.#startWords.push(
@@ -81,6 +95,8 @@ export class MemberProcess {
       ...['--advertise', '127.0.0.1', '--store-port', String(place.storePort)],
       ...['--zookeeper', await machine.#addLink('ZooKeeper', portOf(zookeeper)), '--root', '/backpack'],
       ...['--redis', places.map(({ redis }) => redis.address).join()],
+      ...['--alert-url', monitor.alertUrl],
+      ...(monitor.heartbeatUrl === undefined ? [] : ['--heartbeat-url', monitor.heartbeatUrl]),
     )
     return machine
   }
@@ -97,8 +113,25 @@ export class MemberProcess {
     return `${this.#process?.stdout}${this.#process?.stderr}`
   }
 
+  get pid(): number | undefined {
+    return this.#process?.pid
+  }
+
+  request(method: string, path: string, body?: string) {
+    return send(this.client, path, { method, body: body ?? null })
+  }
+
+  /** Asks without a key, as a proxy does. */
+  async isReady(): Promise<boolean> {
+    return (await send(s3Client(this.#url), '/-/ready')).status === 200
+  }
+
   newDisk(): string {
-    const path = join(this.root, `disk-${++this.#disks}`)
+    return this.newDirectory('disk')
+  }
+
+  newDirectory(kind: string): string {
+    const path = join(this.root, `${kind}-${++this.#directories}`)
     mkdirSync(path)
     return path
   }
@@ -108,7 +141,7 @@ export class MemberProcess {
     this.setLink('ZooKeeper', 'none')
     if (!this.place.redis.running) await this.place.redis.restart()
     const env = { ...keyVariables, ...this.#env }
-    this.#process = startCommand('backpack', [...this.#startWords, ...options], { env })
+    this.#process = startCommand(this.#command, [...this.#startWords, ...options], { env })
     this.#url = (await this.#process.printed(/Serving \S+ at (\S+)\s/))[1]!
     this.state = 'running'
   }
@@ -116,13 +149,26 @@ export class MemberProcess {
   /** For a start that must be refused. */
   tryStart(): Promise<CommandResult> {
     this.setLink('ZooKeeper', 'none')
-    return runCommand('backpack', this.#startWords, { env: keyVariables })
+    return runCommand(this.#command, this.#startWords, { env: keyVariables })
   }
 
   async stop(signal: 'SIGTERM' | 'SIGKILL'): Promise<void> {
     this.#process?.kill(signal)
     await this.#process?.ended()
     this.state = 'off'
+  }
+
+  async restart(...options: string[]): Promise<void> {
+    await this.stop('SIGTERM')
+    await this.start(...options)
+  }
+
+  setClock(clockOffsetMs: number): void {
+    const path = `${this.directory}.json`
+    this.#clockOffsetMs = clockOffsetMs
+    // The process watches this file, and must not find it half written.
+    writeFileSync(`${path}.new`, JSON.stringify({ clockOffsetMs, proxyPorts: this.#proxyPorts }))
+    renameSync(`${path}.new`, path)
   }
 
   setPaused(isPaused: boolean): void {
@@ -136,9 +182,15 @@ export class MemberProcess {
     else this.cuts.add(to)
   }
 
-  run(...words: string[]): Promise<CommandResult> {
+  admin(...words: string[]): Promise<CommandResult> {
     const file = words.includes(this.directory) ? [] : ['--file', this.directory]
-    return runHosted('backpack', [...words, ...file], this.cuts.size === 0 ? {} : { env: this.#env })
+    // The address of ZooKeeper is that of a proxy anyway. Only for the other links does a command need a process with the preload.
+    const needsPreload = [...this.cuts].some((to) => to !== 'ZooKeeper')
+    return runHosted(
+      this.#command,
+      [...words, ...file],
+      needsPreload ? { env: this.#env } : { clockAheadMs: this.#clockOffsetMs },
+    )
   }
 
   /** Whether a volume on one of its present or former disks has these bytes. */

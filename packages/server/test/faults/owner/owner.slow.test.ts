@@ -1,20 +1,17 @@
 // The model test of an owner's years: uploads, accidents and commands in generated orders. CONTRIBUTING.md says how to repeat a failure.
 import { faultCount, fullFaults } from '@backpack/test-cluster/fault-count'
-import { join } from 'node:path'
 import { afterAll, expect, test } from 'vitest'
 import { play } from './play.js'
+import { firstSeed, seedsToPlay } from './seeds.js'
 import { generate, shrink } from './sequences.js'
 import { Build } from './site.js'
 
-const { BACKPACK_TEST_SEED, BACKPACK_MODEL_BUILD, BACKPACK_MODEL_SEEDS, BACKPACK_MODEL_SHRINK_MS } =
-  process.env
-const build = new Build(BACKPACK_MODEL_BUILD ?? join(import.meta.dirname, '../../../../..'))
-const firstSeed = Number(BACKPACK_TEST_SEED ?? 1)
+const { BACKPACK_MODEL_SHRINK_MS } = process.env
+const build = new Build()
 const count = faultCount('consecutive seeds', { short: 7, full: 200 })
-const consecutiveSeeds = Array.from({ length: count }, (_, at) => firstSeed + at)
 /** Only multiples of 11 set an origin, and only multiples of 13 a target for events. */
 const furtherSeeds = fullFaults ? [] : [11 * firstSeed, 13 * firstSeed]
-const seeds = BACKPACK_MODEL_SEEDS?.split(',').map(Number) ?? [...consecutiveSeeds, ...furtherSeeds]
+const seeds = seedsToPlay(count, furtherSeeds)
 
 afterAll(() => build.kill())
 

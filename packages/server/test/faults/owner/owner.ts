@@ -1,9 +1,12 @@
 // The steps of a sequence. Each does what an owner or an accident would do, and tells the reference.
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { Application } from './application.js'
+import { contentOf, versionsIn } from './disk-contents.js'
 import { Reference } from './reference.js'
+import { restoreServer, tryDrill } from './restores.js'
 import type { Sequence, StepName } from './sequences.js'
-import { contentOf, type Disk, type Site, versionsIn } from './site.js'
+import type { Disk, Site } from './site.js'
+import { Violation } from './violation.js'
 
 export const keys = ['a', 'b', 'c', 'd', 'e', 'f']
 /** Objects that never change. With them, a loss is too small for the protection against mass deletions. */
@@ -11,9 +14,6 @@ const otherKeys = Array.from({ length: 30 }, (_, at) => `other-${at}`)
 
 /** What a step was allowed to destroy. */
 export type Permission = 'anything' | 'trash' | void
-
-/** The message begins with the rule that was broken. */
-export class Violation extends Error {}
 
 function pick<Item>(items: readonly Item[], choice: number): Item | undefined {
   return items[choice % items.length]
@@ -236,17 +236,22 @@ export class Owner implements Record<StepName, (choice: number) => Promise<Permi
   }
 
   /** The machine is lost with all disks. */
-  async restore(): Promise<Permission> {
+  async restore(choice: number): Promise<Permission> {
     const { site } = this
     const target = this.usedTargets.at(-1) ?? ''
     if (!site.currentTargets.includes(target)) return
     await this.#stopWithWaitingEvent()
-    const directory = site.newDirectory('data')
-    const { code } = await site.run('restore', target, directory, '--skip-damaged')
-    if (code !== 0 && code !== 3) throw new Violation('Recovery: the backup cannot be restored')
+    const directory = await restoreServer(site, target, choice)
     site.targets.push(site.newDirectory('backup'), site.newDirectory('backup'))
     await this.#moveTo(directory)
     return 'anything'
+  }
+
+  async drill(choice: number) {
+    const { site, application } = this
+    const target = this.usedTargets.at(-1)
+    if (target !== undefined)
+      await tryDrill(site, application, await restoreServer(site, target, choice, '--drill'))
   }
 
   /** The machine is lost with all disks but one of each shard. */
@@ -390,6 +395,7 @@ export class Owner implements Record<StepName, (choice: number) => Promise<Permi
   async #moveTo(directory: string): Promise<void> {
     this.#oldDirectory = this.site.directory
     this.site.directory = directory
+    this.site.monitor.forgetAlerts()
     this.backedUpAtMs.clear()
     await this.application.followMove()
     await this.site.readDisks()

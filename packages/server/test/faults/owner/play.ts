@@ -1,15 +1,15 @@
-// Plays a sequence, and checks the five rules: no last copy is removed, recovery brings back what exists, erasure happens, a server that is
-// not safe is not called safe, and no event is missed.
+// Plays a sequence, and checks the six rules: no last copy is removed, recovery brings back what exists, erasure happens, a server that is
+// not safe is not called safe, no event is missed, and the owner is told of what keeps failing and of nothing else.
 import { mkdtempSync, realpathSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { setTimeout as sleep } from 'node:timers/promises'
-import { keys, Owner, type Permission, Violation } from './owner.js'
-import type { Sequence } from './sequences.js'
-import { type Build, dayMs, Site, versionsIn } from './site.js'
-
-/** For what happens in the background. Only a failure takes this long. */
-const patienceMs = Number(process.env['BACKPACK_MODEL_PATIENCE_MS'] ?? 60_000)
+import { versionsIn } from './disk-contents.js'
+import { Monitor } from './monitor.js'
+import { NotPrepared, type OutageName, outages, tryRequest, tryRequests } from './outages.js'
+import { keys, Owner, type Permission } from './owner.js'
+import { harmlessSteps, type Sequence } from './sequences.js'
+import { type Build, dayMs, Site } from './site.js'
+import { eventually, Violation } from './violation.js'
 
 export interface Failure {
   readonly message: string
@@ -18,17 +18,27 @@ export interface Failure {
 
 export async function play(build: Build, sequence: Sequence): Promise<Failure | undefined> {
   const root = realpathSync(mkdtempSync(join(tmpdir(), 'backpack-model-')))
-  const site = new Site(build, root)
+  const monitor = await Monitor.start(async () => [await site.admin('status', '--check')], sequence)
+  const site: Site = new Site(build, root, monitor)
+  const { steps, outage } = sequence
+  let isHealthy = true
   const owner = new Owner(site)
   try {
     await owner.begin(sequence)
-    for (const { name, choice } of sequence.steps) {
+    for (const [at, { name, choice }] of [...steps, { name: 'status', choice: 0 } as const].entries()) {
+      if (at === Math.min(outage.afterSteps, steps.length))
+        await keepingLastCopies(owner, () => playOutage(site, outage.name, isHealthy))
+      isHealthy &&= harmlessSteps.has(name)
       await keepingLastCopies(owner, () => owner[name](choice))
-      if (name === 'status') await checkWarnings(owner)
+      if (isHealthy) monitor.requireNoAlert()
+      if (name !== 'status') continue
+      await checkWarnings(owner)
+      await checkRequests(site)
     }
-    await checkWarnings(owner)
     await checkRecovery(owner)
     await checkEvents(owner)
+    // The next check allows two seconds for erasing what was deleted long before, so an alert about lateness is then true.
+    if (isHealthy) monitor.requireNoAlert()
     await checkErasure(owner)
     return undefined
   } catch (error) {
@@ -60,15 +70,34 @@ async function keepingLastCopies(owner: Owner, step: () => Promise<Permission>):
       throw new Violation(`Trash: version ${id} of ${reference.keyOf[id]} is gone within its retention`)
 }
 
-/** `findFault` returns the message of a violation. */
-async function eventually(findFault: () => Promise<string | undefined> | string | undefined): Promise<void> {
-  const deadlineMs = performance.now() + patienceMs
-  for (let pauseMs = 100; ; pauseMs = Math.min(2 * pauseMs, 1_000)) {
-    const fault = await findFault()
-    if (fault === undefined) return
-    if (performance.now() > deadlineMs) throw new Violation(fault)
-    await sleep(pauseMs)
+async function playOutage(site: Site, name: OutageName, isHealthy: boolean): Promise<void> {
+  const { monitor } = site
+  if (!(await site.start())) return
+  if (isHealthy) monitor.requireNoAlert()
+  site.note(`# The outage ${name} begins`)
+  try {
+    const { attempt, end } = await outages[name](
+      site,
+      site.disks.map(({ place }) => place),
+    )
+    if (isHealthy)
+      await eventually(async () => ((await attempt()) ? undefined : `Test: ${name} has no effect`))
+    await monitor.requireTold(attempt)
+    site.note(`# The outage ends. Alerts: ${monitor.unresolved.join()}`)
+    await end()
+    if (isHealthy) await monitor.requireAllClear(attempt)
+  } catch (error) {
+    if (isHealthy || !(error instanceof NotPrepared)) throw error
   }
+}
+
+/** Whichever accidents have happened, requests must succeed, or the owner must be told. */
+async function checkRequests(site: Site): Promise<void> {
+  if (site.url === undefined) return
+  await site.monitor.requireTold(async () => {
+    const reads = keys.map((key) => tryRequest(site, 'GET', `/photos/${key}`))
+    return (await Promise.all([tryRequests(site), ...reads])).find(Boolean)
+  })
 }
 
 async function checkWarnings({ site, backedUpAtMs }: Owner): Promise<void> {

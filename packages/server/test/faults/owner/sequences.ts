@@ -1,5 +1,6 @@
 // Generates the steps of an owner's years from a seed, and shrinks a sequence that fails. Every step can follow every other.
 import { SeededRandom } from '@backpack/test-cluster/seeded-random'
+import { type OutageName, outages } from './outages.js'
 
 /** What happens on every day. Each sequence has uploads, and some of the others. */
 const routines = ['put', 'delete', 'backup', 'compact'] as const
@@ -24,7 +25,34 @@ const moves = ['origin', 'origin'] as const
 /** Every thirteenth sequence begins with this, and may have it again. */
 const targets = ['notify'] as const
 
-export type StepName = (typeof routines | typeof moves | typeof targets | (typeof groups)[number])[number]
+/** The sequences with a target for events end with these, and so does every seventh. */
+const drills = ['backup', 'drill'] as const
+
+export type StepName = (
+  | typeof drills
+  | typeof routines
+  | typeof moves
+  | typeof targets
+  | (typeof groups)[number]
+)[number]
+
+/** After these steps, a healthy server is still healthy. */
+export const harmlessSteps: ReadonlySet<StepName> = new Set([
+  ...routines,
+  ...drills,
+  ...(['stop', 'mount', 'status', 'forget', 'listTrash', 'emptyTrash', 'retention', 'erased'] as const),
+  ...([
+    'importFiles',
+    'exportFiles',
+    'rewind',
+    'rewindFromBackup',
+    'origin',
+    'grow',
+    'addDisk',
+    'removeDisk',
+    'replace',
+  ] as const),
+])
 
 export interface Step {
   readonly name: StepName
@@ -36,6 +64,8 @@ export interface Sequence {
   readonly copies: number
   readonly shards: number
   readonly steps: readonly Step[]
+  readonly outage: { readonly name: OutageName; readonly afterSteps: number }
+  readonly hasHeartbeat: boolean
 }
 
 export function generate(seed: number): Sequence {
@@ -54,7 +84,14 @@ export function generate(seed: number): Sequence {
   // An accident is of interest if it leaves something: another copy, or at least another shard.
   const copies = events.includes('unmount') || random.chance(events.includes('lose') ? 0.2 : 0.5) ? 2 : 1
   const needsShard = copies === 1 && events.includes('lose')
-  return { copies, shards: needsShard || random.chance(0.25) ? 2 : 1, steps }
+  const shards = needsShard || random.chance(0.25) ? 2 : 1
+  if (seed % 13 === 0 || seed % 7 === 0)
+    steps.push(...drills.map((name) => ({ name, choice: random.between(0, 719) })))
+  // The outages meet each group in turn. Most come first, because the alarm of an earlier accident would hide a missing one.
+  const names = Object.keys(outages) as OutageName[]
+  const name = names[(seed + 7 * Math.floor(seed / groups.length)) % names.length]!
+  const afterSteps = name === 'erasureFails' || random.chance(0.6) ? 0 : random.between(1, steps.length - 1)
+  return { copies, shards, steps, outage: { name, afterSteps }, hasHeartbeat: random.chance(0.5) }
 }
 
 /** Removes steps for as long as the sequence still fails, and time remains. */

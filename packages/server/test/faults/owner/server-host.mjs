@@ -1,8 +1,15 @@
-// Runs startBackpack() of a build: `node server-host.mjs URL-OF-server.js`. Each line of standard input is an order, and gets a line in response.
+// Runs startBackpack() of a build: `node server-host.mjs WORKSPACE`. Each line of standard input is an order, and gets a line in response.
+import { join } from 'node:path'
 import { createInterface } from 'node:readline'
+import { pathToFileURL } from 'node:url'
 import '../../../../../test-cluster/src/helpers/shifted-clock.cjs'
+import { shortenLimits } from './server-preload.mjs'
 
-const { startBackpack } = await import(String(process.argv[2]))
+const workspace = String(process.argv[2])
+await shortenLimits(workspace)
+const { startBackpack } = await import(
+  pathToFileURL(join(workspace, 'packages/coordinator/dist/server.js')).href
+)
 let server
 
 for await (const line of createInterface({ input: process.stdin })) {

@@ -1,18 +1,11 @@
 // A server with its disks, backup targets and clock, and the accidents that befall them. It records all that happens as commands.
 import { runHosted } from '@backpack/test-cluster/command-host'
 import { LineProcess } from '@backpack/test-cluster/line-process'
-import {
-  cpSync,
-  existsSync,
-  mkdirSync,
-  readdirSync,
-  readFileSync,
-  renameSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs'
+import { cpSync, existsSync, mkdirSync, renameSync, rmSync } from 'node:fs'
 import { join, relative } from 'node:path'
-import { pathToFileURL } from 'node:url'
+import { flipBitOf } from './disk-contents.js'
+import type { Monitor } from './monitor.js'
+import type { Server } from './outages.js'
 
 export const dayMs = 86_400_000
 /** Only guards against a server that hangs. */
@@ -25,20 +18,18 @@ export interface Disk {
 
 /** The programs of a checkout. One process runs its servers, one after the other. */
 export class Build {
-  readonly #workspace: string
+  readonly #workspace = process.env['BACKPACK_MODEL_BUILD'] ?? join(import.meta.dirname, '../../../../..')
   #host: LineProcess | undefined
-
-  constructor(workspace: string) {
-    this.#workspace = workspace
-  }
 
   get command(): string {
     return join(this.#workspace, 'packages/store/bin/backpack.cjs')
   }
 
   async order(order: object): Promise<{ url?: string; error?: string }> {
-    const entry = pathToFileURL(join(this.#workspace, 'packages/coordinator/dist/server.js')).href
-    this.#host ??= new LineProcess(process.execPath, [join(import.meta.dirname, 'server-host.mjs'), entry])
+    this.#host ??= new LineProcess(process.execPath, [
+      join(import.meta.dirname, 'server-host.mjs'),
+      this.#workspace,
+    ])
     const timer = setTimeout(() => void this.kill(), orderMsMax)
     return this.#host.call<{ url?: string }>(order).finally(() => clearTimeout(timer))
   }
@@ -49,7 +40,8 @@ export class Build {
   }
 }
 
-export class Site {
+export class Site implements Server {
+  readonly monitor: Monitor
   readonly transcript: string[] = []
   readonly targets: string[]
   directory: string
@@ -63,7 +55,8 @@ export class Site {
   #waitedMs = 0
   #names = 0
 
-  constructor(build: Build, root: string) {
+  constructor(build: Build, root: string, monitor: Monitor) {
+    this.monitor = monitor
     this.#build = build
     this.#root = root
     this.directory = this.newDirectory('data')
@@ -110,7 +103,12 @@ export class Site {
   } = {}): Promise<boolean> {
     if (this.url !== undefined) return true
     const store = { reserveBytes: 0, compactGraceMs: 0, durability: 'os' }
-    const { url, error } = await this.#build.order({ env: this.#env, start: { directory, disks, store } })
+    const { alertUrl, heartbeatUrl } = this.monitor
+    const urls = directory === this.directory && { alertUrl, heartbeatUrl }
+    const { url, error } = await this.#build.order({
+      env: this.#env,
+      start: { directory, disks, store, ...urls },
+    })
     const options = (disks ?? []).map((disk) => ` --disk ${disk}`).join('')
     this.note(`backpack start ${directory}${options} &${error === undefined ? '' : `  # ${error}`}`)
     this.url = url
@@ -124,6 +122,11 @@ export class Site {
     await (kills ? this.#build.kill() : this.#build.order({ stop: true }))
   }
 
+  async restart(): Promise<void> {
+    await this.stop()
+    await this.start()
+  }
+
   async run(...args: string[]) {
     const result = await runHosted(this.#build.command, args, { env: this.#env })
     const output = args.includes('--json') ? result.stderr : result.stdout + result.stderr
@@ -135,9 +138,9 @@ export class Site {
     return result
   }
 
-  /** Runs a command that takes --file. */
+  /** Adds --file, unless the command names the directory. */
   admin(...args: string[]) {
-    return this.run(...args, '--file', this.directory)
+    return this.run(...args, ...(args[1] === this.directory ? [] : ['--file', this.directory]))
   }
 
   async readDisks(): Promise<void> {
@@ -146,10 +149,13 @@ export class Site {
     this.disks = (JSON.parse(stdout) as { disks: Disk[] }).disks
   }
 
-  /** The status is 0 if there is no complete response. */
-  async send(method: string, path: string, body?: string) {
+  send(method: string, key: string, body?: string) {
+    return this.request(method, `/photos/${key}`, body)
+  }
+
+  async request(method: string, path: string, body?: string) {
     try {
-      const response = await fetch(`${this.url}/photos/${path}`, { method, ...(body && { body }) })
+      const response = await fetch(`${this.url}${path}`, { method, ...(body && { body }) })
       return { status: response.status, text: await response.text(), etag: response.headers.get('etag') }
     } catch {
       return { status: 0, text: '', etag: null }
@@ -222,37 +228,8 @@ export class Site {
   /** Flips a bit of this text wherever the disk has it. */
   async rot({ place }: Disk, text: string): Promise<void> {
     await this.stop()
-    for (const [path, bytes] of filesBelow(place)) {
-      if (!bytes.includes(text)) continue
-      while (bytes.includes(text)) bytes[bytes.indexOf(text)]! ^= 1
-      writeFileSync(path, bytes)
+    for (const path of flipBitOf(place, text)) {
       this.note(`# A bit of ${text} flips in ${relative(this.#root, path)}`)
     }
   }
-}
-
-/** The content of a version. It is found in the files, whatever their indexes say. */
-export function contentOf(id: number): string {
-  return `<version ${id}>`
-}
-
-/** The versions whose content is in these directories, whether they are mounted or not. */
-export function versionsIn(directories: readonly string[]): Set<number> {
-  const files = directories.flatMap((each) => [...filesBelow(each), ...filesBelow(`${each}.unmounted`)])
-  const found = files.flatMap(([, bytes]) => [...bytes.toString('latin1').matchAll(/<version (\d+)>/g)])
-  return new Set(found.map(([, id]) => Number(id)))
-}
-
-/** Begins again if compaction removes a file meanwhile, because its content is then in another. */
-function filesBelow(directory: string): [string, Buffer][] {
-  while (existsSync(directory)) {
-    try {
-      const entries = readdirSync(directory, { recursive: true, withFileTypes: true })
-      const paths = entries.flatMap((entry) => (entry.isFile() ? join(entry.parentPath, entry.name) : []))
-      return paths.map((path) => [path, readFileSync(path)])
-    } catch (error) {
-      if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error
-    }
-  }
-  return []
 }

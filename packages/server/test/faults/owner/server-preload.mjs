@@ -1,0 +1,81 @@
+// The servers of both model tests load this first. It shortens their limits, and lets the test break their disks with marker files:
+// `PATH.full` fills the disk of a directory, and `DISK.unreadable` and `DISK.unwritable` cause I/O errors in the volumes of a store.
+import fs from 'node:fs'
+import { syncBuiltinESMExports } from 'node:module'
+import { join } from 'node:path'
+import { pathToFileURL } from 'node:url'
+import { setFlagsFromString } from 'node:v8'
+
+/** The interval between evaluations of alarms stays, because it keeps a short stall of a busy machine from sending an alert. */
+const limits = {
+  restFactor: 1,
+  knownPlaceMs: 500,
+  alertsEveryMs: 500,
+  alertQuietMs: 5_000,
+  heartbeatEveryMs: 6_000,
+  failingAfterMs: 6_000,
+  // An upload of 100 KB then needs the spool.
+  memoryBodyBytesMax: 65_536,
+  quickBodyBytesMax: 65_536,
+}
+
+// These processes serve too few requests to gain from the optimising compilers, which would take a quarter of their CPU time.
+setFlagsFromString('--no-opt')
+setFlagsFromString('--liftoff-only')
+// The workers of the name indexes start faster without the preloads.
+delete process.env['NODE_OPTIONS']
+simulateDiskFaults()
+if (process.argv[2] === 'start') await shortenLimits(join(String(process.argv[1]), '../../../..'))
+
+/** Neither `backpack start` nor startBackpack() has options for them. @param {string} workspace */
+export async function shortenLimits(workspace) {
+  const entry = pathToFileURL(join(workspace, 'packages/coordinator/dist/index.js'))
+  const { Coordinator, coordinatorLimits } = await import(entry.href)
+  // An earlier release refuses the limits that it does not know.
+  const known = Object.fromEntries(Object.entries(limits).filter(([name]) => name in coordinatorLimits))
+  const open = Coordinator.open.bind(Coordinator)
+  Coordinator.open = (/** @type {{ limits: object }} */ options) =>
+    open({ ...options, limits: { ...options.limits, ...known } })
+}
+
+function simulateDiskFaults() {
+  const { open, close, read, readSync, write, writev } = fs
+  const { statfs } = fs.promises
+  /** The disk of each open volume, by its descriptor. @type {Map<unknown, string>} */
+  const disks = new Map()
+  /** @param {Function} call @param {string} marker */
+  const failing = (call, marker) => {
+    const replacement = (/** @type {unknown[]} */ ...args) => {
+      const [disk, callback] = [disks.get(args[0]), args.at(-1)]
+      if (disk === undefined || !fs.existsSync(`${disk}.${marker}`)) return call(...args)
+      const error = Object.assign(new Error('EIO: i/o error'), { code: 'EIO', errno: -5, syscall: call.name })
+      if (typeof callback !== 'function') throw error
+      return setImmediate(() => callback(error))
+    }
+    return Object.defineProperties(replacement, Object.getOwnPropertyDescriptors(call))
+  }
+  Object.assign(fs, {
+    open(/** @type {unknown[]} */ ...args) {
+      const callback = /** @type {Function} */ (args.pop())
+      const disk = /^(.*)\/volumes\/[^/]+$/.exec(String(args[0]))?.[1]
+      const onOpen = (/** @type {Error | null} */ error, /** @type {number} */ descriptor) => {
+        if (error === null && disk !== undefined) disks.set(descriptor, disk)
+        callback(error, descriptor)
+      }
+      Reflect.apply(open, fs, [...args, onOpen])
+    },
+    close(/** @type {unknown[]} */ ...args) {
+      disks.delete(args[0])
+      Reflect.apply(close, fs, args)
+    },
+    read: failing(read, 'unreadable'),
+    readSync: failing(readSync, 'unreadable'),
+    write: failing(write, 'unwritable'),
+    writev: failing(writev, 'unwritable'),
+  })
+  Object.assign(fs.promises, {
+    statfs: async (/** @type {string} */ path) =>
+      Object.assign(await statfs(path), fs.existsSync(`${path}.full`) && { bavail: 0, bfree: 0 }),
+  })
+  syncBuiltinESMExports()
+}
