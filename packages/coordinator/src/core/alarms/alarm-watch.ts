@@ -128,7 +128,7 @@ export class AlarmWatch {
 
   /** The listener also hears of the alarms that have begun before. It must not throw. Returns a function that unsubscribes it. */
   onChanges(listener: (changes: AlarmNews) => void): () => void {
-    this.#listeners.set(listener, new AlarmChanges())
+    this.#listeners.set(listener, new AlarmChanges(this.#context.limits.sizesEveryMs))
     return () => this.#listeners.delete(listener)
   }
 

@@ -54,9 +54,16 @@ test('a store that is down or being refilled gets a second alarm only if it is u
   ).toMatch(/is unmerged.*machine remove one/)
 })
 
+test('rounds that follow each other within milliseconds announce nothing', () => {
+  const alarms = alarmsOf({ 1: current, 2: outdated })
+  const changes = new AlarmChanges(3_000)
+  for (let atMs = 0; atMs < 10; atMs++) expect(changes.next(alarms, [], atMs).begun).toEqual([])
+  expect(changes.next(alarms, [], 15_000).begun).toEqual(alarms)
+})
+
 test('an outdated copy is announced once, and not if it catches up within seconds', () => {
   const alarms = alarmsOf({ 1: current, 2: outdated })
-  const changes = new AlarmChanges()
+  const changes = new AlarmChanges(0)
   const begunIn = (rounds: number) => Array.from({ length: rounds }, () => changes.next(alarms).begun).flat()
   expect([begunIn(4), changes.next([]).ended, begunIn(4), begunIn(10)]).toEqual([[], [], [], alarms])
 })
