@@ -4,7 +4,7 @@ import { jobStatusSchema, type ReportedJob } from '@backpack/system'
 import * as z from 'zod'
 import { requestJson } from '../request-json.js'
 
-const timeoutMs = 2_000
+const timeoutMs = 3_000
 const paths = { store: '/-/stats', coordinator: '/-/cluster', replicator: '/-/jobs' } as const
 
 const responseSchema = z.object({
