@@ -43,6 +43,8 @@ export class Scrubber {
   #isMeasured = false
   /** Whether the last run ended with an error. Then the next one waits, even if the pass is late. */
   #hasThrown = false
+  /** The last pass that has skipped something. Only a complete pass ends that failure, and reading new uploads does not. */
+  #incompletePass: ScrubPass | undefined
 
   constructor(context: MaintenanceContext, passDays: number) {
     const { keyMap, finder, options } = context
@@ -96,7 +98,7 @@ export class Scrubber {
       else {
         await this.#saveIfDue()
         this.#hasThrown = false
-        return steps === 0 ? 'skipped' : undefined
+        return steps === 0 || this.#incompletePass !== undefined ? 'skipped' : undefined
       }
     }
   }
@@ -142,7 +144,9 @@ export class Scrubber {
         return false
       }
       const isRemoved = volumes.get(volume.id) !== volume
-      if (!isRemoved) this.#job.noteFailure(err, about)
+      if (isRemoved) return true
+      this.#incompletePass = this.#pass
+      this.#job.noteFailure(err, about)
       return true
     }
   }
@@ -150,6 +154,10 @@ export class Scrubber {
   async #beginAnew(): Promise<void> {
     const { readBytes, damagedNeedles } = this.#pass
     this.#context.options.log.info({ readBytes, damagedNeedles }, 'the scrub has read every blob')
+    if (this.#incompletePass !== this.#pass) {
+      this.#incompletePass = undefined
+      this.#job.noteSuccess()
+    }
     this.#pass = newPass(Date.now())
     await this.#save()
   }

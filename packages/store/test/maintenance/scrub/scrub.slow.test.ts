@@ -1,7 +1,7 @@
 // The scrub finds damage before a reader does, and only where it matters.
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { until } from '@backpack/test-cluster/until'
 import type { Store } from '../../../src/index.js'
@@ -118,6 +118,20 @@ test('an unreadable blob counts as damaged until it is readable again', async ()
   await untilScrubbed(store)
   files.fails = () => false
   await until(async () => (await store.stats()).damagedBlobs.count === 0, 'the blob is sound again')
+})
+
+test('a scrub that has skipped a volume fails until a pass is complete, even if it never rests', async () => {
+  const files = new FaultyDisk()
+  // Each pass is overdue as soon as it has begun.
+  let nowMs = Date.now()
+  const clock = vi.spyOn(Date, 'now').mockImplementation(() => (nowMs += 100))
+  onTestFinished(() => clock.mockRestore())
+  const store = await openStore({ path: await halfDeletedStore(), files, scrubDays: always })
+  const isFailing = async () => (await store.stats()).jobs.find(({ name }) => name === 'scrub')?.failing
+  files.fails = (operation, file) => operation === 'read' && file.endsWith('.index')
+  await expect.poll(isFailing).toBe(true)
+  files.fails = () => false
+  await expect.poll(isFailing).toBe(false)
 })
 
 test('a pass resumes after a restart, or starts over if its position is unknown', async () => {
