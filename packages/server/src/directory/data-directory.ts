@@ -95,7 +95,7 @@ export async function refuseBackupOrMigrated(directory: string): Promise<void> {
     if (z.object({ state: z.literal('restoring') }).safeParse(parseJson(manifest)).success)
       refuseStart(
         `The restore to ${directory} has not finished`,
-        `Run it again: backpack restore <backup> ${directory}`,
+        `Run it again with the same options, such as --drill or --disk: backpack restore <backup> ${directory}`,
       )
     refuseStart(
       `${directory} is a backup, and serving it would change it`,

@@ -45,6 +45,7 @@ test('it stays on its disk, skips finished volumes, and fetches only what is mis
 test('after a further backup, it restores exactly the new state, and keeps the unchanged volumes', async () => {
   const machine = new Machine()
   const { directory, restore } = await interrupted(machine)
+  await expect(serve({ directory })).rejects.toThrow('with the same options')
   await machine.put({ one: 'new' }, { store })
   await machine.compact()
   await machine.backUp()
