@@ -99,9 +99,13 @@ const remedies: Record<AlarmCode, Record<Setup, Remedy>> = {
   ORIGIN_FAILING: everywhere(
     'Mount or start the origin, or fix the cause that the message names. The copy then continues by itself. Keep the origin until it has finished.',
   ),
-  JOB_FAILING: everywhere(
-    'Search the log for the name of the job, and fix the cause that it names. The alarm ends when the job next succeeds.',
-  ),
+  JOB_FAILING: everywhere(({ alarm, storeCommand }) => {
+    const end =
+      alarm.job === 'scrub'
+        ? `Then restart \`${storeCommand}\`, or the alarm lasts until the next pass has ended.`
+        : 'The alarm ends when the job next succeeds.'
+    return `Search the log for the name of the job, and fix the cause that it names. ${end}`
+  }),
   NODE_DOWN: {
     server: bringBackStore,
     member: bringBackMachine,
@@ -192,13 +196,13 @@ const remedies: Record<AlarmCode, Record<Setup, Remedy>> = {
     'Enlarge the disk, or free some space on it. The alarm ends a day after the trash was last shortened.',
   ),
   BACKUP_LATE: everywhere(
-    'Run `backpack backup` by hand, and check the output of the server or of cron. For a longer interval, pass it `--late-after`, and for a target that is no longer used, `--forget`.',
+    'Run `backpack backup` by hand with `--require-existing`, and check the output of the server or of cron. For a longer interval, pass it `--late-after`, and for a target that is no longer used, `--forget`.',
   ),
   BACKUP_FAILING: everywhere(
-    'Run `backpack backup DIRECTORY TARGET --verify-budget 1gb` to see the cause. The alarm ends when that command succeeds.',
+    'Run `backpack backup DIRECTORY TARGET --require-existing --verify-budget 1gb` to see the cause. The alarm ends when that command succeeds.',
   ),
   BACKUP_DAMAGED: everywhere(
-    'Check the disk or service of the target. Then run `backpack backup DIRECTORY TARGET --verify`, which repairs what it can, and says how to remove a generation that stays damaged.',
+    'Check the disk or service of the target. Then run `backpack backup DIRECTORY TARGET --require-existing --verify`, which repairs what it can, and says how to remove a generation that stays damaged.',
   ),
   OBJECTS_VANISHED: everywhere(
     'Restore them for each bucket with `backpack rewind BUCKET --to now --from-backup TARGET`, and back up again. To give them up, run `backpack backup` with `--release`.',

@@ -38,3 +38,10 @@ test.each(['server', 'member'] as const)('no remedy for a %s mentions separate d
   const remedies = alarmCodes.map((code) => generalRemedy(code, setup))
   expect(remedies.filter((remedy) => /backpack-|replicator|coordinator|daemon/i.test(remedy))).toEqual([])
 })
+
+test.each(['BACKUP_FAILING', 'BACKUP_DAMAGED', 'BACKUP_LATE'] as const)(
+  'the remedy for %s begins no new backup in an empty mount point',
+  (code) => {
+    expect(generalRemedy(code, 'server')).toContain('--require-existing')
+  },
+)
