@@ -73,6 +73,7 @@ function bringBackDisk({ node, shard, facts, replaceDisk, rewindFromBackup }: Si
   const up = shard.nodes.filter(({ id }) => facts.node(id).isUp)
   if (up.length > 0 && isCurrent(node) && !up.some(isCurrent))
     return `${check} It has writes that the reachable copies lack. If the disk is lost, run ${replaceDisk('--force')}.`
+  if (up.length > 0 && facts.isTreeUnreachable === true) return check
   if (up.length > 0)
     return `${check} The other copies serve its photos. If the disk is lost, run ${replaceDisk()}.`
   if (shard.nodes.length > 1)

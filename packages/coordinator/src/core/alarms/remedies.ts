@@ -251,7 +251,7 @@ const remedies: Record<AlarmCode, Record<Setup, Remedy>> = {
     server:
       'Check the disk of the data directory and its `cluster.json`. Until then `backpack start` uses the last configuration that it read.',
     member:
-      'Start the ZooKeeper servers, or check the network. Until then, conditional writes and changes of the configuration fail.',
+      'Start the ZooKeeper servers, or check the network. Until then, conditional writes and changes of the configuration fail. A machine that also reaches no other data machine is not ready, so the site may be down.',
     daemons:
       'Start the ZooKeeper servers. Until then, daemons use the last known cluster configuration, and it cannot be changed.',
   },
@@ -260,7 +260,7 @@ const remedies: Record<AlarmCode, Record<Setup, Remedy>> = {
     'Give every machine the same options, and restart those that you have changed, one at a time.',
   ),
   SINGLE_MACHINE: everywhere(
-    'Run `backpack start` on a second machine. If you have done so, check that both machines have the same `--zookeeper` and `--root`.',
+    'Run `backpack start` on a second machine. If you have done so, check that both machines have the same `--zookeeper` and `--root`. A machine that has created a cluster of its own joins only with an empty data directory and empty disks, so save its photos first with `backpack export`.',
   ),
   SHARD_UNEVEN: everywhere(completeShard),
   EVENTS_DELAYED: {

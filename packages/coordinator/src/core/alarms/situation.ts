@@ -8,7 +8,8 @@ import type { ClusterFacts } from './cluster-facts.js'
 export type RemedyFacts = Pick<
   ClusterFacts,
   'model' | 'node' | 'copyRecord' | 'backups' | 'events' | 'isStopped'
->
+> &
+  Partial<Pick<ClusterFacts, 'isTreeUnreachable'>>
 
 export interface Situation {
   readonly setup: Setup

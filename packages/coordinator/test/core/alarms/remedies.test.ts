@@ -45,3 +45,24 @@ test.each(['BACKUP_FAILING', 'BACKUP_DAMAGED', 'BACKUP_LATE'] as const)(
     expect(generalRemedy(code, 'server')).toContain('--require-existing')
   },
 )
+
+test.each([false, true])(
+  'a remedy promises that other copies serve unless the configuration is unreachable: %s',
+  (isTreeUnreachable) => {
+    const nodes = ['1', '2'].map((id) => ({ ...serverOf(id), localDirectory: `store-${id}` }))
+    const servers = new Map(nodes.map((node) => [node.id, node]))
+    const model = {
+      ...someFacts().model,
+      dataDirectory: '/data',
+      servers,
+      shards: new Map([['1', shardOf('1', nodes)]]),
+    }
+    const alarm = raise('NODE_DOWN', 'Disk 1 is unreachable', { node: '1', shard: '1' })
+    const { remedy } = withRemedy(alarm, someFacts({ model, isTreeUnreachable }))
+    expect(remedy.includes('The other copies serve')).toBe(!isTreeUnreachable)
+  },
+)
+
+test('the remedy for a single machine says how one with a mistyped root can join', () => {
+  expect(generalRemedy('SINGLE_MACHINE', 'member')).toContain('an empty data directory and empty disks')
+})
