@@ -84,7 +84,7 @@ async function describeBackups({ tree }: Core, directory: string): Promise<Safet
   for (const late of targets.filter((record) => isBackupLate(record, Date.now())))
     advice.push({
       says: `The backup is late. Run it by hand${late.machine ? ` on ${late.machine.host}` : ''} to see why`,
-      command: `backpack backup ${shellWord(directory)} ${shellWord(late.target.replace(/^(s3:\S+) .*/, '$1'))}`,
+      command: `backpack backup ${shellWord(directory)} ${shellWord(late.target.replace(/^(s3:\S+) .*/, '$1'))}${late.succeededAtMs === undefined ? '' : ' --require-existing'}`,
     })
   return { targets: targets.map((record) => ({ ...record, target: nameOfTarget(record) })), advice }
 }
