@@ -121,10 +121,6 @@ export const epochRecordSchema = z.looseObject({
   sinceMs: z.number().optional(),
   /** Missing if version 1.4.0 or earlier wrote it. See copies/older-releases.ts. */
   keepsCopies: z.boolean().optional(),
-  /** Set from a planned stop until the next start. */
-  stoppedAtMs: z.number().optional(),
-  /** Set by the start that follows a planned stop. */
-  restartedAtMs: z.number().optional(),
 })
 
 export type EpochRecord = z.output<typeof epochRecordSchema>
@@ -160,6 +156,10 @@ export const machineRecordSchema = z.looseObject({
   options: z.record(z.string(), z.string()),
   /** Missing if version 1.4.0 or earlier wrote it. See copies/older-releases.ts. */
   keepsCopies: z.boolean().optional(),
+  /** Set from a planned stop until the next start. */
+  stoppedAtMs: z.number().optional(),
+  /** Set by the start that follows a planned stop. */
+  restartedAtMs: z.number().optional(),
 })
 
 export type MachineRecord = z.output<typeof machineRecordSchema>
