@@ -13,13 +13,7 @@ import { sleep } from '@backpack/system'
 import { dirname } from 'node:path'
 import * as z from 'zod'
 import { clusterShape } from '../cluster-options.js'
-import {
-  renderDisks,
-  type ServerView,
-  summariseDisks,
-  surveyDisks,
-  unavailableIn,
-} from '../disks/survey-disks.js'
+import type { ServerView } from '../disks/survey-disks.js'
 import { collectStatus } from '../status/collect-status.js'
 import { type OwnerView, renderStatus } from '../status/render-status.js'
 import { renderCheck } from '../status/render-verdict.js'
@@ -86,6 +80,8 @@ async function repeat(work: () => Promise<void>, signal: AbortSignal): Promise<v
 }
 
 async function describeDisks(server: ServerView, verbose: boolean): Promise<OwnerView> {
+  // Imported only here, because it loads the HTTP server of the stores.
+  const { renderDisks, summariseDisks, surveyDisks, unavailableIn } = await import('../disks/survey-disks.js')
   const { snapshot, directory, isRunning } = server
   const disks = await surveyDisks(server, [], redrawMs)
   return {

@@ -2,7 +2,7 @@ import { jsonOption, redisAccessOptions, type SharedCommand } from '@backpack/co
 
 export const statusCommand: SharedCommand = {
   usage: 'status',
-  describe: 'Show the health, and what to do about problems',
+  describe: 'Show the health, problems and remedies',
   options: {
     verbose: {
       type: 'boolean',
