@@ -20,8 +20,8 @@ export { lazily } from './lazily.js'
 export { type DaemonLog, isExpected, logFailure, silentLog } from './log.js'
 export { makeDirectory } from './make-directory.js'
 export { nearestName } from './nearest-name.js'
-export { Jobs, type JobStatus, type PeriodicJob } from './periodic-job.js'
-export { jobStatusSchema, type ReportedJob } from './job-status-schema.js'
+export { Jobs, type JobStatus, type PeriodicJob, type ReportedJob } from './periodic-job.js'
+export { jobStatusSchema } from './job-status-schema.js'
 export {
   closedMode,
   closeToOthers,

@@ -10,5 +10,3 @@ export const jobStatusSchema = z.object({
   nextRunAtMs: z.number().optional(),
   lastError: z.object({ atMs: z.number(), code: z.string().optional(), message: z.string() }).optional(),
 })
-
-export type ReportedJob = z.output<typeof jobStatusSchema>

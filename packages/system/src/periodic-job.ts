@@ -46,6 +46,15 @@ export interface JobStatus {
     | undefined
 }
 
+/** A status that was sent as JSON, which leaves out undefined fields. */
+export interface ReportedJob extends Omit<JobStatus, 'lastRunAtMs' | 'nextRunAtMs' | 'lastError'> {
+  readonly lastRunAtMs?: number | undefined
+  readonly nextRunAtMs?: number | undefined
+  readonly lastError?:
+    | { readonly atMs: number; readonly code?: string | undefined; readonly message: string }
+    | undefined
+}
+
 /** The jobs of one daemon. Whoever starts a job closes it. */
 export class Jobs {
   readonly #log: JobLog

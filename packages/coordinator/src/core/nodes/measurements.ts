@@ -59,7 +59,6 @@ export interface NodeFigures {
   readonly damagedBlobs?: number | undefined
   /** Undefined unless the node erases. */
   readonly isErasureFailing?: boolean | undefined
-  /** @internal For the alarms. */
   readonly failingJobs?: readonly ReportedJob[] | undefined
   /** Undefined for a 1.0.0 store. */
   readonly packageVersion?: string | undefined
