@@ -224,7 +224,7 @@ export class Verifier {
         return true
       }
     }
-    // A file that was damaged is read again, because it may have been put back.
+    // A file that was damaged is read again, because it may have been restored.
     if (segments.exists(file)) {
       if (sizeBytes > bytesMax) return false
       this.spentBytes += sizeBytes
