@@ -72,6 +72,7 @@ export { showBytes } from './sources/name-encoding.js'
 export { NdjsonSource } from './sources/ndjson-source.js'
 export { readSteadyFile } from './sources/read-steady-file.js'
 export {
+  type RejectionCause,
   rejectionOf,
   type Source,
   type SourceEntry,

@@ -121,11 +121,15 @@ export class DirectorySource implements Source {
     // An export keeps a photo whose name is no path in a hidden folder. Its list shows that the file is a photo.
     const isEscaped = listed !== undefined && listed.name !== listed.path
     const isHiddenFile = !isEscaped && isHidden(found.relative.toString())
-    if (isHiddenFile && this.#excludeHidden) return rejectionOf(origin, 'a hidden or system file', 'skipped')
+    if (isHiddenFile && this.#excludeHidden)
+      return { ...rejectionOf(origin, 'a hidden or system file', 'skipped'), cause: 'hidden' }
     if ('error' in found) return rejectionOf(origin, found.error.message)
     const { stats, path, relative } = found
     if (stats.isSymbolicLink())
-      return rejectionOf(origin, 'a symbolic link; `import --follow-links` follows it', 'skipped')
+      return {
+        ...rejectionOf(origin, 'a symbolic link; `import --follow-links` follows it', 'skipped'),
+        cause: 'link',
+      }
     if (!stats.isFile()) return rejectionOf(origin, 'neither a file nor a directory', 'skipped')
     const below = isUtf8(relative) ? relative.toString('utf8') : this.#decode(relative)
     if (below === undefined) return rejectionOf(origin, this.#whyUndecodable(relative))
@@ -148,6 +152,7 @@ export class DirectorySource implements Source {
       sizeBytes,
       contentType: guessContentType(name),
       modifiedAtMs,
+      changedAtMs: stats.ctimeMs,
       attributes: times,
       open,
     }

@@ -15,6 +15,8 @@ export interface SourceItem {
   readonly contentType: string | undefined
   /** Undefined: the time of the import. */
   readonly modifiedAtMs?: number | undefined
+  /** Only for a file: its ctime. Unlike the modification time, a copy or a rename cannot set it back. */
+  readonly changedAtMs?: number | undefined
   /** Stored headers, by lower-case name. */
   readonly headers?: BlobHeaders | undefined
   readonly expiresAtMs?: number | undefined
@@ -34,6 +36,8 @@ export interface SourceItem {
   isUnverified?(): boolean
   /** For an item from a listing, which has no type, headers or expiry: requests the complete item. Undefined if it is gone. */
   load?(signal: AbortSignal, options?: LoadOptions): Promise<SourceItem | undefined>
+  /** Only for a file: throws if it cannot be opened. It reads no data. */
+  requireReadable?(): Promise<void>
   /** Yields all bytes in chunks. It may be called again. */
   open(): AsyncIterable<Buffer>
 }
@@ -50,12 +54,32 @@ export class StaleItem extends Error {
   override readonly message = 'Its metadata changed while it was read; run the command again'
 }
 
+export type RejectionCause =
+  /** There is nothing to lose: a hidden or system file, an export's own file, a socket or a pipe. */
+  | 'hidden'
+  /** A hidden file whose content is an image. */
+  | 'hidden-image'
+  /** A symbolic link, while links are not followed. */
+  | 'link'
+  /** A link that leads nowhere, in a cycle, or into the server's own directories. */
+  | 'broken-link'
+  | 'name-encoding'
+  /** Another file has the same name at the target. */
+  | 'name-clash'
+  /** Its path does not fit the layout. */
+  | 'layout'
+  /** A later attempt may work. */
+  | 'unreadable'
+
 export interface SourceRejection {
   readonly kind: 'rejection'
   readonly origin: string
   /** 'skipped': a store cannot hold this, such as a link; 'failed': somebody should look at it. */
   readonly outcome: 'skipped' | 'failed'
   readonly reason: string
+  readonly cause: RejectionCause
+  /** Its name at the target, if it certainly is one single file. An upload of that name supersedes it. */
+  readonly name?: string | undefined
 }
 
 /** What a source yields: a blob to copy, or something that it has found and cannot offer as one. */
@@ -78,5 +102,5 @@ export function rejectionOf(
   reason: string,
   outcome: SourceRejection['outcome'] = 'failed',
 ): SourceRejection {
-  return { kind: 'rejection', origin, outcome, reason }
+  return { kind: 'rejection', origin, outcome, reason, cause: 'unreadable' }
 }

@@ -18,7 +18,7 @@ export interface SetOriginRequest extends GatedRequest {
   readonly force: boolean
 }
 
-/** A repeated edit keeps the version of the fetched copies, which later writes have exceeded. */
+/** A repeated edit keeps the version of the fetched copies, which later writes have exceeded. It clears `copiedAtMs`. */
 export function planSetOrigin(model: ClusterModel, { name, origin, key, force }: SetOriginRequest): EditPlan {
   const present = requireBucket(model, name)
   const before = present.origin
@@ -29,7 +29,7 @@ export function planSetOrigin(model: ClusterModel, { name, origin, key, force }:
   const changed = {
     ...present,
     originKey: key,
-    origin: { ...origin, versionMs, copiedAtMs: isSame ? before.copiedAtMs : undefined },
+    origin: { ...origin, versionMs },
   }
   return {
     writes: writeBuckets(model, [[name, requireFeature(model, changed, { feature, action: 'An origin' })]]),
@@ -38,7 +38,11 @@ export function planSetOrigin(model: ClusterModel, { name, origin, key, force }:
     ],
     warnings: origin.allowsPartialListings
       ? ['Listings lack objects until the copy has finished, so a sync tool may delete by them']
-      : [],
+      : before?.copiedAtMs === undefined
+        ? []
+        : [
+            'Listings are refused again until the origin has been read once more. --partial-listings allows them',
+          ],
   }
 }
 

@@ -1,0 +1,99 @@
+// Turns the arguments of `bucket origin` into the address of an origin, and tries that before a bucket depends on it.
+import type { ClusterSnapshot } from '@backpack/cluster-model'
+import { CliError, showName, usageError } from '@backpack/command-line'
+import { messageOf } from '@backpack/protocol'
+import { anySignal } from '@backpack/system'
+import {
+  checkLocalPath,
+  DirectoryOrigin,
+  type OriginAddress,
+  openOrigin,
+  s3Arguments,
+  s3FolderOf,
+} from '@backpack/transfer'
+import { realpathSync } from 'node:fs'
+import { join, resolve, sep } from 'node:path'
+import type * as z from 'zod'
+import { localStoresIn } from '../../disks/local-stores.js'
+
+const responseMs = 20_000
+
+/** The options that say how the source is read. The command spreads them into its schema. */
+export const originShape = { ...s3Arguments }
+
+type OriginArguments = z.output<z.ZodObject<typeof originShape>>
+
+export function hasSourceOptions(args: OriginArguments): boolean {
+  return Object.keys(originShape).some((option) => args[option as keyof OriginArguments] !== undefined)
+}
+
+/** `name` is the bucket. The result suits openOrigin(), and without its `key` it is part of the bucket's setting. Changes nothing. */
+export async function checkOrigin(
+  args: OriginArguments & { readonly name: string; readonly source: string },
+  snapshot: ClusterSnapshot,
+  signal: AbortSignal,
+): Promise<OriginAddress> {
+  const address = await addressOf(args.source, args, signal)
+  const own = [
+    snapshot.dataDirectory ?? [],
+    localStoresIn({ snapshot }).map(({ directory }) => directory),
+  ].flat()
+  if (address.endpoint === undefined)
+    refuseOwnFiles(
+      address.source,
+      own.map((path) => resolve(snapshot.dataDirectory ?? '', path)),
+    )
+  return address
+}
+
+async function addressOf(source: string, args: OriginArguments, signal: AbortSignal): Promise<OriginAddress> {
+  const unusable = (error: unknown) =>
+    new CliError(`${showName(source)} cannot be an origin. ${messageOf(error)}`, {
+      advice: 'Nothing was changed.',
+      cause: error,
+    })
+  if (!/^\w+:\/\//.test(source)) {
+    checkLocalPath(source)
+    if ((args.s3Endpoint ?? args.s3Region) !== undefined)
+      throw usageError('s3-endpoint, s3-region: only with s3://')
+    const witness = await DirectoryOrigin.findWitness(source).catch((error: unknown) =>
+      Promise.reject(unusable(error)),
+    )
+    return { source: resolve(source), witness }
+  }
+  const { address, folder, endpoint } = await s3FolderOf(source, args)
+  if (address.key?.token !== undefined)
+    throw usageError('AWS_SESSION_TOKEN: it would expire during the move, so use a permanent key')
+  const key = address.key && { id: address.key.id, secret: address.key.secret.reveal() }
+  const checked = { source: `s3://${address.bucket}/${folder}`, endpoint, region: address.region, key }
+  const origin = await openOrigin(checked)
+  try {
+    await origin.requireAvailable(anySignal([signal, AbortSignal.timeout(responseMs)]))
+    return checked
+  } catch (error) {
+    throw unusable(error)
+  } finally {
+    await origin.close()
+  }
+}
+
+/** The bucket would serve the keys and the volumes of the server. */
+function refuseOwnFiles(source: string, own: readonly string[]): void {
+  const real = (path: string) => {
+    try {
+      return join(realpathSync(path), sep)
+    } catch {
+      return join(path, sep)
+    }
+  }
+  const overlapping = own.find(
+    (path) => real(path).startsWith(real(source)) || real(source).startsWith(real(path)),
+  )
+  if (overlapping !== undefined)
+    throw new CliError(
+      `${showName(source)} overlaps ${showName(overlapping)}, which belongs to this server.`,
+      {
+        advice: 'Give the directory that has only the old photos.',
+      },
+    )
+}
