@@ -31,6 +31,8 @@ export interface Variant {
   readonly isProgressive?: boolean | undefined
   /** Undefined if there are none. */
   readonly edits?: Edits | undefined
+  /** The result is no picture, but the ImageFacts of the original as JSON. The other fields have no effect. */
+  readonly isFacts?: boolean | undefined
 }
 
 /**

@@ -85,7 +85,8 @@ export async function variantsWarnings(
 
 function isFullSize(text: string): boolean {
   if (!text.includes('=')) return false
-  const { width, height, edits } = parseVariantText(text)
+  const { width, height, edits, isFacts } = parseVariantText(text)
+  if (isFacts === true) return false
   return (
     (width ??
       height ??

@@ -26,6 +26,10 @@ const transparent = { r: 255, g: 255, b: 255, alpha: 0 }
 /** Throws IMAGE_TOO_LARGE, IMAGE_UNSUPPORTED, SIZE_REFUSED and the errors of sharp. */
 export async function render(job: Job, extendTime: (factor: number) => void): Promise<JobOutput> {
   const { original, output, limits, limitsEnlargement, refusesPreview } = job
+  if (typeof output === 'object' && output.isFacts === true) {
+    const facts = await render({ original, output: 'facts', limits }, extendTime)
+    return { contentType: 'application/json', data: Buffer.from(JSON.stringify(facts)) }
+  }
   const startedAtMs = performance.now()
   const source = await openSource(original, limits)
   const { header, metadata, timeFactor = 1 } = source

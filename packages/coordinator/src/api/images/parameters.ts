@@ -4,7 +4,7 @@ import { ClusterError } from '@backpack/protocol'
 import colourNames from 'color-name'
 
 const fits = ['max', 'min', 'clip', 'crop', 'fill', 'fillmax', 'clamp', 'scale', 'facearea'] as const
-const formats = ['jpeg', 'pjpg', 'png', 'webp', 'avif', 'gif', 'auto'] as const
+const formats = ['jpeg', 'pjpg', 'png', 'webp', 'avif', 'gif', 'auto', 'json'] as const
 const crops = [
   'top',
   'bottom',
@@ -55,7 +55,7 @@ const parameters = {
   fm: {
     read: readFormat,
     aliases: ['format'],
-    unsupported: ['blurhash', 'json', 'jp2', 'jxr', 'mp4', 'spritesheet', 'webm'],
+    unsupported: ['blurhash', 'jp2', 'jxr', 'mp4', 'spritesheet', 'webm'],
   },
   q: { read: numberIn(0, 100), aliases: ['quality'] },
   auto: { read: (text) => text.split(','), isList: true, unsupported: ['enhance', 'redeye', 'true'] },

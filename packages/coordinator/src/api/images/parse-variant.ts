@@ -28,19 +28,34 @@ export interface ParsedQuery {
   readonly isUnspecific: boolean
   /** What is not implemented, so that the picture differs from that of imgix. */
   readonly unsupported: readonly string[]
-  /** The parameters that lack the `fit` or `crop` that they need, at imgix too. */
+  /** The parameters that lack the `fit` or `crop` that they need, at imgix too, and those beside `fm=json`. */
   readonly inactive: readonly string[]
+}
+
+/** Every query with `fm=json` has this one variant, so no client can have a photo measured more than once. */
+const factsVariant: Variant = {
+  width: undefined,
+  height: undefined,
+  fit: 'max',
+  quality: undefined,
+  format: undefined,
+  negotiates: false,
+  isFacts: true,
 }
 
 /** Throws SIZE_INVALID. */
 export function parseQuery(query: QueryPairs): ParsedQuery {
   const { values, unsupported } = readParameters(query)
+  const { fm, q } = values
+  if (fm === 'json') {
+    const others = Object.keys(values).filter((name) => name !== 'fm')
+    return { variant: factsVariant, isUnspecific: false, unsupported, inactive: others }
+  }
   const inactive = inactiveIn(values)
   // Without a dimension, these two ask for nothing.
   const isOriginal =
     Object.keys(values).every((name) => name === 'fit' || name === 'dpr') && unsupported.length === 0
   for (const name of inactive) delete values[name]
-  const { fm, q } = values
   const isAuto = fm === 'auto' || values.auto?.includes('format') === true
   const format = fm === 'auto' ? undefined : fm === 'pjpg' ? 'jpeg' : fm
   const { width, height, fit, widthFraction, heightFraction, aspectRatio, widthMax, heightMax } =

@@ -9,6 +9,7 @@ const editsHashLength = 24
 
 /** Equal for variants that produce the same bytes. */
 export function keyOf(variant: Variant): string {
+  if (variant.isFacts === true) return `${recipe}-facts.json`
   const { width = 0, height = 0, fit, quality = 0, format, negotiates, edits } = variant
   // An animation stays animated unless the format is requested explicitly, and AVIF output cannot be animated.
   const isProgressive = format === 'jpeg' && variant.isProgressive === true

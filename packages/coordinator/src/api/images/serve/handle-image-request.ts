@@ -182,6 +182,7 @@ async function serve(
   try {
     return await serveVariant(images, responseContext, wanted)
   } catch (error) {
+    if (wanted.choice.requested.isFacts === true) throw error
     const svgHeaders = svgFallbackHeaders(error, wanted.choice.requested, request.headers.get('accept'))
     const mayFallBack = svgHeaders !== undefined || images.config.unresizable === 'original'
     if (codeOf(error) !== 'IMAGE_UNSUPPORTED' || !mayFallBack) throw error
@@ -191,7 +192,7 @@ async function serve(
   }
 }
 
-/** Responds only with an image that a worker has encoded. Undefined if the original was replaced meanwhile. */
+/** Responds only with what a worker has generated. Undefined if the original was replaced meanwhile. */
 async function serveVariant(
   { maker, config }: ImageContext,
   responseContext: ResponseContext,

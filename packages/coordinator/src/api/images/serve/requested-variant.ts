@@ -43,6 +43,11 @@ export function allowedVariant(
   const { sizes, widths, qualities, ratios } = config
   if (variant === undefined || widths === undefined || [...sizes.values()].includes(variant)) return variant
   if (isListed({ widths, qualities, ratios }, variant) || isSigned(config, target)) return variant
+  if (variant.isFacts === true)
+    throw new ClusterError(
+      'SIZE_REFUSED',
+      'Without a valid signature, fm=json needs an entry such as "dimensions: fm=json" under sizes in the image configuration',
+    )
   throw new ClusterError(
     'SIZE_REFUSED',
     `Without a valid signature, you can request only named sizes (${listOf([...sizes.keys()])}), and widths (${listOf(widths)}) ` +

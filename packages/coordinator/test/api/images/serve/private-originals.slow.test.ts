@@ -273,3 +273,30 @@ test('a signed link opens exactly one variant', async () => {
   for (const words of ['', ' 400', ' w=4&hh=3', ' --widths 0', ' --qualities 75 thumb', ' thumb --off'])
     expect((await attempt(`bucket variants photos${words}`)).code, words).toBe(2)
 })
+
+test('the dimensions of a private original need an entry of their own, or a signature', async () => {
+  const { ports, attempt, run, get } = await startServer('thumb q=90 --widths 40')
+  const link = await run(
+    `sign --bucket photos --name cat.jpg --variant fm=json --user ${user} --expires 1h --base http://${host}`,
+  )
+  const signed = link.replace(`http://${host}`, '')
+  for (const port of [ports.combined, ports.images]) {
+    for (const query of ['fm=json', 'w=40&fm=json', 'q=90&fm=json'])
+      expect(await shown(get(`/photos/cat.jpg?${query}`, port)), query).toBe('403 SIZE_REFUSED')
+    const { body, headers } = await get(signed, port)
+    expect(JSON.parse(String(body))).toMatchObject({ width: 200, height: 100 })
+    expect(headers['cache-control']).toBe('private, no-store')
+    expect((await get(signed.replace('fm=json', 'fm=png'), port)).status).toBe(403)
+  }
+
+  const { stdout, stderr } = await attempt('bucket variants photos fm=json')
+  expect(stdout + stderr).not.toContain('full size')
+  await expect.poll(async () => (await get('/photos/cat.jpg?fm=json')).status).toBe(200)
+  for (const query of ['fm=png', 'auto=compress', 'w='])
+    expect((await get(`/photos/cat.jpg?${query}`)).status, query).toBe(403)
+  for (const name of originals.keys()) {
+    const { status, headers, body } = await get(`/photos/${name}?fm=json`)
+    expect(status, name).toBe(['film.mov', 'broken.svg'].includes(name) ? 415 : 200)
+    expect(JSON.stringify(headers) + String(body), name).not.toContain(place)
+  }
+})
