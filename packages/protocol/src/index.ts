@@ -43,6 +43,7 @@ export {
   taggedHeader,
   writtenAtMs,
 } from './headers/attribute-headers.js'
+export { measurementHeaders, withoutMeasurements } from './headers/measurement-headers.js'
 export {
   type BlobHeaders,
   headerLines,

@@ -57,6 +57,10 @@ export interface UploadToInspect extends Pick<UploadedImage, 'body' | 'sizeBytes
 export type ImageInspector = (upload: UploadToInspect) => Promise<ImageFacts>
 
 export interface UploadWatcher {
+  /** False if it only generates presets. */
+  readonly measures: boolean
+  /** For a command, which has more photos in flight than it can measure within the deadline of a write. See Upload.measure(). */
+  readonly measuresFirst?: boolean
   /** The returned metadata includes the image facts. Undefined if it is no picture, or was not measured. Never rejects. */
   describe(upload: UploadedImage): Promise<{ image: ImageFacts; metadata: BlobMetadata } | undefined>
   /** Takes the stored name. */

@@ -1,10 +1,9 @@
 // The arguments of `bucket cors`, which the console sends too.
 import type { BucketSettings } from '@backpack/cluster-model'
+import { measurementHeaders } from '@backpack/protocol'
 import * as z from 'zod'
 
 const preflightCacheSeconds = 3_600
-/** The response to an upload has them if the image was measured. */
-const imageHeaders = ['width', 'height', 'type', 'thumbhash'].map((name) => `x-amz-meta-image-${name}`)
 
 const origin = z
   .string()
@@ -19,7 +18,7 @@ export function corsSettings({ origins }: z.output<typeof corsSchema>): Pick<Buc
     origins,
     methods,
     headers: ['*'],
-    exposeHeaders: ['ETag', ...imageHeaders],
+    exposeHeaders: ['ETag', ...measurementHeaders],
     maxAgeSeconds: preflightCacheSeconds,
   }
   return { cors: origins.length === 0 ? [] : [rule] }

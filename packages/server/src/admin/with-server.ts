@@ -111,6 +111,7 @@ export class Server {
   #watch: Promise<ClusterWatch> | undefined
   #opened: Promise<OpenServer | undefined> | undefined
   #core: Promise<Core> | undefined
+  #measures = false
   #queue: QueueAccess | undefined
 
   constructor(context: ServerContext) {
@@ -146,8 +147,18 @@ export class Server {
 
   /** For work on the stores, as a coordinator does it. A running server queues the copies that the command cannot make. */
   core(): Promise<Core> {
-    this.#core ??= this.#openCore()
+    this.#core ??= this.#openCore().then(async (core) => {
+      // Not only an import stores photos: any read can fetch one from an origin.
+      const { measureLikeServer } = await import('./measure-like-server.js')
+      this.#measures = await measureLikeServer(core, this.#context.closers)
+      return core
+    })
     return this.#core
+  }
+
+  /** After core(): whether it measures the images that it stores. */
+  get measures(): boolean {
+    return this.#measures
   }
 
   /** Throws like openQueueAccess(). A later call then tries again. */

@@ -1,7 +1,12 @@
 // Finds the files of a directory tree. For the operating system, paths are bytes. So they stay bytes here until they become names.
 import { isUtf8 } from 'node:buffer'
 import { constants, lstatSync, type Stats, statSync } from 'node:fs'
-import { checksumOfBytes, guessContentType } from '@backpack/protocol'
+import {
+  checksumOfBytes,
+  guessContentType,
+  measurementHeaders,
+  withoutMeasurements,
+} from '@backpack/protocol'
 import { basename, dirname, join } from 'node:path'
 import fs from 'node:fs/promises'
 import { ExportList, listPath } from '../export-format/export-list.js'
@@ -243,8 +248,8 @@ async function* walk(
  * An edited file is still the same photo, so its metadata applies, except for what describes the bytes.
  */
 async function metadataNow(info: ExportedInfo, file: FileNow): Promise<Partial<SourceItem>> {
-  const { contentType, headers = {}, expiresAtMs } = info
-  const attributes = info.attributes && (await attributesNow(info, file))
+  const { contentType, expiresAtMs } = info
+  const { headers = {}, attributes } = await descriptionNow(info, file)
   const metadata = { contentType, headers, expiresAtMs, attributes }
   const { 'content-encoding': encoding, ...others } = headers
   if (encoding === undefined || (await isUnchanged(info, file))) return metadata
@@ -252,10 +257,20 @@ async function metadataNow(info: ExportedInfo, file: FileNow): Promise<Partial<S
   return { ...metadata, headers: others, note }
 }
 
-/** The file's time proves too little here: with a wrong ETag or checksum, clients would reject the object. */
-async function attributesNow(info: ExportedInfo, file: FileNow): Promise<SourceItem['attributes']> {
+/**
+ * The file's time proves too little here. With a wrong ETag or checksum, clients would reject the object. A tool that turns a photo by its
+ * EXIF orientation can keep the size and the time.
+ */
+async function descriptionNow(
+  info: ExportedInfo,
+  file: FileNow,
+): Promise<Pick<SourceItem, 'headers' | 'attributes'>> {
+  const { headers = {}, attributes } = info
+  if (attributes === undefined && !measurementHeaders.some((name) => name in headers)) return info
   const isSame = file.sizeBytes === info.sizeBytes && (await file.checksum()) === info.checksum
-  return isSame ? info.attributes : { tags: info.attributes?.tags }
+  return isSame
+    ? info
+    : { headers: withoutMeasurements(headers), attributes: attributes && { tags: attributes.tags } }
 }
 
 async function isUnchanged(info: ExportedInfo, file: FileNow): Promise<boolean> {

@@ -1,8 +1,11 @@
-// Lets every coordinator enforce what a bucket accepts, whether or not it serves images.
+// Lets every coordinator enforce what a bucket accepts, whether or not it serves images, and lets a command measure images.
 import { lazily } from '@backpack/system'
 import type { Closer } from '@backpack/cluster-model'
 import type { ImageContext } from './open-images.js'
-import type { Core } from '../../core/index.js'
+import { type Core, imageLimits } from '../../core/index.js'
+
+/** No client waits for a command, so all the photos that it has in flight may wait for their turn. */
+const commandLimits = { waitingMax: 1_024, waitMs: 3_600_000 }
 
 /** Nothing is loaded, and `openImages` is not called, until an upload needs it. */
 export function inspectOnDemand(core: Core, openImages: () => Promise<ImageContext>): void {
@@ -18,4 +21,14 @@ export function inspectWithOwnWorkers(core: Core, closers: Closer[]): void {
   let images: Promise<ImageContext> | undefined
   const open = async () => (await import('./open-images.js')).openImages(core, {}, closers)
   inspectOnDemand(core, () => (images ??= open()))
+}
+
+/** For a command. `recorded` has the limits of the server, whose version may know more of them. Throws INVALID_OPTIONS. */
+export async function measureWithOwnWorkers(core: Core, recorded: object, closers: Closer[]): Promise<void> {
+  const known = Object.entries(recorded).filter(([name]) => name in imageLimits)
+  const limits = { ...Object.fromEntries(known), ...commandLimits }
+  const { openImages, watchUploads } = await import('./open-images.js')
+  const images = await openImages(core, { describe: true, limits }, closers)
+  core.variants.watchUploads({ ...watchUploads(core, images), measuresFirst: true })
+  inspectOnDemand(core, () => Promise.resolve(images))
 }

@@ -57,11 +57,12 @@ function findChildProgram(): string {
 }
 
 /** Measures an image before it is stored, and generates its presets afterwards. Neither step ever fails an upload. */
-function watchUploads(core: Core, { config, pool, maker }: ImageContext): UploadWatcher {
+export function watchUploads(core: Core, { config, pool, maker }: ImageContext): UploadWatcher {
   const { limits, presets, describe } = config
   const mayBePicture = ({ sizeBytes, contentType = '' }: Pick<UploadedImage, 'sizeBytes' | 'contentType'>) =>
     sizeBytes > 0 && sizeBytes <= limits.originalBytesMax && !otherType.test(contentType)
   return {
+    measures: describe,
     async describe(upload) {
       const { body, sizeBytes, metadata } = upload
       if (!describe || !mayBePicture(upload)) return undefined

@@ -73,6 +73,21 @@ export class Upload {
     this.#held = received
   }
 
+  /** Returns the body with its measurements. The wait for an image process then does not count towards the deadline of store(). */
+  async measure(received: ReceivedBody): Promise<ReceivedBody> {
+    const { body, sizeBytes, image, contentType = this.#request.contentType } = received
+    const described = await this.#watcher?.describe({
+      body,
+      sizeBytes,
+      contentType,
+      image,
+      metadata: undefined,
+    })
+    if (described !== undefined) return { ...received, image: described.image }
+    this.#watcher = undefined
+    return received
+  }
+
   /** For a caller that waits for something else between the arrival of the body and store(). That time counts too. */
   startDeadline(sizeBytes: number): void {
     this.#deadline.start(sizeBytes)

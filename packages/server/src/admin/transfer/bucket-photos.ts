@@ -1,6 +1,6 @@
 // A bucket of the cluster, as the source of an export and as the target of an import.
 import { CliError, showName } from '@backpack/command-line'
-import { codeOf, detailOf, messageOf } from '@backpack/protocol'
+import { codeOf, detailOf, guessContentType, messageOf, withoutMeasurements } from '@backpack/protocol'
 import {
   type AdaptedMetadata,
   type BlobTarget,
@@ -52,6 +52,8 @@ interface BucketPhotosOptions {
   readonly smallInFlightMax: number
   /** How long a call is retried. */
   readonly waitMs: number
+  /** Whether the bucket measures the images that it stores. */
+  readonly measures: boolean
   /** The program to name in advice. */
   readonly program: string
   readonly signal: AbortSignal
@@ -85,11 +87,14 @@ export class BucketPhotos implements PhotoService, BlobTarget {
     const attributes = namespace === name && isDateOnly ? undefined : metadata.attributes
     // The bucket finds the type itself. Another one at the source is no reason to store an image again.
     const contentType = acceptedImages === undefined ? metadata.contentType : undefined
-    return storableMetadata({ ...metadata, contentType, attributes }, Date.now())
+    return storableMetadata({ ...metadata, contentType, attributes }, Date.now(), this.#options)
   }
 
-  head(name: string): Promise<TargetBlob | undefined> {
-    return this.#head(name, undefined)
+  async head(name: string): Promise<TargetBlob | undefined> {
+    const present = await this.#head(name, undefined)
+    if (present?.headers === undefined || !this.#options.measures) return present
+    // The measurements are not from the source, so they are not compared with it.
+    return { ...present, headers: withoutMeasurements(present.headers) }
   }
 
   async get(name: string, { method, signal }: GetOptions = {}): Promise<FoundPhoto | undefined> {
@@ -115,7 +120,14 @@ export class BucketPhotos implements PhotoService, BlobTarget {
         if (onlyNew && typeof ifMatch === 'string') condition = { ifMatch }
         throw error
       })
-    return propertiesOf(await this.#withRetries(attempt, { name, signal }))
+    const stored = propertiesOf(await this.#withRetries(attempt, { name, signal }))
+    const isUnmeasured = this.#options.measures && stored.image === undefined
+    return isUnmeasured && (contentType ?? guessContentType(name))?.startsWith('image/') === true
+      ? {
+          ...stored,
+          note: 'it has no dimensions, because it could not be measured; request it with ?fm=json for the reason',
+        }
+      : stored
   }
 
   read(name: string): AsyncIterable<Buffer> {

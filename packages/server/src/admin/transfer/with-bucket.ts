@@ -68,6 +68,7 @@ export async function withBucket<Result>(
     const options = {
       smallInFlightMax: Math.min(smallFactor * args.parallel, smallInFlightMax),
       waitMs: args.wait,
+      measures: server.measures,
       program: programFor(core.snapshot()),
       signal,
     }

@@ -74,6 +74,9 @@ export async function uploadToBucket(
     // A setting that was made while the body arrived applies to it.
     if (mustBeImage(scope, blob))
       received = await admitReceived(scope, received, { headers: blob.metadata?.headers, client })
+    // A fetch has checked its origin at the end of the body, and must be stored soon after that.
+    if (context.images.watcher?.measuresFirst === true && write.kind !== 'fetched')
+      received = await upload.measure(received)
 
     // The lock is taken when the body has arrived, so that a slow client blocks no other writer.
     if (write.kind === 'conditional') {

@@ -1,5 +1,5 @@
 // S3 services keep metadata that a bucket cannot. An import stores the bytes without it, and says so. Pure.
-import { faultOfTags, objectTagsMax, sortedTags } from '@backpack/protocol'
+import { faultOfTags, objectTagsMax, sortedTags, withoutMeasurements } from '@backpack/protocol'
 import type { AdaptedMetadata, ObjectMetadata } from '@backpack/transfer'
 import { isStorableEtag } from '../../object-attributes.js'
 import { isReservedHeader } from '../objects/photo-of.js'
@@ -9,7 +9,12 @@ const refusedType = /^multipart\/form-data|^.{256}|[^\u0020-\u007e]/is
 /** The clock of the source may be ahead by this much. */
 const aheadMsMax = 86_400_000
 
-export function storableMetadata(metadata: ObjectMetadata, nowMs: number): AdaptedMetadata {
+/** If the caller `measures` images, the measurements of the source are left out, because they may describe other bytes. */
+export function storableMetadata(
+  metadata: ObjectMetadata,
+  nowMs: number,
+  { measures }: { readonly measures: boolean },
+): AdaptedMetadata {
   const dropped: string[] = []
   const ifValid = <Value>(value: Value | undefined, isValid: (value: Value) => boolean, what: string) => {
     if (value === undefined || isValid(value)) return value
@@ -17,7 +22,12 @@ export function storableMetadata(metadata: ObjectMetadata, nowMs: number): Adapt
     return undefined
   }
   const { etag, modifiedAtMs, checksum, tags } = metadata.attributes ?? {}
-  const headers = Object.entries(metadata.headers).filter(
+  const trusted = measures ? withoutMeasurements(metadata.headers) : metadata.headers
+  // Without a ThumbHash, these headers are an application's own, and it may miss them.
+  if (!('x-amz-meta-image-thumbhash' in metadata.headers))
+    for (const name of Object.keys(metadata.headers))
+      if (!(name in trusted)) dropped.push(`${name} (reserved for measurements)`)
+  const headers = Object.entries(trusted).filter(
     ([name]) => ifValid(name, () => !isReservedHeader(name.toLowerCase()), `header ${name}`) !== undefined,
   )
   const contentType = ifValid(metadata.contentType, (type) => !refusedType.test(type), 'content type')

@@ -33,7 +33,8 @@ export async function storeFetched(
     expiry: undefined,
     attributes: item.attributes,
   }
-  const { contentType, headers, attributes, note } = storableMetadata(given, Date.now())
+  const measures = scope.context.images.watcher?.measures === true
+  const { contentType, headers, attributes, note } = storableMetadata(given, Date.now(), { measures })
   const name = storedNameOf(scope, item.name)
   const { shards, acceptedImages } = bucketOf(scope)
   if (acceptedImages === undefined && sizeBytes > scope.context.limits.blobBytesMax)
