@@ -153,6 +153,18 @@ export interface LifecycleRule {
   readonly expiresDeleteMarkers?: boolean | undefined
 }
 
+/** How an origin is read, as far as that differs from the defaults. Each field is an option of `bucket origin`. */
+export interface OriginOptions {
+  readonly prefix?: string | undefined
+  readonly followLinks?: boolean | undefined
+  readonly nameEncoding?: string | undefined
+  /** Default: true for a directory. */
+  readonly excludeHidden?: boolean | undefined
+  readonly hiddenImages?: boolean | undefined
+  readonly layout?: 'rails' | undefined
+  readonly ignoreEtags?: boolean | undefined
+}
+
 /** The old place of a bucket's objects, from which it fetches the names that it has never had. */
 export interface BucketOrigin {
   /** An absolute directory, or `s3://bucket/folder/`. */
@@ -161,6 +173,7 @@ export interface BucketOrigin {
   readonly region?: string | undefined
   /** An entry of the directory. Without it, the directory counts as not mounted. */
   readonly witness?: string | undefined
+  readonly options?: OriginOptions | undefined
   /** The time in the version of every fetched copy, which is before the origin was set. */
   readonly versionMs: number
   /** When the command was last run, perhaps with other credentials. */

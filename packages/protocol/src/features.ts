@@ -15,6 +15,7 @@ export const supportedFeatures = [
   'bucket-origin',
   'bucket-events',
   'current-copies',
+  'origin-options',
 ] as const
 
 export type Feature = (typeof supportedFeatures)[number]

@@ -9,8 +9,9 @@ export {
   realPathOf,
   refuseStore,
 } from './cli/import-advice.js'
-export { metadataOptions, treeOptions } from './cli/import-options.js'
-export { metadataArguments, metadataOf, nameEncodingArgument } from './cli/metadata-arguments.js'
+export { metadataOptions, sourceOptions, treeOptions } from './cli/import-options.js'
+export { metadataArguments, metadataOf } from './cli/metadata-arguments.js'
+export { sourceArguments, sourceOptionsOf } from './cli/source-arguments.js'
 export {
   addressOf,
   asFolder,
@@ -79,6 +80,7 @@ export {
   type SourceItem,
   type SourceRejection,
 } from './sources/source.js'
+export type { SourceOptions } from './sources/source-options.js'
 export { StorePhotos } from './sources/store-photos.js'
 export { DirectoryTarget, type DirectoryTargetOptions } from './targets/directory-target.js'
 export { HttpTarget } from './targets/http-target.js'
@@ -100,6 +102,6 @@ export {
   isUselessTarget,
   TransferError,
 } from './transfer-error.js'
-export { DirectoryOrigin } from './origin/directory-origin.js'
+export { findWitness } from './origin/directory-origin.js'
 export { type OriginAddress, openOrigin } from './origin/open-origin.js'
 export type { Origin } from './origin/origin.js'

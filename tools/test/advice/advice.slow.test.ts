@@ -39,7 +39,7 @@ test.each([
   ['Run `backpack disk swap A B`.', 'no such command'],
   ['Then: backpack-cluster grow /mnt/c', 'no such command'],
   ['See `queue list`.', 'no such command'],
-  ['Run `backpack bucket origin photos --ignore-etags`.', 'no option --ignore-etags'],
+  ['Run `backpack bucket origin photos --verify`.', 'no option --verify'],
   ['Start backpack-replicator with --backup-to', 'no option --backup-to'],
 ])('the check rejects "%s"', (text, mistake) => {
   expect(checkAdvice(text).mistakes).toEqual([expect.stringContaining(mistake)])

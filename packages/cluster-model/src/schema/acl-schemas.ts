@@ -1,6 +1,6 @@
 // Who may use a shard or a named bucket, in the tree and in Backrunner's bucket file. A token becomes a Secret when it is read.
 import { Secret, bucketNameRule, isBucketName, isNamespace } from '@backpack/protocol'
-import { bucketSettingsShape } from './bucket-settings.js'
+import { bucketSettingsShape, originOptionsSchema } from './bucket-settings.js'
 import { idSchema } from './znode-schemas.js'
 import * as z from 'zod'
 
@@ -72,6 +72,8 @@ const bucketSchema = z.looseObject({
   ...bucketSettingsShape,
   /** The credentials of its origin. They are no setting, so that no snapshot and no report has them. */
   originKey: z.object({ id: z.string(), secret: z.string() }).optional(),
+  /** `origin.options` of a snapshot. Version 1.4.0 drops unknown fields of `origin` whenever it edits any bucket, but keeps this one. */
+  originOptions: originOptionsSchema.optional(),
   /** Where its events go. Like `originKey`, it is no setting. */
   eventTarget: z.object({ url: z.string(), secret: z.string() }).optional(),
   createdAtMs: z.number(),

@@ -113,6 +113,16 @@ const originSchema = z.object({
   copiedAtMs: z.int().optional(),
 })
 
+export const originOptionsSchema = z.looseObject({
+  prefix: z.string().optional(),
+  followLinks: z.boolean().optional(),
+  nameEncoding: z.string().optional(),
+  excludeHidden: z.boolean().optional(),
+  hiddenImages: z.boolean().optional(),
+  layout: z.literal('rails').optional(),
+  ignoreEtags: z.boolean().optional(),
+})
+
 const eventsSchema = z.object({
   id: z.string().regex(/^[0-9a-f]{16}$/),
   receiver: z.string(),

@@ -159,6 +159,7 @@ function bucketOf(name: string, entry: BucketEntry, shards: ReadonlyMap<string, 
     writableAtMs: new Map(entry.shards.map(({ id, writableAtMs = 0 }) => [id, writableAtMs])),
     access: accessOf({ acl: entry.acl }, entry.publicVariants === undefined ? 'open' : 'closed'),
     ...settingsOf(entry),
+    ...(entry.origin && entry.originOptions && { origin: { ...entry.origin, options: entry.originOptions } }),
     grants: grantsOf(entry),
     createdAtMs: entry.createdAtMs,
   })

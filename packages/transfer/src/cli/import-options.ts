@@ -1,22 +1,34 @@
 // The options that the commands share. They are apart from their schemas, so that the help loads nothing more.
 
-/** For commands that import a directory tree. */
+/** For commands that read a directory tree. They have no defaults here, because `bucket origin` keeps an option that is not given. */
 export const treeOptions = {
   prefix: { type: 'string', describe: 'Prepend this prefix to every name, such as photos/' },
   'follow-links': {
     type: 'boolean',
-    default: false,
     describe: 'Follow symbolic links, even those that point outside the source directory',
   },
   'exclude-hidden': {
     type: 'boolean',
-    default: false,
     describe: 'Leave out hidden and system files, such as .htaccess, .DS_Store, .git/ and Thumbs.db',
+  },
+  'hidden-images': {
+    type: 'boolean',
+    describe: 'Take the hidden files that are images, although hidden files are left out',
+  },
+  layout: {
+    type: 'string',
+    describe: '`rails`: the directory is that of Active Storage, which has the key abcdef in ab/cd/abcdef',
   },
   'name-encoding': {
     type: 'string',
     describe: 'The encoding of file names that are not UTF-8: latin1, cp850 (ZIP), shift_jis, gb18030, …',
   },
+} as const
+
+/** For commands that read a directory tree or an S3 bucket. */
+export const sourceOptions = {
+  ...treeOptions,
+  'ignore-etags': { type: 'boolean', describe: 'Do not treat the ETags of an s3:// source as MD5 checksums' },
 } as const
 
 /** For commands that store photos. */

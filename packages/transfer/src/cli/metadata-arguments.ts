@@ -1,9 +1,8 @@
-// Reads the options --header, --expire-after and --name-encoding.
+// Reads the options --header and --expire-after.
 import { durationArgument } from '@backpack/command-line'
 import { type BlobHeaders, expirySecondsMax, headersToStore, messageOf } from '@backpack/protocol'
 import * as z from 'zod'
 import type { PhotoMetadata } from '../photo-metadata.js'
-import { nameDecoder } from '../sources/name-encoding.js'
 
 const headerPattern = /^([^\s:]+):\s*(\S.*)$/s
 
@@ -56,10 +55,3 @@ export function metadataOf({
 }): PhotoMetadata {
   return { headers, expiry: afterMs === undefined ? undefined : { afterMs } }
 }
-
-export const nameEncodingArgument = z.string().transform((label, context) => {
-  const decode = nameDecoder(label)
-  if (decode !== undefined) return decode
-  context.addIssue({ code: 'custom', message: 'must be a legacy encoding, such as latin1' })
-  return z.NEVER
-})

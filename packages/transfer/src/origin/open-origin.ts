@@ -1,6 +1,7 @@
 import { Secret } from '@backpack/protocol'
 import { proxyFor } from '../cli/remote-arguments.js'
-import { DirectoryOrigin } from './directory-origin.js'
+import type { SourceOptions } from '../sources/source-options.js'
+import { directoryOrigin } from './directory-origin.js'
 import type { Origin } from './origin.js'
 import { S3Origin } from './s3-origin.js'
 
@@ -11,6 +12,8 @@ export interface OriginAddress {
   readonly endpoint?: string | undefined
   readonly region?: string | undefined
   readonly witness?: string | undefined
+  /** Unlike in an import, `excludeHidden` is on by default. */
+  readonly options?: SourceOptions | undefined
   readonly key?: { readonly id: string; readonly secret: string } | undefined
 }
 
@@ -19,11 +22,12 @@ export async function openOrigin({
   source,
   endpoint = '',
   region = '',
-  witness = '',
+  witness,
+  options = {},
   key,
 }: OriginAddress): Promise<Origin> {
   const [, bucket, folder = ''] = /^s3:\/\/([^/]+)\/(.*)$/s.exec(source) ?? []
-  if (bucket === undefined) return new DirectoryOrigin(source, witness)
+  if (bucket === undefined) return directoryOrigin(source, witness, options)
   const url = new URL(endpoint.replace('{bucket}', bucket))
   const address = {
     endpoint: url,
@@ -33,5 +37,5 @@ export async function openOrigin({
     proxy: await proxyFor(url),
     key: key && { id: key.id, secret: new Secret(key.secret), token: undefined },
   }
-  return new S3Origin({ address, folder })
+  return new S3Origin({ address, folder }, options)
 }

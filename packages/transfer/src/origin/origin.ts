@@ -1,4 +1,4 @@
-// The interface to the old place of a bucket's objects. Nothing here changes that place.
+// The interface to the old place of a bucket's objects. Nothing here changes that place. All names are those in the bucket.
 import type { SourceEntry, SourceItem } from '../sources/source.js'
 
 export interface Origin {
@@ -9,14 +9,9 @@ export interface Origin {
   find(name: string, signal: AbortSignal, listed?: SourceItem): Promise<SourceItem | undefined>
   /** Like find(), without reading any data. */
   has(name: string, signal: AbortSignal): Promise<boolean>
-  /** In the same order every time. */
+  /** Everything that is there, in the same order every time. An item may lack metadata that find() gives. */
   entries(signal: AbortSignal): AsyncIterable<SourceEntry>
   /** Throws unless the origin is there, and is not empty. */
   requireAvailable(signal: AbortSignal): Promise<void>
   close(): Promise<void>
-}
-
-/** False for a name that a file system, a proxy or a service may take for another one, such as `a//b` or `a/../b`. */
-export function isPlainPath(name: string): boolean {
-  return !/[\\\0]/.test(name) && name.split('/').every((part) => !['', '.', '..'].includes(part))
 }

@@ -1,12 +1,12 @@
 // A folder of an S3 bucket as an origin.
-import { detailOf } from '@backpack/protocol'
 import type { S3Folder } from '../cli/remote-arguments.js'
 import { S3Photos } from '../s3/s3-photos.js'
 import { ListedSource } from '../sources/listed-source.js'
 import type { ListingEntry, PhotoService } from '../sources/photo-service.js'
-import type { SourceEntry, SourceItem } from '../sources/source.js'
+import { rejectionOf, type SourceEntry, type SourceItem, type SourceRejection } from '../sources/source.js'
+import type { SourceOptions } from '../sources/source-options.js'
 import { TransferError } from '../transfer-error.js'
-import { isPlainPath, type Origin } from './origin.js'
+import type { Origin } from './origin.js'
 
 /** A client is waiting, so a failure is retried only briefly. */
 const retryMs = 1_000
@@ -17,18 +17,21 @@ const availableMs = 1_000
 export class S3Origin implements Origin {
   readonly #photos: S3Photos
   readonly #folder: string
+  readonly #options: SourceOptions
   readonly #closed = new AbortController()
   #availableUntilMs = 0
 
-  constructor({ address, folder }: S3Folder) {
+  constructor({ address, folder }: S3Folder, options: SourceOptions) {
     this.#photos = new S3Photos(address, { connectionsMax, waitMs: retryMs, signal: this.#closed.signal })
     this.#folder = folder
+    this.#options = options
   }
 
   async find(name: string, signal: AbortSignal, listed?: SourceItem): Promise<SourceItem | undefined> {
     const item = listed ?? (await this.#itemOf(name, signal))
     if (item === undefined) return undefined
-    const loaded = await item.load?.(signal)
+    // Nothing loads the item again if its download shows tags that a HEAD did not count.
+    const loaded = await item.load?.(signal, { mayHaveTags: true })
     if (loaded === undefined) await this.requireAvailable(signal)
     return loaded
   }
@@ -37,14 +40,17 @@ export class S3Origin implements Origin {
     return (await this.#entryOf(name, signal)) !== undefined
   }
 
-  entries(signal: AbortSignal): AsyncIterable<SourceEntry> {
-    return this.#sourceOf(this.#photos, signal).entries()
+  async *entries(signal: AbortSignal): AsyncIterable<SourceEntry> {
+    yield* this.#sourceOf((prefix, stop) => this.#list(prefix, stop), signal).entries()
+    // The source ends quietly when it is aborted.
+    signal.throwIfAborted()
   }
 
   async requireAvailable(signal: AbortSignal): Promise<void> {
     if (performance.now() < this.#availableUntilMs) return
-    const { objects } = await this.#photos.page({ prefix: this.#folder, 'max-keys': '1' }, signal)
-    if (objects.length === 0) throw new TransferError('READ_FAILED', 'It has no objects')
+    const { objects, next } = await this.#photos.page({ prefix: this.#folder, 'max-keys': '1' }, signal)
+    if (objects.length === 0 && next === undefined)
+      throw new TransferError('READ_FAILED', 'It has no objects')
     this.#availableUntilMs = performance.now() + availableMs
   }
 
@@ -53,49 +59,65 @@ export class S3Origin implements Origin {
     return this.#photos.close()
   }
 
-  #sourceOf(service: PhotoService, signal: AbortSignal): ListedSource {
-    const prefix = this.#folder
-    return new ListedSource(service, { prefix, rename: (name) => name.slice(prefix.length), signal })
+  /** The source verifies downloads, as it does for an import. `list` replaces the listing of the service. */
+  #sourceOf(list: PhotoService['list'], signal: AbortSignal): ListedSource {
+    const { prefix = '', ignoreEtags = false } = this.#options
+    const service: PhotoService = {
+      list,
+      get: (key, options) => this.#photos.get(key, options),
+      tags: (key, stop) => this.#photos.tags(key, stop),
+      close: () => Promise.resolve(),
+    }
+    const rename = (key: string) => prefix + key.slice(this.#folder.length)
+    return new ListedSource(service, { prefix: this.#folder, rename, ignoreEtags, signal })
   }
 
-  /** The source verifies the download, as it does for an import. Its first listing has only this object. */
+  async *#list(prefix: string, signal: AbortSignal): AsyncGenerator<ListingEntry | SourceRejection> {
+    for await (const entry of this.#photos.list(prefix, signal)) {
+      if ('kind' in entry || !this.#isMarker(entry)) yield entry
+      else
+        yield {
+          ...rejectionOf(entry.name, 'the empty object that marks the folder', 'skipped'),
+          cause: 'hidden',
+        }
+    }
+  }
+
+  /** The first listing of its source has only this object. */
   async #itemOf(name: string, signal: AbortSignal): Promise<SourceItem | undefined> {
     const entry = await this.#entryOf(name, signal)
     if (entry === undefined) return undefined
     const photos = this.#photos
     let isFirst = true
-    const service: PhotoService = {
-      async *list(prefix, stop) {
-        if (!isFirst) return yield* photos.list(prefix, stop)
-        isFirst = false
-        yield entry
-      },
-      get: (key, options) => photos.get(key, options),
-      tags: (key, stop) => photos.tags(key, stop),
-      close: () => Promise.resolve(),
-    }
-    for await (const item of this.#sourceOf(service, signal).entries()) if (item.kind === 'item') return item
+    const source = this.#sourceOf(async function* (prefix, stop) {
+      if (!isFirst) return yield* photos.list(prefix, stop)
+      isFirst = false
+      yield entry
+    }, signal)
+    for await (const item of source.entries()) if (item.kind === 'item') return item
     signal.throwIfAborted()
     return undefined
   }
 
   async #entryOf(name: string, signal: AbortSignal): Promise<ListingEntry | undefined> {
-    const key = this.#folder + name
-    const entry = isPlainPath(name)
-      ? (await this.#photos.get(key, { method: 'HEAD', signal }))?.properties
-      : await this.#listedAs(key, signal)
+    const { prefix = '' } = this.#options
+    if (!name.startsWith(prefix)) return undefined
+    const path = name.slice(prefix.length)
+    const key = this.#folder + path
+    // A name that might be taken for another one counts only if the service lists it exactly.
+    const entry = await (isPlainPath(path)
+      ? this.#photos.lookUp(key, signal)
+      : this.#photos.listed(key, signal))
     if (entry === undefined) await this.requireAvailable(signal)
-    return entry
+    return entry === undefined || this.#isMarker(entry) ? undefined : entry
   }
 
-  /** A name that might be taken for another one counts only if the service lists it exactly. MinIO refuses such a prefix. */
-  async #listedAs(key: string, signal: AbortSignal): Promise<ListingEntry | undefined> {
-    try {
-      const [first] = (await this.#photos.page({ prefix: key, 'max-keys': '1' }, signal)).objects
-      return first !== undefined && 'name' in first && first.name === key ? first : undefined
-    } catch (error) {
-      if (detailOf(error, 'status') === 400) return undefined
-      throw error
-    }
+  #isMarker({ name, sizeBytes }: ListingEntry): boolean {
+    return name === this.#folder && sizeBytes === 0
   }
+}
+
+/** False for a name that a proxy or a service may take for another one, such as `a//b` or `a/../b`. */
+function isPlainPath(name: string): boolean {
+  return !/[\\\0]/.test(name) && name.split('/').every((part) => !['', '.', '..'].includes(part))
 }

@@ -15,7 +15,18 @@ import {
 } from '../sources/photo-service.js'
 import type { SourceRejection } from '../sources/source.js'
 import { connectionErrors, hasCode, TransferError } from '../transfer-error.js'
-import { noListing, propertiesOfObject, readS3Page, readTags, s3Error, type S3Page } from './s3-responses.js'
+import {
+  isListedObject,
+  isWebPage,
+  looksLikeObject,
+  noListing,
+  notFromS3,
+  propertiesOfObject,
+  readS3Page,
+  readTags,
+  s3Error,
+  type S3Page,
+} from './s3-responses.js'
 import { type S3Address, signRequest, withPlainSpaces } from './sign-request.js'
 
 const pageBytesMax = 16 * 1024 * 1024
@@ -23,6 +34,9 @@ const pageBytesMax = 16 * 1024 * 1024
 const brokenExchange = new Set(['ECONNRESET', 'EPIPE', 'ETIMEDOUT'])
 /** The statuses of a service that has no tagging, or does not show tags to this key. */
 const noTagsStatuses: readonly unknown[] = [400, 403, 404, 405, 501]
+/** How services refuse a prefix that none of their keys can have. */
+const invalidKeyCodes =
+  /^(?:XMinioInvalid\w+Name|KeyTooLong(?:Error)?|Invalid(?:Argument|URI|Request|ObjectName))$/
 
 type Headers = Readonly<Record<string, string>>
 
@@ -74,8 +88,62 @@ export class S3Photos implements PhotoService {
     const target = `?list-type=2&encoding-type=url${given.join('')}`
     return this.#retried(signal, async () => {
       const { body } = await this.#send({ method: 'GET', target, signal })
-      return readS3Page(await readText(body, pageBytesMax))
+      const page = await readS3Page(await readText(body, pageBytesMax))
+      // A cache that ignores the query responds with the listing of another prefix.
+      if (!page.objects.every((entry) => mayBeginWith(entry, query['prefix']))) throw noListing()
+      return page
     })
+  }
+
+  /** The entry of exactly this key in a listing. */
+  async listed(key: string, signal: AbortSignal): Promise<ListingEntry | undefined> {
+    try {
+      const { objects, next } = await this.page({ prefix: key, 'max-keys': '1' }, signal)
+      // A page may be empty although more follows.
+      for await (const first of objects.length === 0 && next !== undefined
+        ? this.list(key, signal)
+        : objects) {
+        if (!('kind' in first)) return first.name === key ? first : undefined
+        if (first.origin === key) throw new TransferError('READ_FAILED', first.reason)
+      }
+    } catch (error) {
+      if (!(error instanceof TransferError && invalidKeyCodes.test(error.code))) throw error
+    }
+    return undefined
+  }
+
+  /** Looks for an object that no listing has shown yet. If the response may be that of a proxy, a listing must confirm it. */
+  async lookUp(key: string, signal: AbortSignal): Promise<ListingEntry | undefined> {
+    let response: NodeResponse
+    try {
+      response = await this.#retried(signal, () =>
+        this.#send({ method: 'HEAD', target: pathOf(key), signal }),
+      )
+    } catch (error) {
+      const status = detailOf(error, 'status')
+      if (status === 404 && detailOf(error, 'isFromS3') === true) return undefined
+      // MinIO responds with 400 to a key that it could not store, such as one with a segment of 300 characters.
+      if (status !== 404 && status !== 400) throw error
+      if ((await this.listed(key, signal)) === undefined) return undefined
+      throw status === 404 ? notFromS3() : error
+    }
+    response.body.resume()
+    const isClear = looksLikeObject(response) && response.headers['content-length'] !== undefined
+    return isClear ? propertiesOfObject(key, response) : this.#confirm(key, response, signal)
+  }
+
+  /** Returns the present entry of the key. Throws unless the response is that object. */
+  async #confirm(key: string, response: NodeResponse, signal: AbortSignal): Promise<ListingEntry> {
+    response.body.on('error', () => undefined)
+    try {
+      const listed = await this.listed(key, signal)
+      if (listed === undefined || !isListedObject(response, listed)) throw notFromS3()
+      return listed
+    } catch (error) {
+      response.body.destroy()
+      // The caller must not take a 404 of the listing for that of the object.
+      throw detailOf(error, 'status') === 404 ? notFromS3() : error
+    }
   }
 
   /** `md5` is that of the body, in hex. Returns the checksums in the response. */
@@ -120,6 +188,9 @@ export class S3Photos implements PhotoService {
         Object.assign(request.headers, { 'accept-encoding': 'gzip' })
         response = await ask()
       }
+      // It differs from its entry if it was replaced since the listing, or if it is the page of a proxy.
+      if (listed !== undefined && !isListedObject(response, listed))
+        await this.#confirm(name, response, signal)
       const properties = propertiesOfObject(name, response)
       if (method === 'HEAD') return { properties, body: response.body.resume() }
       const { body } = response
@@ -150,8 +221,10 @@ export class S3Photos implements PhotoService {
   async tags(name: string, signal = this.#options.signal): Promise<Tags | undefined> {
     try {
       return await this.#retried(signal, async () => {
-        const { body } = await this.#send({ method: 'GET', target: `${pathOf(name)}?tagging=`, signal })
-        return readTags(await readText(body, errorBodyBytesMax))
+        const response = await this.#send({ method: 'GET', target: `${pathOf(name)}?tagging=`, signal })
+        const tags = await readTags(await readText(response.body, errorBodyBytesMax))
+        if (tags === undefined && isWebPage(response)) await this.#confirm(name, response, signal)
+        return tags
       })
     } catch (error) {
       if (noTagsStatuses.includes(detailOf(error, 'status'))) return undefined
@@ -255,6 +328,11 @@ function mayBeUnpacked({ headers }: NodeResponse, listed: ListingEntry | undefin
   if (length === undefined) return true
   if (listed === undefined || Number(length) === listed.sizeBytes) return false
   return etag === undefined || bareEtag(String(etag)) === bareEtag(listed.etag)
+}
+
+/** A service may only claim to encode its keys. */
+function mayBeginWith(entry: ListingEntry | SourceRejection, prefix = ''): boolean {
+  return 'kind' in entry || entry.name.startsWith(prefix) || entry.listedAs?.startsWith(prefix) === true
 }
 
 function rangeHeader(start: number, wanted: GetOptions['range']): Headers {

@@ -2,6 +2,7 @@
 import {
   childrenOf,
   childText,
+  guessContentType,
   isStoredHeader,
   parseXmlDocument,
   retryAfterMs,
@@ -11,6 +12,7 @@ import {
 import type { NodeResponse } from '@backpack/store-client'
 import { md5In } from '../photo-metadata.js'
 import {
+  bareEtag,
   checksumIn,
   type ListingEntry,
   type PhotoProperties,
@@ -42,9 +44,18 @@ export async function readS3Page(text: string): Promise<S3Page> {
   const isBroken = /^\s*(?:<\?xml[^>]*>\s*)?$|<ListBucketResult/.test(text.slice(0, 200))
   const xml = await parseXmlDocument(Buffer.from(text), 'ListBucketResult', () => noListing(isBroken))
   const isEncoded = textOf(xml, 'EncodingType') === 'url'
+  // No request has a delimiter, so a service should not group any keys.
+  const folders = childrenOf(xml, 'CommonPrefixes').flatMap((group) => childrenOf(group, 'Prefix'))
+  const stated = textOf(xml, 'IsTruncated')?.trim().toLowerCase()
+  const isTruncated = stated === undefined ? Boolean(textOf(xml, 'NextContinuationToken')) : stated === 'true'
   return {
-    objects: childrenOf(xml, 'Contents').map((entry) => entryOf(entry, isEncoded)),
-    next: textOf(xml, 'IsTruncated') === 'true' ? required(xml, 'NextContinuationToken') : undefined,
+    objects: [
+      ...childrenOf(xml, 'Contents').map((entry) => entryOf(entry, isEncoded)),
+      ...folders.map((folder) =>
+        rejectionOf(folder.text, 'the listing does not show what is in this folder'),
+      ),
+    ],
+    next: isTruncated ? required(xml, 'NextContinuationToken') : undefined,
   }
 }
 
@@ -98,6 +109,42 @@ export function propertiesOfObject(name: string, response: NodeResponse): PhotoP
   }
 }
 
+/** Whether a response has the marks of an S3 object. The maintenance page of a web server may have an ETag too, in another form. */
+export function looksLikeObject(response: NodeResponse): boolean {
+  const etag = response.headers['etag']?.toString()
+  if (etag === undefined || isWebPage(response)) return false
+  return (
+    isFromS3(response) ||
+    /^[\da-f]{32}(?:-\d+)?$/i.test(bareEtag(etag) ?? '') ||
+    checksumIn(etag) !== undefined
+  )
+}
+
+/** Whether a response is the object of a listing. Some services have the ETag only in the listing, or another one there. */
+export function isListedObject(response: NodeResponse, listed: ListingEntry): boolean {
+  const { etag, 'content-length': length } = response.headers
+  if (etag !== undefined && bareEtag(String(etag)) === bareEtag(listed.etag)) return true
+  if (isWebPage(response) && guessContentType(listed.name) !== 'text/html') return false
+  // Without a length, the size is checked during the download.
+  return length === undefined || Number(length) === listed.sizeBytes
+}
+
+export function isWebPage({ headers }: NodeResponse): boolean {
+  return /^text\/html/i.test(String(headers['content-type']))
+}
+
+/** False proves nothing: some services lack this header, and some proxies remove it. */
+function isFromS3({ headers }: NodeResponse): boolean {
+  return headers['x-amz-request-id'] !== undefined
+}
+
+export function notFromS3(): TransferError {
+  return new TransferError(
+    'READ_FAILED',
+    'The response is not the S3 object; does a proxy respond in place of the service?',
+  )
+}
+
 /** Of the kinds of encryption, only SSE-S3 leaves the MD5 as the ETag. A listing does not show the kind. */
 function hasOpaqueEtag({ headers }: NodeResponse): boolean {
   return (
@@ -117,8 +164,9 @@ export async function readTags(text: string): Promise<Tags | undefined> {
   }
 }
 
-/** `details` has `status`, `isTransient`, `isFull` and `retryAfterMs`. */
-export async function s3Error({ status, headers }: NodeResponse, text: string): Promise<TransferError> {
+/** `details` has `status`, `isTransient`, `isFull`, `retryAfterMs`, and `isFromS3` if it is certainly not the page of a proxy. */
+export async function s3Error(response: NodeResponse, text: string): Promise<TransferError> {
+  const { status, headers } = response
   const xml = await parseXmlDocument(Buffer.from(text), 'Error', () => noListing()).catch(() => undefined)
   const field = (name: string) => xml && childrenOf(xml, name)[0]?.text
   const code = status === 412 ? 'PRECONDITION_FAILED' : (field('Code') ?? 'REQUEST_REFUSED')
@@ -131,6 +179,7 @@ export async function s3Error({ status, headers }: NodeResponse, text: string): 
   return new TransferError(code, `${message} [HTTP ${status}]${redirect}`, {
     status,
     isTransient,
+    isFromS3: xml !== undefined || (isFromS3(response) && !isWebPage(response)),
     isFull: status === 507 || (namesQuota && !isTransient),
     retryAfterMs: retryAfterMs(headers),
   })

@@ -62,7 +62,7 @@ export class ListedSource implements Source {
     let bytes = 0
     for await (const listed of this.#service.list(this.#options.prefix, signal)) {
       signal.throwIfAborted()
-      if ('name' in listed) bytes += listed.sizeBytes
+      if (!('kind' in listed)) bytes += listed.sizeBytes
     }
     return bytes
   }
@@ -164,7 +164,7 @@ export class ListedSource implements Source {
 
   async #isListed(prefix: string, name: string, signal: AbortSignal): Promise<boolean> {
     for await (const listed of this.#service.list(prefix, signal))
-      return 'name' in listed && listed.name === name
+      return !('kind' in listed) && listed.name === name
     return false
   }
 
@@ -217,7 +217,7 @@ export class ListedSource implements Source {
         if (!this.#areEtagsOpaque) {
           throw new TransferError(
             'CHECKSUM_MISMATCH',
-            'Its bytes do not match the MD5 in its ETag, so it is damaged at the source or in transit; if the ETags of this service are not MD5s, copy it with `import --ignore-etags`',
+            'Its bytes do not match the MD5 in its ETag, so it is damaged at the source or in transit; if the ETags of this service are not MD5s, copy it with `import --ignore-etags` or `bucket origin --ignore-etags`',
           )
         }
       }
@@ -232,7 +232,7 @@ export class ListedSource implements Source {
     const candidates: ListingEntry[] = []
     let count = 0
     for await (const listed of this.#service.list(prefix, signal)) {
-      if ('name' in listed && listed.md5 !== undefined && listed.sizeBytes > 0) candidates.push(listed)
+      if (!('kind' in listed) && listed.md5 !== undefined && listed.sizeBytes > 0) candidates.push(listed)
       if (++count === etagSample.listedMax) break
     }
     candidates.sort((one, other) => one.sizeBytes - other.sizeBytes)

@@ -65,7 +65,7 @@ export function suggestEncodings(path: Buffer): string {
     const name = nameDecoder(label)?.(segment)
     return name === undefined ? [] : [`${label} reads ${name}`]
   })
-  return `with \`import --name-encoding\`, ${readings.join(', ')}`
+  return readings.join(', ')
 }
 
 function segmentsOf(path: Buffer): Buffer[] {

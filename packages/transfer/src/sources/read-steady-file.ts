@@ -1,5 +1,13 @@
 // Reads a file that somebody else may be writing to. Half of the old and half of the new file must never be stored as one blob.
-import { type BigIntStats, closeSync, fstatSync, openSync, type PathLike, readSync } from 'node:fs'
+import {
+  type BigIntStats,
+  closeSync,
+  fstatSync,
+  openSync,
+  type PathLike,
+  readSync,
+  type Stats,
+} from 'node:fs'
 import fs from 'node:fs/promises'
 import { TransferError } from '../transfer-error.js'
 
@@ -41,14 +49,16 @@ const throttle = new DiskThrottle()
 
 /**
  * Yields the `sizeBytes` that the file had when it was found. Before it ends, it throws LENGTH_MISMATCH if the file has another size
- * now, or was written to in the meantime.
+ * now, or was written to in the meantime. A server passes `found`: the path must then still lead to that file, and no call blocks.
  */
 export async function* readSteadyFile(
   path: PathLike,
-  { sizeBytes, flags }: { sizeBytes: number; flags?: number },
+  { sizeBytes, flags, found }: { sizeBytes: number; flags?: number; found?: Stats | undefined },
 ): AsyncGenerator<Buffer, void, undefined> {
   const whole =
-    sizeBytes <= readBytes ? throttle.ifQuick(() => readAtOnce(path, sizeBytes, flags)) : undefined
+    sizeBytes <= readBytes && found === undefined
+      ? throttle.ifQuick(() => readAtOnce(path, sizeBytes, flags))
+      : undefined
   if (whole !== undefined) {
     if (sizeBytes > 0) yield whole
     return
@@ -57,6 +67,7 @@ export async function* readSteadyFile(
   try {
     const before = await file.stat({ bigint: true })
     if (Number(before.size) !== sizeBytes) throw changed()
+    if (found !== undefined && !isSameFile(found, await file.stat())) throw changed()
     for (let leftBytes = sizeBytes; leftBytes > 0; ) {
       const buffer = Buffer.allocUnsafe(Math.min(readBytes, leftBytes))
       // Yarn's Plug'n'Play replaces Node's file handles. Without a length, its file handles read nothing.
@@ -86,6 +97,10 @@ function readAtOnce(path: PathLike, sizeBytes: number, flags: number | undefined
 
 function isSame(before: BigIntStats, after: BigIntStats): boolean {
   return after.size === before.size && after.mtimeNs === before.mtimeNs
+}
+
+function isSameFile(found: Stats, opened: Stats): boolean {
+  return opened.dev === found.dev && opened.ino === found.ino && opened.mtimeMs === found.mtimeMs
 }
 
 function changed(): TransferError {

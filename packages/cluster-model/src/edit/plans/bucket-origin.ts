@@ -1,5 +1,5 @@
 // Plans for the origin of a bucket. Pure.
-import type { BucketOrigin } from '../../cluster-snapshot.js'
+import type { BucketOrigin, OriginOptions } from '../../cluster-snapshot.js'
 import type { BucketEntry } from '../../schema/acl-schemas.js'
 import { type GatedRequest, requireFeature } from '../feature-gate.js'
 import type { ClusterModel } from '../read-model.js'
@@ -7,6 +7,9 @@ import { requireBucket, writeBuckets } from './buckets.js'
 import { type EditPlan, refuse } from './edit-plan.js'
 
 const feature = 'bucket-origin'
+const optionsFeature = 'origin-options'
+const renamingText =
+  'Another prefix, layout or name encoding gives the files of the origin other names. What was copied also stays under its old name, and what was deleted returns under its new name'
 /** A write that is in flight while the origin is set, or is dated by a slower clock, must still outrank fetched copies. */
 const versionLeadMs = 300_000
 
@@ -14,36 +17,64 @@ export interface SetOriginRequest extends GatedRequest {
   readonly name: string
   readonly origin: Omit<BucketOrigin, 'versionMs' | 'copiedAtMs'>
   readonly key: BucketEntry['originKey']
-  /** Accepts another source in place of the present one. */
+  /** Accepts another source in place of the present one, and options that change the names. */
   readonly force: boolean
 }
 
 /** A repeated edit keeps the version of the fetched copies, which later writes have exceeded. It clears `copiedAtMs`. */
-export function planSetOrigin(model: ClusterModel, { name, origin, key, force }: SetOriginRequest): EditPlan {
+export function planSetOrigin(model: ClusterModel, request: SetOriginRequest): EditPlan {
+  const { name, key, force } = request
+  const { options, ...origin } = request.origin
   const present = requireBucket(model, name)
   const before = present.origin
   const isSame = before?.source === origin.source && before.endpoint === origin.endpoint
   if (before !== undefined && !isSame && !force)
     refuse(`Bucket ${name} has the origin ${before.source}. If that has moved, repeat this with --force`)
+  const isRenaming = before !== undefined && changesNames(present.originOptions, options)
+  if (isRenaming && !force) refuse(`${renamingText}. To accept that, repeat this with --force`)
   const versionMs = before?.versionMs ?? origin.changedAtMs - versionLeadMs
   const changed = {
     ...present,
+    requires: present.requires?.filter((each) => each !== optionsFeature),
     originKey: key,
+    originOptions: options && { ...options },
     origin: { ...origin, versionMs },
   }
+  let entry = requireFeature(model, changed, { feature, action: 'An origin' })
+  // Version 1.4.0 also cannot tell whether a directory without a witness is mounted.
+  if (options !== undefined || (origin.endpoint ?? origin.witness) === undefined)
+    entry = requireFeature(model, entry, { feature: optionsFeature, action: 'This origin' })
+  const warnings = isRenaming ? [renamingText] : []
+  if (origin.allowsPartialListings)
+    warnings.push('Listings lack objects until the copy has finished, so a sync tool may delete by them')
+  else if (before?.copiedAtMs !== undefined)
+    warnings.push(
+      'Listings are refused again until the origin has been read once more. --partial-listings allows them',
+    )
+  if (options?.excludeHidden === false)
+    warnings.push('The bucket also serves hidden files, such as .htpasswd')
   return {
-    writes: writeBuckets(model, [[name, requireFeature(model, changed, { feature, action: 'An origin' })]]),
+    writes: writeBuckets(model, [[name, entry]]),
     done: [
       `Bucket ${name} fetches what it lacks from ${origin.source}, and copies the rest in the background`,
+      ...(options === undefined ? [] : [`It reads the origin with ${showOptions(options)}`]),
     ],
-    warnings: origin.allowsPartialListings
-      ? ['Listings lack objects until the copy has finished, so a sync tool may delete by them']
-      : before?.copiedAtMs === undefined
-        ? []
-        : [
-            'Listings are refused again until the origin has been read once more. --partial-listings allows them',
-          ],
+    warnings,
   }
+}
+
+/** A first encoding only adds names. */
+function changesNames(before: OriginOptions = {}, after: OriginOptions = {}): boolean {
+  const hasOtherEncoding = before.nameEncoding !== undefined && before.nameEncoding !== after.nameEncoding
+  return before.prefix !== after.prefix || before.layout !== after.layout || hasOtherEncoding
+}
+
+function showOptions(options: OriginOptions): string {
+  const words = Object.entries(options).map(([field, value]) => {
+    const option = field.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)
+    return typeof value === 'string' ? `--${option} ${value}` : `--${value ? '' : 'no-'}${option}`
+  })
+  return words.join(' ')
 }
 
 export function planRemoveOrigin(
@@ -53,8 +84,14 @@ export function planRemoveOrigin(
   const { origin, ...present } = requireBucket(model, name)
   const done = [`Bucket ${name} has no origin`]
   if (origin === undefined) return { writes: [], done, warnings: [] }
-  const requires = present.requires?.filter((each) => each !== feature)
-  const entry = { ...present, requires, originKey: undefined, movedUntilMs: origin.copiedAtMs ?? nowMs }
+  const requires = present.requires?.filter((each) => each !== feature && each !== optionsFeature)
+  const entry = {
+    ...present,
+    requires,
+    originKey: undefined,
+    originOptions: undefined,
+    movedUntilMs: origin.copiedAtMs ?? nowMs,
+  }
   return { writes: writeBuckets(model, [[name, entry]]), done, warnings: [] }
 }
 
@@ -66,7 +103,7 @@ export function planOriginCopied(
   const present = requireBucket(model, name)
   const writes =
     present.origin?.changedAtMs === origin.changedAtMs
-      ? writeBuckets(model, [[name, { ...present, origin: { ...origin, copiedAtMs: nowMs } }]])
+      ? writeBuckets(model, [[name, { ...present, origin: { ...present.origin, copiedAtMs: nowMs } }]])
       : []
   return { writes, done: [], warnings: [] }
 }

@@ -1,4 +1,4 @@
-import { CliError, parseArguments, pathArgument, usageError } from '@backpack/command-line'
+import { CliError, parseArguments, pathArgument } from '@backpack/command-line'
 import {
   copyWithReport,
   DirectorySource,
@@ -7,11 +7,12 @@ import {
   ListedSource,
   metadataArguments,
   metadataOf,
-  nameEncodingArgument,
   notePrefix,
   refuseStore,
   S3Photos,
   type Source,
+  sourceArguments,
+  sourceOptionsOf,
   StorePhotos,
 } from '@backpack/transfer'
 import { stat } from 'node:fs/promises'
@@ -23,10 +24,7 @@ import { connectionsFor, transferShape, withBucket } from '../transfer/with-buck
 
 const schema = z.object({
   source: pathArgument,
-  followLinks: z.boolean(),
-  excludeHidden: z.boolean(),
-  ignoreEtags: z.boolean(),
-  nameEncoding: nameEncodingArgument.optional(),
+  ...sourceArguments,
   ...metadataArguments,
   ...transferShape,
 })
@@ -50,15 +48,12 @@ export async function runImport(given: unknown, signal: AbortSignal): Promise<nu
 }
 
 async function openSource(side: OtherSide, args: ImportArguments, signal: AbortSignal): Promise<Source> {
-  const { prefix, followLinks, excludeHidden, ignoreEtags, nameEncoding: decodeName } = args
-  if (ignoreEtags && side.kind !== 's3') throw usageError('ignore-etags: only with s3://')
+  const options = sourceOptionsOf(args, side.kind === 'store' ? 'other' : side.kind)
   if (side.kind === 'directory') {
     await checkDirectory(side.path, args)
-    return new DirectorySource(side.path, { prefix, followLinks, excludeHidden, decodeName })
+    return new DirectorySource(side.path, options)
   }
-  if (followLinks || decodeName !== undefined)
-    throw usageError('follow-links, name-encoding: valid only with a directory')
-  if (excludeHidden) throw usageError('exclude-hidden: valid only with a directory')
+  const { prefix = '', ignoreEtags = false } = options
   const connectionsMax = connectionsFor(args)
   const service =
     side.kind === 's3'

@@ -5,11 +5,15 @@ import { messageOf } from '@backpack/protocol'
 import { anySignal } from '@backpack/system'
 import {
   checkLocalPath,
-  DirectoryOrigin,
+  findWitness,
+  notePrefix,
   type OriginAddress,
   openOrigin,
   s3Arguments,
   s3FolderOf,
+  sourceArguments,
+  type SourceOptions,
+  sourceOptionsOf,
 } from '@backpack/transfer'
 import { realpathSync } from 'node:fs'
 import { join, resolve, sep } from 'node:path'
@@ -19,7 +23,7 @@ import { localStoresIn } from '../../disks/local-stores.js'
 const responseMs = 20_000
 
 /** The options that say how the source is read. The command spreads them into its schema. */
-export const originShape = { ...s3Arguments }
+export const originShape = { ...s3Arguments, ...sourceArguments }
 
 type OriginArguments = z.output<z.ZodObject<typeof originShape>>
 
@@ -33,7 +37,8 @@ export async function checkOrigin(
   snapshot: ClusterSnapshot,
   signal: AbortSignal,
 ): Promise<OriginAddress> {
-  const address = await addressOf(args.source, args, signal)
+  const options = optionsOf(args, snapshot.buckets.get(args.name)?.origin?.options)
+  const address = await addressOf({ source: args.source, options }, args, signal)
   const own = [
     snapshot.dataDirectory ?? [],
     localStoresIn({ snapshot }).map(({ directory }) => directory),
@@ -43,29 +48,56 @@ export async function checkOrigin(
       address.source,
       own.map((path) => resolve(snapshot.dataDirectory ?? '', path)),
     )
+  notePrefix(args.prefix)
   return address
 }
 
-async function addressOf(source: string, args: OriginArguments, signal: AbortSignal): Promise<OriginAddress> {
+/** Only those that differ from the defaults of an origin. An option that is not given stays as it is. */
+function optionsOf(
+  args: OriginArguments & { readonly source: string },
+  present: SourceOptions = {},
+): SourceOptions | undefined {
+  const kind = isRemote(args.source) ? 's3' : 'directory'
+  const chosen = sourceOptionsOf(args, kind, { excludeHidden: true, ...present })
+  const excludeHidden = kind === 'directory' && !chosen.excludeHidden ? false : undefined
+  const entries = Object.entries({ ...chosen, excludeHidden }).filter(([, value]) => value !== undefined)
+  return entries.length === 0 ? undefined : Object.fromEntries(entries)
+}
+
+function isRemote(source: string): boolean {
+  return /^\w+:\/\//.test(source)
+}
+
+async function addressOf(
+  { source, options }: OriginAddress,
+  args: OriginArguments,
+  signal: AbortSignal,
+): Promise<OriginAddress> {
   const unusable = (error: unknown) =>
     new CliError(`${showName(source)} cannot be an origin. ${messageOf(error)}`, {
       advice: 'Nothing was changed.',
       cause: error,
     })
-  if (!/^\w+:\/\//.test(source)) {
+  if (!isRemote(source)) {
     checkLocalPath(source)
     if ((args.s3Endpoint ?? args.s3Region) !== undefined)
       throw usageError('s3-endpoint, s3-region: only with s3://')
-    const witness = await DirectoryOrigin.findWitness(source).catch((error: unknown) =>
+    const witness = await findWitness(source, options ?? {}).catch((error: unknown) =>
       Promise.reject(unusable(error)),
     )
-    return { source: resolve(source), witness }
+    return { source: resolve(source), witness, options }
   }
   const { address, folder, endpoint } = await s3FolderOf(source, args)
   if (address.key?.token !== undefined)
     throw usageError('AWS_SESSION_TOKEN: it would expire during the move, so use a permanent key')
   const key = address.key && { id: address.key.id, secret: address.key.secret.reveal() }
-  const checked = { source: `s3://${address.bucket}/${folder}`, endpoint, region: address.region, key }
+  const checked = {
+    source: `s3://${address.bucket}/${folder}`,
+    endpoint,
+    region: address.region,
+    key,
+    options,
+  }
   const origin = await openOrigin(checked)
   try {
     await origin.requireAvailable(anySignal([signal, AbortSignal.timeout(responseMs)]))

@@ -7,6 +7,7 @@ import {
   type SharedCommand,
   type SharedGroup,
 } from '@backpack/command-line'
+import { sourceOptions } from '@backpack/transfer'
 
 const name = { type: 'string', describe: 'The name of the bucket' } as const
 const user = {
@@ -205,6 +206,11 @@ const originCommand: SharedCommand = {
     'Move a live site in: fetch what the bucket lacks from its old place, and copy the rest in the background',
   positionals: { name, source: { type: 'string', describe: 'A directory, or s3://bucket/folder' } },
   options: {
+    ...sourceOptions,
+    'exclude-hidden': {
+      ...sourceOptions['exclude-hidden'],
+      describe: 'Leave out the hidden and system files of a directory; this is the default',
+    },
     ...s3Options,
     rate: { type: 'string', describe: 'The most that the background copy reads in a second; default: 20mb' },
     'partial-listings': {
@@ -229,7 +235,8 @@ const originCommand: SharedCommand = {
     ],
     ['$0 bucket origin photos --off', 'Finish the move'],
   ],
-  epilogue: 'Nothing may write to the old place any more. Backpack never changes it.',
+  epilogue:
+    'Nothing may write to the old place any more. Backpack never changes it.\n\nA repeated command keeps the options that say how the source is read. To turn one off, put no- before its name, as in --no-follow-links.',
 }
 
 const notifyCommand: SharedCommand = {

@@ -6,7 +6,7 @@ import {
   redisAccessOptions,
   s3Options,
 } from '@backpack/command-line'
-import { listName, metadataOptions, ownFolder, treeOptions } from '@backpack/transfer'
+import { listName, metadataOptions, ownFolder, sourceOptions } from '@backpack/transfer'
 
 const otherSide = {
   type: 'string',
@@ -62,13 +62,8 @@ export const importCommand: SharedCommand = {
   isRare: true,
   positionals: { source: otherSide, bucket },
   options: {
-    ...treeOptions,
+    ...sourceOptions,
     ...metadataOptions,
-    'ignore-etags': {
-      type: 'boolean',
-      default: false,
-      describe: 'Do not treat the ETags of an s3:// source as MD5 checksums',
-    },
     spool: {
       type: 'string',
       describe: 'The directory for temporary copies of large photos; default: /var/tmp',

@@ -55,6 +55,7 @@ async function otherService(keys: readonly string[]) {
   const server = createServer((request, response) => {
     const { pathname, searchParams } = new URL(request.url ?? '', 'http://127.0.0.1')
     if (searchParams.get('prefix') === 'hidden') return void response.end(page(keys.indexOf('hidden')))
+    if (searchParams.get('prefix') === 'gone') return void response.end('<ListBucketResult/>')
     if (pathname === '/old') return void response.end(page(Number(searchParams.get('continuation-token'))))
     const key = decodeURIComponent(pathname.slice('/old/'.length))
     if (key === 'busy' && busyResponses-- > 0) response.setHeader('retry-after', '0').statusCode = 500

@@ -24,12 +24,13 @@ import {
   isUselessTarget,
   metadataArguments,
   metadataOf,
-  nameEncodingArgument,
   NdjsonSource,
   notAFolder,
   notePrefix,
   refuseStore,
   type Source,
+  sourceArguments,
+  sourceOptionsOf,
 } from '@backpack/transfer'
 import { DataFiles2013 } from '../../transfer/from-2013/data-files.js'
 import { LogSource2013 } from '../../transfer/from-2013/log-source.js'
@@ -42,13 +43,10 @@ const schema = z.object({
   source: pathArgument.optional(),
   directory: pathArgument.optional(),
   url: urlArgument.optional(),
-  prefix: z.string().optional(),
+  ...sourceArguments,
   from2013: pathArgument.optional(),
   redis: redisAddressArgument.optional(),
   ...redisAccessArguments,
-  followLinks: z.boolean(),
-  excludeHidden: z.boolean().default(false),
-  nameEncoding: nameEncodingArgument.optional(),
   keep: z.boolean(),
   ...metadataArguments,
   verify: z.boolean(),
@@ -132,14 +130,14 @@ async function refuseNesting({ from, directory }: Places, report: string | undef
   }
 }
 
-async function openSource(
-  { from, is2013 }: Places,
-  { prefix, followLinks, excludeHidden, nameEncoding: decodeName, redis, ...access }: ImportArguments,
-): Promise<Source> {
+async function openSource({ from, is2013 }: Places, args: ImportArguments): Promise<Source> {
+  const { prefix, excludeHidden, hiddenImages, layout, redis } = args
   const isTree = !is2013 && (await stat(from)).isDirectory()
   if (excludeHidden && !isTree) throw usageError('exclude-hidden: only with a directory of files')
+  if ((hiddenImages || layout) && !isTree)
+    throw usageError('hidden-images, layout: only with a directory of files')
   if (!is2013) {
-    if (isTree) return new DirectorySource(from, { prefix, followLinks, excludeHidden, decodeName })
+    if (isTree) return new DirectorySource(from, sourceOptionsOf(args, 'directory'))
     const exported = await NdjsonSource.open(from, { prefix, checkName: encodeNewName })
     if (exported === undefined) throw notAFolder(from)
     return exported
@@ -149,7 +147,7 @@ async function openSource(
   try {
     // This is loaded only here, because loading the Redis client takes a tenth of a second.
     const { RedisIndex2013, RedisSource2013 } = await import('../../transfer/from-2013/redis-source.js')
-    return new RedisSource2013(files, await RedisIndex2013.open(redis, await readRedisAccess(access)))
+    return new RedisSource2013(files, await RedisIndex2013.open(redis, await readRedisAccess(args)))
   } catch (error) {
     await files.close()
     throw error

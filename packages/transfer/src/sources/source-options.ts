@@ -1,0 +1,17 @@
+/** How an import or an origin reads its source. Everything is off by default. */
+export interface SourceOptions {
+  /** It is put before every name without any change. */
+  readonly prefix?: string | undefined
+  /** Reads what links lead to, also outside of the root. */
+  readonly followLinks?: boolean | undefined
+  /** The encoding of names that are not UTF-8. Without it they are refused. */
+  readonly nameEncoding?: string | undefined
+  /** Skips hidden and system files. Otherwise they are counted. */
+  readonly excludeHidden?: boolean | undefined
+  /** Takes the hidden files that are images, in spite of `excludeHidden`. */
+  readonly hiddenImages?: boolean | undefined
+  /** How paths are made from names. Without it they are the same. */
+  readonly layout?: 'rails' | undefined
+  /** Only for S3: never takes an ETag for an MD5 that a download must have. */
+  readonly ignoreEtags?: boolean | undefined
+}
