@@ -181,7 +181,7 @@ export interface BucketOrigin {
   /** Of the copy in the background. */
   readonly bytesPerSecond: number
   readonly allowsPartialListings: boolean
-  /** Set once every object was copied and verified. The origin gets no requests from then on. */
+  /** Set once the background copy has ended. Reads then fetch only names that the origin may not have listed. */
   readonly copiedAtMs?: number | undefined
 }
 

@@ -109,6 +109,7 @@ export {
   revokeKey,
 } from './edit/edit-buckets.js'
 export type { EditOptions, EditReport } from './edit/apply-edit.js'
+export { defaultOriginBytesPerSecond, originAfter, originSetAtMs } from './edit/plans/bucket-origin.js'
 export { describePublicVariants, noPublicVariants } from './private-originals.js'
 export { acceptedImageLimits, lifecycleLimits, settingsOf } from './schema/bucket-settings.js'
 export { generateToken } from './edit/plans/access-lists.js'

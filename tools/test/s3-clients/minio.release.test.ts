@@ -40,6 +40,7 @@ test('a bucket moves from MinIO with all its metadata while it changes, and move
     'film.mp4': { ETag: expect.stringMatching(/-2"$/) as string, tags: { kind: 'film' } },
   })
   await reader.follow('Public folders and lifecycle rules')
+  expect(await reader.follow('Trying the move')).toContain('The copy fits')
 
   // At this rate, the copy cannot finish.
   reader.here.set('photos s3://photos --s3-endpoint', 'photos s3://photos --rate 1kb --s3-endpoint')

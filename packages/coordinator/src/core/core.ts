@@ -8,9 +8,8 @@ import {
   type NamedBucket,
   type RemovedBucket,
   type ServerNode,
-  type Shard,
 } from '@backpack/cluster-model'
-import { type NodeBlob, queryStoreFeatures, type ReadEnd, type StoredVariant } from '@backpack/store-client'
+import { queryStoreFeatures, type ReadEnd, type StoredVariant } from '@backpack/store-client'
 import type { Departures, Requester } from '@backpack/http-server'
 import { msOfVersion, type Tags } from '@backpack/protocol'
 import type { DaemonLog } from '@backpack/system'
@@ -41,17 +40,9 @@ import { requireEventQueue } from './bucket/objects/report-change.js'
 import { writeObject } from './bucket/objects/write-object.js'
 import type { VersionTimes } from './clock/version-times.js'
 import type { CoreContext, ImageInspector, UploadWatcher } from './core-context.js'
-import { handleDelete, type DeleteReceipt } from './delete/handle-delete.js'
+import { type CoreShard, ShardBlobs } from './core-shard.js'
 import type { CoordinatorLimits } from './limits.js'
-import {
-  handleGet,
-  handleHead,
-  readReplicas,
-  type OpenBlob,
-  type ForwardAttempt,
-  type ShardBlob,
-  shardToRead,
-} from './read/read-replicas.js'
+import { readReplicas, type ForwardAttempt, type ShardBlob } from './read/read-replicas.js'
 import { inspectReplicas, locateBlob, type Holder, type ReplicaState } from './read/locate-blob.js'
 import { findOriginal, readVariant, storeVariant, type Original, type OriginalAddress } from './variants.js'
 import type { UploadReceiver } from './receive/receive-upload.js'
@@ -59,7 +50,6 @@ import type { ServedCounts } from './served-counts.js'
 import { deliverRetention, type UndeliveredStore } from './history/trash/deliver-retention.js'
 import { queryNode } from './nodes/node-health.js'
 import { ClusterStatus } from './status/cluster-status.js'
-import { handleDeletedVersions, handleUndelete } from './history/undelete/handle-undelete.js'
 import type { DeletedVersionsReport } from './history/versions/deleted-versions.js'
 import { type EmptiedTrash, emptyTrash, type EmptyTrashOptions } from './history/trash/empty-trash.js'
 import { type SignedTasks, verifyTasks } from './queue/signed-tasks.js'
@@ -73,7 +63,6 @@ import { findOrphans, type OrphanedUpload, removeOrphan } from './bucket/multipa
 import { putInParts } from './bucket/multipart/put-in-parts.js'
 import { getPhoto, headPhoto, layoutOfPhoto, type PhotoLayout } from './bucket/objects/read-photo.js'
 import { allowTags, retagObject } from './bucket/objects/retag-object.js'
-import type { UndeleteReceipt } from './bucket/objects/undelete-types.js'
 import type { RewindCallbacks, RewindOptions, RewindReport } from './bucket/objects/rewind-types.js'
 import type { History, HistoryOptions, ObjectVersion } from './history/versions/history.js'
 import { readHistory } from './history/versions/read-history.js'
@@ -93,6 +82,7 @@ import {
   verifyParts,
   type VerifyPartsOptions,
 } from './bucket/multipart/verify-parts.js'
+import { type Survey, type SurveyOptions, surveyOrigin } from './bucket/origin/survey-origin.js'
 import { afterFetch, afterFetchIfConditional, listIfComplete } from './bucket/origin/while-moving.js'
 
 export interface Core {
@@ -139,20 +129,6 @@ export interface Core {
   readonly requestLog: RequestLog | undefined
 }
 
-/** The blobs of one shard. Every call can throw NAME_INVALID, NAME_RESERVED, NAME_TOO_LONG, MODEL_MISSING and NODES_AWAY. */
-export interface CoreShard {
-  /** The shard in the current model. Undefined if there is none. Throws MODEL_MISSING. */
-  model(): Shard | undefined
-  /** Undefined if the blob was deleted or all nodes report that they do not have it. */
-  open(name: string): Promise<OpenBlob | undefined>
-  head(name: string): Promise<NodeBlob | undefined>
-  /** See handleDelete(). */
-  delete(name: string): Promise<DeleteReceipt>
-  /** See handleUndelete(). */
-  undelete(name: string, options?: { readonly version?: string | undefined }): Promise<UndeleteReceipt>
-  deletedVersions(name: string): Promise<DeletedVersionsReport>
-}
-
 /** The photos of one bucket: put, open, head, delete, undelete, list and multipart uploads, as in Bucket. */
 export interface CoreBucket extends Omit<Bucket<BucketBody, InternalOptions>, 'get'> {
   /** The bucket in the current model. Throws BUCKET_UNKNOWN and MODEL_MISSING. */
@@ -183,6 +159,8 @@ export interface CoreBucket extends Omit<Bucket<BucketBody, InternalOptions>, 'g
   versionTimeMs(): Promise<number>
   planRewind(options: RewindOptions, from?: RewindOrigin): Promise<RewindReport>
   rewind(options: RewindOptions & RewindCallbacks, from?: RewindOrigin): Promise<RewindReport>
+  /** See surveyOrigin(). */
+  surveyOrigin(options: SurveyOptions): Promise<Survey>
   /** See findOrphans(). */
   orphans(signal?: AbortSignal): AsyncIterable<OrphanedUpload>
   /** See removeOrphan(). */
@@ -293,48 +271,7 @@ export function coreOf(
   }
 }
 
-/** This and BucketPhotos are classes because most requests create one. */
-class ShardBlobs implements CoreShard {
-  readonly #context: CoreContext
-  readonly #id: string
-  readonly #requester: Requester | undefined
-
-  constructor(context: CoreContext, id: string, requester: Requester | undefined) {
-    this.#context = context
-    this.#id = id
-    this.#requester = requester
-  }
-
-  model() {
-    return shardToRead(this.#context, this.#id)
-  }
-
-  open(name: string) {
-    return handleGet(this.#context, { shardId: this.#id, name })
-  }
-
-  head(name: string) {
-    return handleHead(this.#context, { shardId: this.#id, name })
-  }
-
-  delete(name: string) {
-    return handleDelete(this.#context, { shardId: this.#id, name }, this.#requester)
-  }
-
-  undelete(name: string, options?: { readonly version?: string | undefined }) {
-    return handleUndelete(this.#context, {
-      shardId: this.#id,
-      name,
-      version: options?.version,
-      requester: this.#requester,
-    })
-  }
-
-  deletedVersions(name: string) {
-    return handleDeletedVersions(this.#context, { shardId: this.#id, name })
-  }
-}
-
+/** It is a class because most requests create one. */
 class BucketPhotos implements CoreBucket {
   readonly name: string
   readonly #scope: BucketWriteScope
@@ -480,6 +417,10 @@ class BucketPhotos implements CoreBucket {
     const options = await readUploadOptions(this.#scope, upload)
     if (options === undefined) throw uploadUnknown()
     return options
+  }
+
+  surveyOrigin(options: SurveyOptions): Promise<Survey> {
+    return surveyOrigin(this.#scope, this, options)
   }
 
   orphans(signal?: AbortSignal) {

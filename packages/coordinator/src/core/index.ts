@@ -1,6 +1,7 @@
 // The only file of the core that other code may import. core.ts has the interface. Only re-exports belong here: the build points each
 // import at the file that has the export, so that a command loads no more of the core than it uses.
-export type { BodyReceiver, Core, CoreBucket, CoreShard } from './core.js'
+export type { BodyReceiver, Core, CoreBucket } from './core.js'
+export type { CoreShard } from './core-shard.js'
 export { openCore } from './open-core.js'
 export type { LoggedRequest, RequestLog } from './request-log.js'
 export { loopbackNetworks, TrustedProxies } from './trusted-proxies.js'
@@ -126,7 +127,18 @@ export type { ObjectHistory, ObjectVersion } from './history/versions/history.js
 export { trashOf } from './history/trash/list-trash.js'
 export { auditedRewind } from './history/rewind/audited-rewind.js'
 export type { ChooseVersion } from './history/rewind/history-source.js'
-export { describeOrigin, type OriginReport, readOriginReports } from './bucket/origin/origin-progress.js'
+export { describeLeftBehind, type LeftBehind, remediesOf } from './bucket/origin/left-behind.js'
+export { expectedCopyMs } from './bucket/origin/origin-job.js'
+export { readProgress, saveProgress } from './bucket/origin/origin-progress.js'
+export {
+  describeOrigin,
+  describeShrinkage,
+  leftBehindOf,
+  type OriginReport,
+  readOriginReports,
+} from './bucket/origin/origin-report.js'
+export type { Survey, SurveyedEntry, SurveyOptions } from './bucket/origin/survey-origin.js'
+export { mayOmitObjects, unlistedCaveat } from './bucket/origin/unlisted-objects.js'
 export { storableMetadata } from './bucket/origin/storable-metadata.js'
 export type { EventBacklog, EventSink } from './events/event-link.js'
 export { testMessageOf } from './events/event-messages.js'

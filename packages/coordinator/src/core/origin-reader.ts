@@ -1,6 +1,7 @@
 // What reads and writes know of the origins of buckets. bucket/origin has the implementation.
 import type { BucketOrigin, NamedBucket } from '@backpack/cluster-model'
 import { formatVersion } from '@backpack/protocol'
+import type { Origin, OriginAddress } from '@backpack/transfer'
 
 export interface OriginReader {
   /**
@@ -10,6 +11,8 @@ export interface OriginReader {
   fetch(bucket: NamedBucket, name: string): Promise<boolean>
   /** Throws ORIGIN_AWAY. */
   has(bucket: NamedBucket, name: string): Promise<boolean>
+  /** A connection that the caller closes. `planned` has the key of an origin that is not set yet. */
+  connect(bucket: NamedBucket, planned?: Pick<OriginAddress, 'key'>): Promise<Origin>
 }
 
 /** Whether objects may be only in the origin. */

@@ -27,6 +27,8 @@ export interface SourceItem {
   readonly checksum?: number | undefined
   /** What is probably the MD5 of the bytes, in hex. */
   readonly md5?: string | undefined
+  /** As a service has listed it. */
+  readonly etag?: string | undefined
   readonly version?: bigint | undefined
   /** The bytes, if the source has them in memory already. */
   readonly data?: Buffer | undefined

@@ -13,6 +13,8 @@ const renamingText =
 /** A write that is in flight while the origin is set, or is dated by a slower clock, must still outrank fetched copies. */
 const versionLeadMs = 300_000
 
+export const defaultOriginBytesPerSecond = 20 * 1024 ** 2
+
 export interface SetOriginRequest extends GatedRequest {
   readonly name: string
   readonly origin: Omit<BucketOrigin, 'versionMs' | 'copiedAtMs'>
@@ -22,6 +24,18 @@ export interface SetOriginRequest extends GatedRequest {
 }
 
 /** A repeated edit keeps the version of the fetched copies, which later writes have exceeded. It clears `copiedAtMs`. */
+export function originAfter(
+  before: BucketOrigin | undefined,
+  origin: SetOriginRequest['origin'],
+): BucketOrigin {
+  return { ...origin, versionMs: before?.versionMs ?? origin.changedAtMs - versionLeadMs }
+}
+
+/** When the move began. */
+export function originSetAtMs({ versionMs }: BucketOrigin): number {
+  return versionMs + versionLeadMs
+}
+
 export function planSetOrigin(model: ClusterModel, request: SetOriginRequest): EditPlan {
   const { name, key, force } = request
   const { options, ...origin } = request.origin
@@ -32,13 +46,12 @@ export function planSetOrigin(model: ClusterModel, request: SetOriginRequest): E
     refuse(`Bucket ${name} has the origin ${before.source}. If that has moved, repeat this with --force`)
   const isRenaming = before !== undefined && changesNames(present.originOptions, options)
   if (isRenaming && !force) refuse(`${renamingText}. To accept that, repeat this with --force`)
-  const versionMs = before?.versionMs ?? origin.changedAtMs - versionLeadMs
   const changed = {
     ...present,
     requires: present.requires?.filter((each) => each !== optionsFeature),
     originKey: key,
     originOptions: options && { ...options },
-    origin: { ...origin, versionMs },
+    origin: originAfter(before, origin),
   }
   let entry = requireFeature(model, changed, { feature, action: 'An origin' })
   // Version 1.4.0 also cannot tell whether a directory without a witness is mounted.
@@ -79,11 +92,17 @@ function showOptions(options: OriginOptions): string {
 
 export function planRemoveOrigin(
   model: ClusterModel,
-  { name, nowMs }: { readonly name: string; readonly nowMs: number },
+  {
+    name,
+    nowMs,
+    comparedWith,
+  }: { readonly name: string; readonly nowMs: number; readonly comparedWith?: BucketOrigin | undefined },
 ): EditPlan {
   const { origin, ...present } = requireBucket(model, name)
   const done = [`Bucket ${name} has no origin`]
   if (origin === undefined) return { writes: [], done, warnings: [] }
+  if (comparedWith !== undefined && comparedWith.changedAtMs !== origin.changedAtMs)
+    refuse(`The origin of bucket ${name} was changed during the comparison. Repeat this command`)
   const requires = present.requires?.filter((each) => each !== feature && each !== optionsFeature)
   const entry = {
     ...present,

@@ -1,16 +1,25 @@
 // `backpack bucket origin`. It tries the origin before the bucket depends on it.
 import {
-  type ClusterTree,
+  type BucketOrigin,
+  defaultOriginBytesPerSecond,
   type EditOptions,
   type EditReport,
+  type NamedBucket,
+  originAfter,
+  processActor,
   readCluster,
   removeOrigin,
   setOrigin,
 } from '@backpack/cluster-model'
 import {
   CliError,
+  countOf,
+  exitCodes,
   parseArguments,
   pathArgument,
+  printJson,
+  printLine,
+  printNote,
   rateArgument,
   showName,
   usageError,
@@ -18,76 +27,185 @@ import {
 import { describeOrigin, readOriginReports } from '@backpack/coordinator/core'
 import { HttpNodeClient, queryStoreFeatures } from '@backpack/store-client'
 import * as z from 'zod'
-import { clusterSecretOf } from '../cluster-options.js'
-import { editShape, runEdits } from '../run-edit.js'
+import { clusterSecretOf, coreShape } from '../cluster-options.js'
+import { editShape, printReport, withConfirmation } from '../run-edit.js'
 import { checkOrigin, hasSourceOptions, originShape } from '../transfer/check-origin.js'
-
-const defaultBytesPerSecond = 20 * 1024 ** 2
+import {
+  compareOrigin,
+  type ComparisonReport,
+  describeComparison,
+  describeForecast,
+} from '../transfer/compare-origin.js'
+import { type Server, withServer } from '../with-server.js'
 
 const schema = z.object({
   name: z.string(),
   source: pathArgument.optional(),
   off: z.boolean(),
+  list: z.boolean(),
+  replaceConflicts: z.boolean(),
   force: z.boolean(),
   partialListings: z.boolean(),
   rate: rateArgument.refine((rate) => rate > 0, 'must be more than 0').optional(),
-  clusterSecretFile: pathArgument.optional(),
+  ...coreShape,
   ...originShape,
   ...editShape,
 })
 
 type Arguments = z.output<typeof schema>
 
-export async function runBucketOrigin(given: unknown, signal: AbortSignal): Promise<void> {
-  const args = parseArguments(schema, given)
-  const { name, source, force } = args
-  if (args.off === (source !== undefined))
-    throw usageError('Give a directory, s3://<bucket>/<folder>, or --off.')
-  if (source === undefined) {
-    if (args.partialListings || args.rate !== undefined || hasSourceOptions(args))
-      throw usageError('off: it removes the origin, so leave out the options for one')
-    return runEdits(args, signal, [(tree, options) => switchOff(tree, args, options)])
-  }
-  const settings = {
-    bytesPerSecond: args.rate ?? defaultBytesPerSecond,
-    allowsPartialListings: args.partialListings,
-  }
-  const clusterSecret = await clusterSecretOf(args)
-  const edit = async (tree: ClusterTree, options: EditOptions) => {
-    const snapshot = await readCluster(tree)
-    const { key, ...address } = await checkOrigin({ ...args, source }, snapshot, signal)
-    await using client = new HttpNodeClient({ clusterSecret })
-    const storeFeatures = await queryStoreFeatures(client, snapshot.servers.values())
-    const origin = { ...address, ...settings, changedAtMs: Date.now() }
-    return await setOrigin(tree, { name, origin, key, force, storeFeatures }, options)
-  }
-  return runEdits(args, signal, [edit])
+interface Run {
+  readonly server: Server
+  readonly args: Arguments
+  readonly options: EditOptions & { readonly signal: AbortSignal }
 }
 
-async function switchOff(
-  tree: ClusterTree,
-  { name, force }: Arguments,
-  options: EditOptions,
-): Promise<EditReport> {
-  const report = (await readOriginReports(tree, await readCluster(tree))).find(
-    ({ bucket }) => bucket === name,
-  )
-  const isLosing = report !== undefined && (!report.isCopied || report.refused.count > 0)
-  if (isLosing && !force)
-    throw new CliError(
-      [
-        report.isCopied
-          ? 'The objects that the bucket did not accept are only in the origin.'
-          : 'Some objects are only in the origin.',
-        ...describeOrigin(report).map((line) => `${showName(line)}.`),
-      ].join('\n'),
-      {
-        advice:
-          'Nothing was changed. `backpack status` shows the progress. To give them up, repeat this with --force.',
-      },
+const listed = ['hidden', 'left-behind'] as const
+
+export async function runBucketOrigin(given: unknown, signal: AbortSignal): Promise<number | void> {
+  const args = parseArguments(schema, given)
+  checkUsage(args)
+  const { source, dryRun } = args
+  const work = (server: Server) => {
+    const run = { server, args, options: { dryRun, signal, actor: processActor('command') } }
+    return source !== undefined ? set(run, source) : args.off ? switchOff(run) : examine(run)
+  }
+  return withServer<number | void>(args, work, { signal })
+}
+
+function checkUsage(args: Arguments): void {
+  const { source, off, list, replaceConflicts, dryRun } = args
+  const isPlanned = source !== undefined && dryRun
+  if ([source !== undefined, off, list && !isPlanned, replaceConflicts].filter(Boolean).length !== 1)
+    throw usageError(
+      'Give a directory, s3://<bucket>/<folder>, or one of --list, --replace-conflicts and --off.',
     )
-  const result = await removeOrigin(tree, { name, nowMs: Date.now() }, options)
-  return isLosing
-    ? { ...result, warnings: [`The objects that are only in ${report.source} are no longer served`] }
-    : result
+  if (source === undefined && (args.partialListings || args.rate !== undefined || hasSourceOptions(args)))
+    throw usageError(
+      off
+        ? 'off: it removes the origin, so leave out the options for one'
+        : 'The options of an origin need its source.',
+    )
+  if (args.force && source === undefined && !off) throw usageError('force: only with a source or --off')
+}
+
+async function set({ server, args, options }: Run, source: string): Promise<void> {
+  const { name, force, json, list } = args
+  const { tree } = server
+  const { signal } = options
+  const snapshot = await readCluster(tree)
+  const { key, ...address } = await checkOrigin({ ...args, source }, snapshot, signal)
+  await using client = new HttpNodeClient({ clusterSecret: await clusterSecretOf(args) })
+  const storeFeatures = await queryStoreFeatures(client, snapshot.servers.values())
+  const bucket = snapshot.buckets.get(name)
+  const notes = bucket === undefined || bucket.origin !== undefined ? [] : await warnOfObjects(server, bucket)
+  const origin = {
+    ...address,
+    bytesPerSecond: args.rate ?? defaultOriginBytesPerSecond,
+    allowsPartialListings: args.partialListings,
+    changedAtMs: Date.now(),
+  }
+  const edit = await setOrigin(tree, { name, origin, key, force, storeFeatures }, options)
+  const report = { ...edit, warnings: [...edit.warnings, ...notes] }
+  if (!args.dryRun) return printReport(await withConfirmation(tree, report, options), args)
+
+  const setting = originAfter(bucket?.origin, origin)
+  const printed = list ? listed : json ? [] : (['left-behind'] as const)
+  const comparison = await compareOrigin(server, { ...args, setting, planned: { key }, printed, signal })
+  if (json && list) return
+  if (!json)
+    printLine([...describeComparison(comparison), ...describeForecast(comparison, setting)].join('\n'))
+  printReport(withComparison(report, comparison), args)
+}
+
+async function warnOfObjects(server: Server, { name }: NamedBucket): Promise<string[]> {
+  const risk =
+    'They hide the files of the same name in the origin, and stay even if the origin no longer has them. `status` reports those that differ as conflicts'
+  try {
+    const { photos } = await (await server.core()).bucket(name).list({ limit: 1 })
+    return photos.length === 0 ? [] : [`Bucket ${name} already has objects. ${risk}`]
+  } catch {
+    return [`Bucket ${name} could not be listed, and may already have objects. ${risk}`]
+  }
+}
+
+/** --list and --replace-conflicts. */
+async function examine({ server, args, options: { signal } }: Run): Promise<number> {
+  const { name, list, json, dryRun } = args
+  const setting = await settingOf(server, name)
+  if (setting === undefined) throw new CliError(`There is no bucket ${showName(name)} with an origin.`)
+  const replacesConflicts = args.replaceConflicts && !dryRun
+  if (replacesConflicts) await (await server.core()).bucket(name).requireEventQueue()
+  const report = await compareOrigin(server, {
+    ...args,
+    setting,
+    replacesConflicts,
+    printed: list ? listed : [],
+    signal,
+  })
+  const replaced = `Replaced ${countOf(report.replacedCount, 'object')} with the origin's version.`
+  const text = [...(replacesConflicts ? [replaced] : []), ...describeComparison(report)].join('\n')
+  if (list) printNote(text)
+  else if (json) printJson({ dryRun, comparison: report })
+  else printLine(text)
+  for (const warning of report.warnings) printNote(`Warning: ${warning}.`)
+  return report.unreplacedCount > 0 ? exitCodes.failed : exitCodes.done
+}
+
+async function switchOff(run: Run): Promise<void> {
+  const { server, args, options } = run
+  const { name, force, json } = args
+  const setting = await settingOf(server, name)
+  const comparison = setting === undefined || force ? undefined : await requireFinished(run, setting)
+  const request = { name, nowMs: Date.now(), comparedWith: comparison && setting }
+  const report = await withConfirmation(
+    server.tree,
+    await removeOrigin(server.tree, request, options),
+    options,
+  )
+  if (comparison !== undefined) {
+    if (!json) printNote(describeComparison(comparison).join('\n'))
+    return printReport(withComparison(report, comparison), args)
+  }
+  const lost =
+    setting === undefined
+      ? []
+      : [`Nothing was compared. The objects that are only in ${setting.source} are no longer served`]
+  printReport({ ...report, warnings: [...lost, ...report.warnings] }, args)
+}
+
+async function requireFinished(
+  { server, args, options: { signal } }: Run,
+  setting: BucketOrigin,
+): Promise<ComparisonReport> {
+  const reports = await readOriginReports(server.tree, await readCluster(server.tree))
+  const unfinished = reports.find(({ bucket, isCopied }) => bucket === args.name && !isCopied)
+  const refusal = (lines: readonly string[]) =>
+    new CliError(['Some objects may be only in the origin.', ...lines].join('\n'), {
+      advice:
+        'The origin stays. `backpack status` shows the progress, and --list in place of --off names every file. To give them up, repeat this with --force.',
+    })
+  // A comparison could take hours, only to find what is known.
+  if (unfinished !== undefined && unfinished.phase !== 'verifying')
+    throw refusal(
+      [...describeOrigin(unfinished), 'Wait until the copy has finished'].map((line) => `${showName(line)}.`),
+    )
+  const report = await compareOrigin(server, { ...args, setting, signal })
+  if (report.leftBehind.length === 0 && report.problem === undefined) return report
+  const problem = report.uncopiedCount > 0 ? unfinished?.problem : undefined
+  throw refusal([
+    ...describeComparison(report),
+    ...(problem === undefined ? [] : [`The copy is waiting. ${showName(problem)}.`]),
+  ])
+}
+
+async function settingOf({ tree }: Server, name: string): Promise<BucketOrigin | undefined> {
+  return (await readCluster(tree)).buckets.get(name)?.origin
+}
+
+function withComparison(
+  report: EditReport,
+  { warnings, ...comparison }: ComparisonReport,
+): EditReport & { comparison: object } {
+  return { ...report, warnings: [...report.warnings, ...warnings], comparison }
 }

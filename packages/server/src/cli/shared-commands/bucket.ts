@@ -218,21 +218,41 @@ const originCommand: SharedCommand = {
       default: false,
       describe: 'Serve listings before the copy has finished, although they lack objects',
     },
-    off: { type: 'boolean', default: false, describe: 'Remove the origin, once everything is copied' },
+    list: {
+      type: 'boolean',
+      default: false,
+      describe: 'Compare the origin with the bucket, and list what is hidden or left behind',
+    },
+    'replace-conflicts': {
+      type: 'boolean',
+      default: false,
+      describe: "Store the origin's version wherever the bucket has an older version or deletion",
+    },
+    off: {
+      type: 'boolean',
+      default: false,
+      describe: 'Compare once more, and remove the origin if nothing is left behind',
+    },
     force: {
       type: 'boolean',
       default: false,
       describe: 'With --off, give up what is only in the origin; otherwise, accept that the origin has moved',
     },
     ...clusterSecretOption,
+    ...redisAccessOptions,
     ...editOptions,
   },
   examples: [
+    [
+      '$0 bucket origin photos /var/www/uploads --dry-run',
+      'See the size, the duration and what would be left behind',
+    ],
     ['$0 bucket origin photos /var/www/uploads', 'Move in from a directory'],
     [
       '$0 bucket origin photos s3://photos --s3-endpoint http://minio:9000',
       'Move in from MinIO, with its key in AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY',
     ],
+    ['$0 bucket origin photos --list --json', 'Print a line of JSON for each file that is not copied'],
     ['$0 bucket origin photos --off', 'Finish the move'],
   ],
   epilogue:

@@ -172,11 +172,14 @@ test.for([
   await reach(() => false)
   note('the copy is verified')
 
-  // From here on nothing may need the origin.
+  // From here on no client may need the origin.
   old.leave()
   await visitors.made(100)
   expect(releasedBeforeMs()).toBeLessThan(setAtMs)
+  old.comeBack()
   await run('bucket', 'origin', 'photos', '--off')
+  note('the origin is compared once more')
+  old.leave()
   await repairAndCompact()
   expect(releasedBeforeMs()).toBeGreaterThan(setAtMs)
   await visitors.stop()

@@ -4,7 +4,18 @@ import { silentLog } from '@backpack/system'
 import { runHosted } from '@backpack/test-cluster/command-host'
 import { runCommand } from '@backpack/test-cluster/run-command'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
-import { mkdirSync, readFileSync, renameSync, symlinkSync, utimesSync, writeFileSync } from 'node:fs'
+import {
+  chmodSync,
+  copyFileSync,
+  mkdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  symlinkSync,
+  truncateSync,
+  utimesSync,
+  writeFileSync,
+} from 'node:fs'
 import { dirname, join } from 'node:path'
 import { expect, test, vi } from 'vitest'
 import { releaseFolder } from '../../../../../tools/setup/releases.mjs'
@@ -86,7 +97,9 @@ test('reads fetch what the bucket has never had, and its own state wins', async 
   expect([await read('unknown'), await read('read'), await read('gone')]).toEqual([503, 'old read', 404])
   renameSync(`${old}-away`, old)
   await run('bucket', 'origin', 'photos', old)
-  await expect.poll(status).toMatch(/is copied from .*\n.*Skipped: 3, such as \.htaccess/)
+  await expect.poll(status).toMatch(/has left 2 files behind .*\n.*Symbolic links: 2, such as link/)
+  for (const name of ['link', 'up']) rmSync(join(old, name))
+  await run('bucket', 'origin', 'photos', old)
   expect(await run('bucket', 'origin', 'photos', '--off')).toMatchObject({ code: 0 })
   const keys = [...String(await read('?list-type=2')).matchAll(/<Key>(.*?)</g)].map(([, name]) => name)
   expect(keys).toEqual(['0', 'copied', 'copy', 'head', 'kept', 'range', 'read', 'replaced'])
@@ -111,6 +124,99 @@ test('uploads and deletes win every race with a fetch, also across shards', asyn
   expect(await Promise.all(names.map((name) => read(name)))).toEqual(
     names.map((_, at) => (at % 2 === 0 ? 404 : 'new')),
   )
+})
+
+test('a dry run changes nothing, and names what would be left behind', async () => {
+  const { old, directory, run, read } = await site({ 'notes.txt': 'notes', '.htaccess': 'deny' })
+  copyFileSync(new URL('../../../../../docs/sample.jpg', import.meta.url), join(old, 'cat.jpg'))
+  symlinkSync(old, join(old, '2023'))
+  expect(await run('bucket', 'accept', 'photos', 'jpeg')).toMatchObject({ code: 0 })
+  const dryRun = ['bucket', 'origin', 'photos', old, '--dry-run']
+  expect((await run(...dryRun)).stdout).toMatch(
+    /^link +2023: .*4 files.*add --follow-links.*The copy fits.*1 minute/s,
+  )
+  writeFileSync(join(old, 'film'), '')
+  truncateSync(join(old, 'film'), 2 ** 31)
+  const compare = async () => JSON.parse((await run(...dryRun, '--json')).stdout).comparison
+  expect(await compare()).toMatchObject({
+    count: 5,
+    uncopiedCount: 1,
+    hiddenCount: 1,
+    leftBehind: [{ cause: 'not-accepted', count: 2 }, { cause: 'link' }],
+  })
+  await run('bucket', 'accept', 'photos', '--anything')
+  const { availableBytes } = await compare()
+  for (let at = 0; at <= availableBytes / 2 ** 30 + 5; at++) {
+    writeFileSync(join(old, `sparse-${at}`), '')
+    truncateSync(join(old, `sparse-${at}`), 2 ** 30)
+  }
+  expect(await compare()).toMatchObject({
+    fits: false,
+    leftBehind: [{ cause: 'too-large', count: 1 }, { cause: 'link' }],
+  })
+  expect(await read('cat.jpg')).toBe(404)
+  expect(readFileSync(join(directory, 'cluster.json'), 'utf8')).not.toContain(old)
+})
+
+test('--off refuses after a trial import and late changes, until the remedies are followed', async () => {
+  const names = ['same', 'stale', 'emptied', 'deleted', 'replaced', 'edited', 'removed']
+  const { old, run, send, read, status } = await site(Object.fromEntries(names.map((name) => [name, 'old'])))
+  const origin = (...words: string[]) => run('bucket', 'origin', 'photos', ...words)
+  const leftBehind = async () =>
+    (await origin('--list', '--json')).stdout
+      .match(/.+/g)
+      ?.map((line) => `${JSON.parse(line).cause} ${JSON.parse(line).path}`)
+  const rewrite = (name: string) => {
+    writeFileSync(join(old, name), 'new')
+    utimesSync(join(old, name), 1e9, 1e9)
+  }
+  await run('import', old, 'photos')
+  for (const name of ['emptied', 'deleted']) await send(name, { method: 'DELETE' })
+  rewrite('stale')
+  expect((await origin(old)).stderr).toContain('already has objects')
+  await send('deleted', { method: 'DELETE' })
+  await send('replaced', { method: 'PUT', body: 'own' })
+  await expect.poll(status).toMatch(/has left \d files behind/)
+  for (const name of names) chmodSync(join(old, name), 0o640)
+  for (const name of ['edited', 'late']) rewrite(name)
+  expect(await leftBehind()).toEqual([
+    'conflict edited',
+    'conflict emptied',
+    'not-copied late',
+    'conflict stale',
+  ])
+  expect(await origin('--off')).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining('--replace-conflicts'),
+  })
+
+  expect(await origin('--replace-conflicts')).toMatchObject({
+    code: 0,
+    stdout: expect.stringContaining('Replaced 3'),
+  })
+  expect(await status()).toContain('has left 1 file behind')
+  await origin(old)
+  await expect.poll(status).toContain('and verified')
+  rmSync(join(old, 'removed'))
+  expect((await origin('--off')).stderr).toContain('had 8 files, and now has 7')
+  await origin(old)
+  renameSync(old, `${old}-away`)
+  expect(await origin('--off')).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining('could not be compared'),
+  })
+  renameSync(`${old}-away`, old)
+  expect(await origin('--off')).toMatchObject({ code: 0 })
+  expect(await Promise.all([...names, 'late'].map((name) => read(name)))).toEqual([
+    'old',
+    'new',
+    'old',
+    404,
+    'own',
+    'new',
+    'old',
+    'new',
+  ])
 })
 
 test('the log names an object whose metadata cannot be stored', async () => {

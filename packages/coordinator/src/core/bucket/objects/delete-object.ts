@@ -113,6 +113,8 @@ function tombstonePlaceOf(
     const shard = shards.find(({ id }) => responses.some((response) => response.shard.id === id))
     if (isComplete && shard !== undefined) return { shard, version: fetchedVersionOf(origin) }
   }
+  // Only a delete that is later than the origin's file supersedes it, so an earlier tombstone is not enough.
+  if (origin !== undefined && newest !== undefined) return newest
   // Even if the newest version is a tombstone, a delete that failed half-way may have left the object on some nodes.
   if (isComplete && !responses.some(({ result }) => result.outcome === 'found')) return undefined
   if (newest !== undefined) return newest

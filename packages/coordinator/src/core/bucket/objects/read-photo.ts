@@ -22,6 +22,7 @@ import { resumableBody } from '../../read/resumable-body.js'
 import { queryNode } from '../../nodes/node-health.js'
 import type { NameQueryOptions } from '../../consistency/name-query.js'
 import { bucketOf } from '../../consistency/current-bucket.js'
+import { isBelowObject, mayOmitObjects } from '../origin/unlisted-objects.js'
 import { isMoving } from '../../origin-reader.js'
 import { revealFromOne } from '../../consistency/reveal-version.js'
 
@@ -117,11 +118,14 @@ async function lookUpLive(
 export async function fetchMissing(scope: BucketScope, name: string, lookup: NameLookup): Promise<boolean> {
   const bucket = bucketOf(scope)
   if (bucket.origin === undefined || scope.ignoresOrigin === true) return false
+  const objectName = name.slice(prefixOf(scope, 'photo').length)
+  const mayBeInOrigin =
+    isMoving(bucket) || (mayOmitObjects(bucket.origin) && (await isBelowObject(scope, objectName)))
   // The copy may have stored the name, and finished, since the lookup.
-  if (!isMoving(bucket)) return true
+  if (!mayBeInOrigin) return true
   // An unreachable shard may have its tombstone.
   requireEveryShard(lookup)
-  await scope.context.origins.fetch(bucket, name.slice(prefixOf(scope, 'photo').length))
+  await scope.context.origins.fetch(bucket, objectName)
   return true
 }
 

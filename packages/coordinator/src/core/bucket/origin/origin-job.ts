@@ -1,33 +1,48 @@
 // Copies what nobody has requested from the origins, on the leading coordinator. It counts the files, copies them, and then checks in a
 // further pass that the bucket has a copy or a later write of every name.
-import { markOriginCopied, type NamedBucket, processActor } from '@backpack/cluster-model'
-import { codeOf, messageOf } from '@backpack/protocol'
+import { markOriginCopied, type NamedBucket, processActor, programFor } from '@backpack/cluster-model'
+import { messageOf } from '@backpack/protocol'
 import { anySignal, type PeriodicJob, Throttle } from '@backpack/system'
-import type { Origin, SourceEntry, SourceItem } from '@backpack/transfer'
+import type { SourceEntry, SourceItem } from '@backpack/transfer'
 import { setMaxListeners } from 'node:events'
 import pMap from 'p-map'
 import { bucketOf } from '../../consistency/current-bucket.js'
-import { findName, liveIn } from '../../consistency/find-name.js'
-import { fetchedVersionOf, isMoving } from '../../origin-reader.js'
-import { type BucketWriteContext, type BucketWriteScope, storedNameOf } from '../objects/bucket-scope.js'
-import { addTo, beginPass, type OriginProgress, readProgress, saveProgress } from './origin-progress.js'
-import type { Origins } from './origins.js'
+import { isMoving } from '../../origin-reader.js'
+import type { BucketWriteContext } from '../objects/bucket-scope.js'
+import { batchesOf, type Comparison, EntryJudge, verdictOfError } from './entry-judge.js'
+import { isUncopied, leftBehind, unreachableName, type Verdict } from './left-behind.js'
+import { beginPass, countEntry, type OriginProgress, readProgress, saveProgress } from './origin-progress.js'
+import { describeFailures, describeShrinkage } from './origin-report.js'
+import { type Origins, settingOf } from './origins.js'
+import { oversizeOf } from './store-fetched.js'
 
 const retryMs = 5_000
 /** The rest before a pass that retries the objects which have failed. */
 const repeatMs = 60_000
 const saveEveryMs = 2_000
-const batchEntries = 64
 /** Half of an origin's slots stay free for clients. */
 const concurrency = 8
 const lookupsPerSecond = 2_000
+/** About what a small machine stores if the files are tiny. */
+const copiesPerSecond = 500
 
-interface Pass {
-  readonly scope: BucketWriteScope
+interface Pass extends Comparison {
   readonly bucket: NamedBucket
-  readonly origin: Origin
-  readonly signal: AbortSignal
-  readonly bytes: Throttle
+  readonly judge: EntryJudge
+}
+
+/** How long the copy and its verification take, if the origin and the disks keep up. */
+export function expectedCopyMs(work: {
+  entries: number
+  count: number
+  sizeBytes: number
+  bytesPerSecond: number
+}): number {
+  const { entries, count, sizeBytes, bytesPerSecond } = work
+  const passSeconds = entries / lookupsPerSecond
+  return Math.ceil(
+    1_000 * (Math.max(sizeBytes / bytesPerSecond, count / copiesPerSecond, passSeconds) + passSeconds),
+  )
 }
 
 export class OriginJob {
@@ -96,8 +111,9 @@ export class OriginJob {
     try {
       const origin = await this.#origins.open(bucket)
       const bytes = new Throttle(bucket.origin?.bytesPerSecond, { burstMs: 1_000 })
-      if (await this.#pass({ scope, bucket, origin, signal, bytes }, progress))
-        await this.#finishPass(bucket, progress)
+      const comparison = { scope, setting: settingOf(bucket), origin, signal, bytes }
+      const pass = { ...comparison, bucket, judge: new EntryJudge(comparison) }
+      if (await this.#pass(pass, progress)) await this.#finishPass(pass, progress)
     } catch (error) {
       this.#hasMore ||= signal.aborted
       if (signal.aborted) return
@@ -108,17 +124,23 @@ export class OriginJob {
     }
   }
 
-  /** Returns whether it has reached the end. Nothing writes to the origin, so a number of entries identifies a position. */
+  /** Returns whether it has reached the end. */
   async #pass(pass: Pass, progress: OriginProgress): Promise<boolean> {
-    const { scope, bucket, origin, signal } = pass
+    const { scope, bucket } = pass
     const { tree, leadership } = this.#context
     const begun = { atMs: performance.now(), doneBytes: progress.doneBytes }
     let savedAtMs = begun.atMs
-    await origin.requireAvailable(signal)
-    for await (const batch of batchesOf(origin.entries(signal), progress.done)) {
-      signal.throwIfAborted()
+    let listed = 0
+    for await (const entries of batchesOf(pass)) {
       if (!leadership.isLeader || bucketOf(scope).origin?.changedAtMs !== bucket.origin?.changedAtMs)
         return false
+      const finished = progress.done - listed
+      listed += entries.length
+      const last = entries[finished - 1]
+      // The copy can go on after entries have shifted, because the verification finds what it has missed.
+      if (last !== undefined && last.origin !== progress.lastPath && progress.phase !== 'copying')
+        return this.#restart(bucket, progress)
+      const batch = entries.slice(finished)
       await this.#handleBatch(pass, batch, progress)
       if (batch.length > 0) this.#job.noteSuccess()
       if (performance.now() - savedAtMs < saveEveryMs) continue
@@ -128,98 +150,74 @@ export class OriginJob {
       progress.endsAtMs = share > 0 ? Math.round(Date.now() + (savedAtMs - begun.atMs) / share) : undefined
       await saveProgress(tree, bucket, progress)
     }
-    // A listing also ends when it is aborted, or when the directory is unmounted.
-    signal.throwIfAborted()
-    await origin.requireAvailable(signal)
-    return true
+    return listed === progress.done || this.#restart(bucket, progress)
+  }
+
+  /** The origin has changed since the pass was interrupted, so the saved position is wrong. */
+  async #restart(bucket: NamedBucket, progress: OriginProgress): Promise<false> {
+    await saveProgress(this.#context.tree, bucket, beginPass(progress, progress.phase))
+    this.#hasMore = true
+    return false
   }
 
   /** Changes the progress only if the whole batch is done. */
   async #handleBatch(pass: Pass, batch: readonly SourceEntry[], progress: OriginProgress): Promise<void> {
-    const handle = async (entry: SourceEntry): Promise<Trouble | undefined> => {
-      if (entry.kind === 'rejection') return { kind: entry.outcome, reason: entry.reason }
-      return progress.phase === 'counting' ? undefined : this.#copy(pass, entry)
+    const isCounting = progress.phase === 'counting'
+    const handle = async (entry: SourceEntry): Promise<Verdict | undefined> => {
+      if (entry.kind === 'rejection') return pass.judge.judge(entry)
+      return isCounting ? undefined : this.#copy(pass, entry).catch(verdictOfError)
     }
-    const troubles = await pMap(batch, handle, { concurrency })
-    if (troubles.some((trouble) => trouble?.kind === 'failed'))
+    if (!isCounting) await pass.judge.prepare(batch)
+    const verdicts = await pMap(batch, handle, { concurrency })
+    pass.signal.throwIfAborted()
+    if (verdicts.some((verdict) => verdict?.state === 'left-behind'))
       await pass.origin.requireAvailable(pass.signal)
     for (const [at, entry] of batch.entries()) {
-      const trouble = troubles[at]
-      if (trouble !== undefined) addTo(progress[trouble.kind], entry.origin, trouble.reason)
-      progress.done++
-      progress.doneBytes += entry.kind === 'item' ? entry.sizeBytes : 0
+      countEntry(progress, entry, verdicts[at])
+      progress.lastPath = entry.origin
     }
   }
 
-  async #copy({ scope, bucket, signal, bytes }: Pass, item: SourceItem): Promise<Trouble | undefined> {
-    try {
-      await this.#lookups.take(1, signal)
-      const lookup = await findName(scope, storedNameOf(scope, item.name))
-      const live = liveIn(lookup)
-      const isFetched = bucket.origin !== undefined && live?.version === fetchedVersionOf(bucket.origin)
-      if (isFetched && live.blob.sizeBytes !== item.sizeBytes)
-        return {
-          kind: 'failed',
-          reason: 'It has changed in the origin since it was copied. Upload the right version',
-        }
-      if (lookup.newest !== undefined) return undefined
-      await bytes.take(item.sizeBytes, signal)
-      const outcome = await this.#origins.copy(bucket, item.name, item)
-      if (outcome === 'stored') return undefined
-      return {
-        kind: 'refused',
-        reason: outcome === 'missing' ? 'It is listed, but cannot be read by its name' : outcome.refusal,
-      }
-    } catch (error) {
-      const code = codeOf(error)
-      if (code === 'NAME_INVALID' || code === 'NAME_TOO_LONG')
-        return { kind: 'refused', reason: messageOf(error) }
-      if (code === 'ORIGIN_AWAY' || code === 'IMAGE_FAILED')
-        return { kind: 'failed', reason: messageOf(error) }
-      throw error
-    }
+  async #copy({ scope, bucket, judge, signal, bytes }: Pass, item: SourceItem): Promise<Verdict> {
+    await this.#lookups.take(1, signal)
+    const verdict = await judge.judge(item)
+    if (!isUncopied(verdict)) return verdict
+    const oversize = oversizeOf(scope, item)
+    if (oversize !== undefined) return leftBehind('too-large', oversize)
+    await bytes?.take(item.sizeBytes, signal)
+    const outcome = await this.#origins.copy(bucket, item.name, item)
+    if (outcome === 'stored') return { state: 'copied' }
+    return outcome === 'missing'
+      ? leftBehind('invalid-name', unreachableName)
+      : leftBehind('not-accepted', outcome.refusal)
   }
 
-  async #finishPass(bucket: NamedBucket, progress: OriginProgress): Promise<void> {
-    const { tree } = this.#context
-    const { name, namespace, origin } = bucket
-    const { of, phase, done: total, doneBytes: totalBytes, failed } = progress
-    // With fewer entries than before, a part of the origin may be unmounted.
-    if (phase !== 'counting' && total < progress.total)
-      addTo(failed, origin?.source ?? '', `It had ${progress.total} entries, and now has ${total}`)
-    if (phase === 'verifying' && failed.count === 0 && origin !== undefined) {
-      await saveProgress(tree, bucket, progress)
+  async #finishPass({ bucket, setting: origin }: Pass, progress: OriginProgress): Promise<void> {
+    const { tree, watch } = this.#context
+    const { name, namespace } = bucket
+    const { phase, done, doneBytes, hiddenCount, failed, causes } = progress
+    const entries = done - hiddenCount
+    const entriesMax = Math.max(entries, progress.entriesMax)
+    const move = { program: programFor(watch.snapshot), bucket: name, origin }
+    const problem =
+      failed.count > 0 ? describeFailures(failed) : describeShrinkage(move, { entriesMax, entries })
+    const problemBefore = phase === 'verifying' ? problem : undefined
+    const finished = {
+      ...progress,
+      total: done,
+      totalBytes: doneBytes,
+      entriesMax,
+      causesBefore: causes,
+      problemBefore,
+    }
+    if (phase === 'verifying' && problem === undefined) {
+      await saveProgress(tree, bucket, finished)
       await markOriginCopied(tree, { name, origin, nowMs: Date.now() }, { actor: processActor('library') })
       return
     }
-    const totals = phase !== 'counting' && total < progress.total ? progress : { of, total, totalBytes }
-    const next = beginPass(totals, phase === 'counting' ? 'copying' : 'verifying')
-    if (phase === 'verifying') {
-      next.problem = `${failed.count} could not be copied, such as ${failed.examples.join('; ')}`
+    if (phase === 'verifying' && watch.snapshot.buckets.get(name)?.origin?.changedAtMs === origin.changedAtMs)
       this.#restUntilMs.set(namespace, performance.now() + repeatMs)
-    }
-    await saveProgress(tree, bucket, next)
+    await saveProgress(tree, bucket, beginPass(finished, phase === 'counting' ? 'copying' : 'verifying'))
     this.#hasMore = true
   }
-}
-
-interface Trouble {
-  readonly kind: 'skipped' | 'refused' | 'failed'
-  readonly reason: string
-}
-
-async function* batchesOf(
-  entries: AsyncIterable<SourceEntry>,
-  skipped: number,
-): AsyncGenerator<SourceEntry[]> {
-  let batch: SourceEntry[] = []
-  let count = 0
-  for await (const entry of entries) {
-    if (count++ >= skipped) batch.push(entry)
-    // An empty batch lets the caller stop while the finished entries are skipped.
-    if (count % batchEntries !== 0) continue
-    yield batch
-    batch = []
-  }
-  yield batch
 }

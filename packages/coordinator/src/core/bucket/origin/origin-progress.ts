@@ -1,79 +1,154 @@
 // How far the copy from an origin has come. It is kept in the tree, so that the next leader continues there. See
 // docs/design/formats/origin.md.
-import {
-  type ClusterSnapshot,
-  type ClusterTree,
-  type NamedBucket,
-  treePaths,
-  writeNode,
-} from '@backpack/cluster-model'
-import { countOf, formatBytes, formatCount, formatTime } from '@backpack/command-line'
+import { type ClusterTree, type NamedBucket, treePaths, writeNode } from '@backpack/cluster-model'
 import { parseJson } from '@backpack/system'
+import type { SourceEntry } from '@backpack/transfer'
 import * as z from 'zod'
+import { type LeftBehindCause, leftBehindCauses, type Verdict } from './left-behind.js'
 
 const examplesMax = 3
 const exampleLengthMax = 300
-/** Fewer failures wait for the pass that verifies, which tries them again. */
-const failedShareMax = 0.05
+
+export interface Tally {
+  count: number
+  readonly examples: string[]
+}
+
+export type TalliesByCause = Partial<Record<LeftBehindCause, Tally>>
+
+/** What one pass over the origin has found. */
+export interface Tallies {
+  /** How many entries the pass has finished, and the bytes of their objects. */
+  done: number
+  doneBytes: number
+  hiddenCount: number
+  readonly causes: TalliesByCause
+  /** These three divide the hidden and left-behind entries in another way. Hidden files and links are skipped. */
+  readonly skipped: Tally
+  /** Entries that wait for the owner. */
+  readonly refused: Tally
+  /** Entries whose reads fail, and which the next pass tries again. */
+  readonly failed: Tally
+}
+
+/** What a pass takes over from the earlier ones. */
+interface Basis {
+  /** Identifies the origin. */
+  readonly of: string
+  /** Of the setting with which the pass was made. Version 1.4.0 did not save these two. */
+  readonly changedAtMs?: number | undefined
+  readonly options?: string | undefined
+  readonly total: number
+  readonly totalBytes: number
+  /** The most entries that a pass has found, without hidden files. With fewer, a part of the origin may be unmounted. */
+  readonly entriesMax: number
+  readonly causesBefore: TalliesByCause
+  /** Why the last pass could not end the copy. */
+  readonly problemBefore?: string | undefined
+}
+
+export interface OriginProgress extends Tallies, Basis {
+  readonly format: 1
+  /** Each phase is one pass over the origin. */
+  readonly phase: 'counting' | 'copying' | 'verifying'
+  /** The last finished entry. */
+  lastPath?: string | undefined
+  endsAtMs?: number | undefined
+  /** Why the copy is not moving. */
+  problem?: string | undefined
+}
 
 const tallySchema = z.object({ count: z.int(), examples: z.array(z.string()) })
+const causesSchema = z.partialRecord(z.enum(leftBehindCauses), tallySchema).default(() => ({}))
 
 const progressSchema = z.object({
   format: z.literal(1),
-  /** Identifies the origin. */
   of: z.string(),
-  /** Each phase is one pass over the origin. */
+  changedAtMs: z.number().optional(),
+  options: z.string().optional(),
   phase: z.enum(['counting', 'copying', 'verifying']),
-  /** How many entries the pass has finished, and the bytes of their objects. */
   done: z.int(),
   doneBytes: z.number(),
+  lastPath: z.string().optional(),
   total: z.int(),
   totalBytes: z.number(),
-  /** Hidden files and links, which are no photos. */
+  entriesMax: z.int().default(0),
+  hiddenCount: z.int().default(0),
+  causes: causesSchema,
+  causesBefore: causesSchema,
   skipped: tallySchema,
-  /** Objects that the bucket does not accept. */
   refused: tallySchema,
   failed: tallySchema,
   endsAtMs: z.number().optional(),
-  /** Why the copy is not moving. */
   problem: z.string().optional(),
+  problemBefore: z.string().optional(),
 })
 
-export type OriginProgress = z.output<typeof progressSchema>
-
-export function addTo(tally: OriginProgress['skipped'], name: string, reason: string): void {
-  if (tally.count++ < examplesMax) tally.examples.push(`${name}: ${reason}`.slice(0, exampleLengthMax))
+export function addTo(tally: Tally, example: string): void {
+  if (tally.count++ < examplesMax) tally.examples.push(example.slice(0, exampleLengthMax))
 }
 
-export function beginPass(
-  before: Pick<OriginProgress, 'of' | 'total' | 'totalBytes'>,
-  phase: OriginProgress['phase'],
-): OriginProgress {
-  const { of, total, totalBytes } = before
+/** `verdict` is undefined for an object that is only counted. */
+export function countEntry(tallies: Tallies, entry: SourceEntry, verdict: Verdict | undefined): void {
+  tallies.done++
+  tallies.doneBytes += entry.kind === 'item' ? entry.sizeBytes : 0
+  if (verdict === undefined || !('cause' in verdict)) return
+  const { cause, reason } = verdict
+  const example = `${entry.origin}: ${reason}`
+  if (cause === 'hidden') tallies.hiddenCount++
+  else addTo((tallies.causes[cause] ??= { count: 0, examples: [] }), example)
+  if (cause === 'unreadable' || cause === 'too-large') addTo(tallies.failed, example)
+  else
+    addTo(
+      entry.kind === 'rejection' && entry.outcome === 'skipped' ? tallies.skipped : tallies.refused,
+      example,
+    )
+}
+
+export function noTallies(): Tallies {
   const none = () => ({ count: 0, examples: [] })
   return {
-    format: 1,
-    of,
-    total,
-    totalBytes,
-    phase,
     done: 0,
     doneBytes: 0,
+    hiddenCount: 0,
+    causes: {},
     skipped: none(),
     refused: none(),
     failed: none(),
   }
 }
 
-/** Throws the errors of the tree. */
+export function beginPass(basis: Basis, phase: OriginProgress['phase']): OriginProgress {
+  return {
+    ...basis,
+    ...noTallies(),
+    format: 1,
+    phase,
+    lastPath: undefined,
+    endsAtMs: undefined,
+    problem: undefined,
+  }
+}
+
+/** After a repeated command, the verification begins again. Other source options begin the count again. Throws the errors of the tree. */
 export async function readProgress(
   tree: ClusterTree,
   { namespace, origin }: NamedBucket,
 ): Promise<OriginProgress> {
   const of = JSON.stringify([origin?.source, origin?.versionMs])
+  const setting = {
+    of,
+    changedAtMs: origin?.changedAtMs,
+    options: JSON.stringify([origin?.endpoint, origin?.options]),
+  }
+  const fresh = { ...setting, total: 0, totalBytes: 0, entriesMax: 0, causesBefore: {} }
   const node = await tree.get(`${treePaths.originProgress}/${namespace}`)
   const saved = progressSchema.safeParse(node && parseJson(node.data.toString())).data
-  return saved?.of === of ? saved : beginPass({ of, total: 0, totalBytes: 0 }, 'counting')
+  if (saved?.of !== of) return beginPass(fresh, 'counting')
+  if (origin?.copiedAtMs !== undefined || saved.changedAtMs === setting.changedAtMs) return saved
+  if (saved.options !== setting.options) return beginPass(fresh, 'counting')
+  if (saved.phase !== 'verifying') return { ...saved, ...setting }
+  return beginPass({ ...fresh, total: saved.total, totalBytes: saved.totalBytes }, 'verifying')
 }
 
 export function saveProgress(
@@ -81,67 +156,6 @@ export function saveProgress(
   { namespace }: NamedBucket,
   progress: OriginProgress,
 ): Promise<void> {
-  return writeNode(tree, `${treePaths.originProgress}/${namespace}`, Buffer.from(JSON.stringify(progress)))
-}
-
-export interface OriginReport extends Omit<OriginProgress, 'format' | 'of'> {
-  readonly bucket: string
-  readonly source: string
-  readonly isCopied: boolean
-}
-
-/** For the buckets that have an origin. Throws the errors of the tree. */
-export async function readOriginReports(
-  tree: ClusterTree,
-  { buckets }: Pick<ClusterSnapshot, 'buckets'>,
-): Promise<OriginReport[]> {
-  const reports: OriginReport[] = []
-  for (const bucket of buckets.values()) {
-    const { name, origin } = bucket
-    if (origin === undefined) continue
-    const { format: _, of: __, ...progress } = await readProgress(tree, bucket)
-    reports.push({
-      bucket: name,
-      source: origin.source,
-      isCopied: origin.copiedAtMs !== undefined,
-      ...progress,
-    })
-  }
-  return reports
-}
-
-/** Returns the moves that are failing, with the reasons. Throws the errors of the tree. */
-export async function readMoveProblems(
-  tree: ClusterTree,
-  snapshot: Pick<ClusterSnapshot, 'buckets'>,
-): Promise<{ bucket: string; problem: string }[]> {
-  return (await readOriginReports(tree, snapshot)).flatMap(({ bucket, isCopied, problem, failed, done }) => {
-    if (isCopied || (problem === undefined && failed.count <= failedShareMax * done)) return []
-    return {
-      bucket,
-      problem: problem ?? `${failed.count} could not be copied, such as ${failed.examples.join('; ')}`,
-    }
-  })
-}
-
-/** Sentences without a full stop. The first says how far the copy has come. */
-export function describeOrigin(report: OriginReport): string[] {
-  const { bucket, source, isCopied, phase, done, doneBytes, total, totalBytes, endsAtMs, problem } = report
-  const end = endsAtMs === undefined ? '' : `, expected to end at ${formatTime(endsAtMs)}`
-  const states = {
-    counting: `${countOf(done, 'file')} counted so far`,
-    copying: `${formatCount(done)} of ${countOf(total, 'file')} copied (${formatBytes(doneBytes)} of ${formatBytes(totalBytes)})${end}`,
-    verifying: `${formatCount(done)} of ${countOf(total, 'file')} verified`,
-  }
-  const tallies = { skipped: 'Skipped', refused: 'Not accepted by the bucket', failed: 'Not copied' } as const
-  return [
-    isCopied
-      ? `Bucket ${bucket} is copied from ${source}, and verified`
-      : `Bucket ${bucket} is moving in from ${source}: ${states[phase]}`,
-    ...(problem === undefined || isCopied ? [] : [`The copy is waiting. ${problem}`]),
-    ...(['skipped', 'refused', 'failed'] as const).flatMap((kind) => {
-      const { count, examples } = report[kind]
-      return count === 0 ? [] : `${tallies[kind]}: ${formatCount(count)}, such as ${examples.join('; ')}`
-    }),
-  ]
+  const data = Buffer.from(JSON.stringify(progressSchema.parse(progress)))
+  return writeNode(tree, `${treePaths.originProgress}/${namespace}`, data)
 }

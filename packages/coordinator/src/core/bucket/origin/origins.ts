@@ -7,7 +7,7 @@ import {
   treePaths,
 } from '@backpack/cluster-model'
 import { within } from '@backpack/system'
-import type { Origin, SourceItem } from '@backpack/transfer'
+import type { Origin, OriginAddress, SourceItem } from '@backpack/transfer'
 import { LRUCache } from 'lru-cache'
 import type { OriginReader } from '../../origin-reader.js'
 import type { BucketWriteContext } from '../objects/bucket-scope.js'
@@ -102,7 +102,7 @@ export class Origins implements OriginReader {
     const release = await slots.take()
     const abort = new AbortController()
     const expireIn = (ms: number) => setTimeout(() => abort.abort(new Error('It is too slow')), ms).unref()
-    let timer = expireIn(responseMs + (listed?.sizeBytes ?? 0) / bytesPerMsMin)
+    let timer = expireIn(fetchMsOf(listed?.sizeBytes ?? 0))
     let outcome: FetchOutcome = 'missing'
     this.#aborts.add(abort)
     try {
@@ -111,7 +111,7 @@ export class Origins implements OriginReader {
         .catch((error: unknown) => Promise.reject(originAway(error)))
       if (item === undefined) return outcome
       clearTimeout(timer)
-      timer = expireIn(responseMs + item.sizeBytes / bytesPerMsMin)
+      timer = expireIn(fetchMsOf(item.sizeBytes))
       const scope = { context: this.#context(), bucketName: bucket.name, namespace: bucket.namespace }
       const refusal = await storeFetched(scope, settingOf(bucket), {
         ...item,
@@ -133,7 +133,7 @@ export class Origins implements OriginReader {
     const present = this.#connections.get(namespace)
     if (present?.changedAtMs === changedAtMs) return present
     if (present !== undefined) void closeConnection(present)
-    const opening = this.#connect(bucket).catch((error: unknown) => {
+    const opening = this.connect(bucket).catch((error: unknown) => {
       if (this.#connections.get(namespace)?.opening === opening) this.#connections.delete(namespace)
       throw originAway(error)
     })
@@ -142,16 +142,20 @@ export class Origins implements OriginReader {
     return connection
   }
 
-  async #connect(bucket: NamedBucket): Promise<Origin> {
+  async connect(bucket: NamedBucket, planned?: Pick<OriginAddress, 'key'>): Promise<Origin> {
     const setting = settingOf(bucket)
     const { openOrigin } = await import('@backpack/transfer')
     if (setting.endpoint === undefined) return openOrigin(setting)
     const buckets = await readIfValid(this.#context().tree, treePaths.bucketsMap, bucketsMapCodec)
-    return openOrigin({ ...setting, key: buckets?.get(bucket.name)?.originKey })
+    return openOrigin({ ...setting, key: buckets?.get(bucket.name)?.originKey, ...planned })
   }
 }
 
-function settingOf({ origin }: NamedBucket): BucketOrigin {
+export function fetchMsOf(sizeBytes: number): number {
+  return Math.ceil(responseMs + sizeBytes / bytesPerMsMin)
+}
+
+export function settingOf({ origin }: NamedBucket): BucketOrigin {
   if (origin === undefined) throw originAway(new Error('It was removed from the bucket'))
   return origin
 }

@@ -1,7 +1,7 @@
 // Stores an object from the origin of its bucket.
 import type { BucketOrigin } from '@backpack/cluster-model'
 import { ClusterError, codeOf, crc32, messageOf } from '@backpack/protocol'
-import type { SourceItem } from '@backpack/transfer'
+import type { AdaptedMetadata, SourceItem } from '@backpack/transfer'
 import { bucketOf } from '../../consistency/current-bucket.js'
 import { fetchedVersionOf } from '../../origin-reader.js'
 import { checkAnnounced } from '../objects/admit-image.js'
@@ -12,11 +12,33 @@ import { allowTags } from '../objects/retag-object.js'
 import { uploadToBucket } from '../objects/upload-to-bucket.js'
 import { storableMetadata } from './storable-metadata.js'
 
-const codesOfRefusal = new Set<string | undefined>(['IMAGE_UNSUPPORTED', 'IMAGE_TOO_LARGE', 'BLOB_TOO_LARGE'])
+export const codesOfRefusal = new Set<string | undefined>([
+  'IMAGE_UNSUPPORTED',
+  'IMAGE_TOO_LARGE',
+  'BLOB_TOO_LARGE',
+])
 
 /** The log has the cause. A client learns neither the place of the origin nor what it has said. */
 export function originAway(cause: unknown): ClusterError {
   return new ClusterError('ORIGIN_AWAY', `The origin has failed: ${messageOf(cause)}`, { cause })
+}
+
+export function metadataOfItem(scope: BucketWriteScope, item: SourceItem): AdaptedMetadata {
+  const given = {
+    contentType: item.contentType,
+    headers: item.headers ?? {},
+    expiry: undefined,
+    attributes: item.attributes,
+  }
+  const measures = scope.context.images.watcher?.measures === true
+  return storableMetadata(given, Date.now(), { measures })
+}
+
+/** Says so if the bucket would accept the item as an upload, but a fetch cannot store it. */
+export function oversizeOf(scope: BucketWriteScope, { sizeBytes }: SourceItem): string | undefined {
+  const isTooLarge =
+    bucketOf(scope).acceptedImages === undefined && sizeBytes > scope.context.limits.blobBytesMax
+  return isTooLarge ? 'The object is too large to be fetched, so upload it' : undefined
 }
 
 /** Returns why the bucket does not accept the item, if it does not. Throws ORIGIN_AWAY, and like an upload. */
@@ -27,18 +49,11 @@ export async function storeFetched(
 ): Promise<string | undefined> {
   const { sizeBytes, expiresAtMs } = item
   if (expiresAtMs !== undefined && expiresAtMs <= Date.now()) return 'It has expired'
-  const given = {
-    contentType: item.contentType,
-    headers: item.headers ?? {},
-    expiry: undefined,
-    attributes: item.attributes,
-  }
-  const measures = scope.context.images.watcher?.measures === true
-  const { contentType, headers, attributes, note } = storableMetadata(given, Date.now(), { measures })
+  const { contentType, headers, attributes, note } = metadataOfItem(scope, item)
   const name = storedNameOf(scope, item.name)
-  const { shards, acceptedImages } = bucketOf(scope)
-  if (acceptedImages === undefined && sizeBytes > scope.context.limits.blobBytesMax)
-    throw originAway(new Error('The object is too large to be fetched, so upload it'))
+  const { shards } = bucketOf(scope)
+  const oversize = oversizeOf(scope, item)
+  if (oversize !== undefined) throw originAway(new Error(oversize))
   try {
     checkAnnounced(scope, { sizeBytes, headers })
     await allowTags(scope)

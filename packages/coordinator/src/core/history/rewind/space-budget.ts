@@ -17,7 +17,7 @@ interface ShardSpace {
 }
 
 /** An upper estimate for a needle and its index record with the attributes and the namespace, but without name, metadata and data. */
-const needleBytes = 640
+export const needleBytes = 640
 /** The parts of a multipart object are not listed for the plan. At 5 MiB or more each, their needles add less than this. */
 const partsRatio = 0.001
 /** Its list and markers. */

@@ -1,0 +1,202 @@
+// Decides whether the bucket has an entry of its origin. The background copy and the commands share it. The rules are in
+// docs/design/formats/origin.md#comparing-an-entry.
+import { type BucketOrigin, originSetAtMs } from '@backpack/cluster-model'
+import { ClusterError, checksumOfBytes, codeOf, messageOf, msOfVersion } from '@backpack/protocol'
+import { anySignal, type Throttle, within } from '@backpack/system'
+import type { Origin, SourceEntry, SourceItem, SourceRejection } from '@backpack/transfer'
+import { findName, liveIn } from '../../consistency/find-name.js'
+import { fetchedVersionOf } from '../../origin-reader.js'
+import { type BucketWriteScope, storedNameOf } from '../objects/bucket-scope.js'
+import type { ListedPhoto } from '../objects/bucket.js'
+import { listPhotos } from '../objects/list-names.js'
+import { listedPhotoOf } from '../objects/photo-of.js'
+import { withQuotes } from '../objects/write-conditions.js'
+import { leftBehind, unreachableName, type Verdict } from './left-behind.js'
+import { fetchMsOf } from './origins.js'
+import { originAway } from './store-fetched.js'
+
+const batchEntries = 64
+/** Reading a folder with millions of files takes long. */
+const batchMs = 300_000
+/** Some file systems and services have coarse times. */
+const timeStepMs = 2_000
+
+export interface Comparison {
+  readonly scope: BucketWriteScope
+  readonly setting: BucketOrigin
+  readonly origin: Origin
+  readonly signal: AbortSignal
+  /** Limits what is read from the origin. */
+  readonly bytes?: Throttle
+}
+
+/** `storedEtag` identifies the bucket's object in a conflict. */
+export type Judgement = Verdict & { readonly storedEtag?: string | undefined }
+
+/** The last write of a name. It has no photo if it is a delete. */
+interface Write {
+  readonly version: string
+  readonly photo: ListedPhoto | undefined
+}
+
+export class EntryJudge {
+  readonly #comparison: Comparison
+  /** One page of the bucket's listing, which saves the lookups of unchanged copies. */
+  #page: { after: string; next: string | undefined; photos: Map<string, ListedPhoto> } | undefined
+
+  constructor(comparison: Comparison) {
+    this.#comparison = comparison
+  }
+
+  /** Optional. An origin is listed in nearly the same order as a bucket, so one page serves many batches. */
+  async prepare(batch: readonly SourceEntry[]): Promise<void> {
+    const names = batch.flatMap((entry) => (entry.kind === 'item' ? entry.name : [])).sort()
+    const [after, last] = [names[0], names.at(-1)]
+    if (after === undefined || last === undefined) return
+    if (this.#page !== undefined && this.#page.after <= after && last <= (this.#page.next ?? last)) return
+    // The lookups need no name index, and report a store that fails.
+    const page = await listPhotos(this.#comparison.scope, { after }).catch(() => undefined)
+    this.#page = page && {
+      after,
+      next: page.next,
+      photos: new Map(page.photos.map((photo) => [photo.name, photo])),
+    }
+  }
+
+  /** Changes nothing. Throws NODES_AWAY if the bucket cannot tell. */
+  async judge(entry: SourceEntry): Promise<Judgement> {
+    try {
+      return await (entry.kind === 'item' ? this.#judgeItem(entry) : this.#judgeRejection(entry))
+    } catch (error) {
+      return verdictOfError(error)
+    }
+  }
+
+  async #judgeRejection({ cause, reason, name }: SourceRejection): Promise<Verdict> {
+    if (cause === 'hidden') return { state: 'hidden', cause, reason }
+    const write = name === undefined ? undefined : await this.#lastWriteOf(name)
+    return write !== undefined && this.#isAfter(write, 0)
+      ? { state: 'superseded' }
+      : leftBehind(cause, reason)
+  }
+
+  async #judgeItem(item: SourceItem): Promise<Judgement> {
+    if ((item.expiresAtMs ?? Infinity) <= Date.now()) return { state: 'superseded' }
+    if (this.#isUnchanged(item, this.#page?.photos.get(item.name))) return { state: 'copied' }
+    const write = await this.#lastWriteOf(item.name)
+    if (write === undefined) return leftBehind('not-copied', 'The bucket does not have it')
+    const { photo } = write
+    if (this.#isUnchanged(item, photo)) return { state: 'copied' }
+    if (this.#isAfter(write, writtenAtMsOf(item, photo))) return { state: 'superseded' }
+    if (photo?.sizeBytes === item.sizeBytes) {
+      await this.#comparison.bytes?.take(item.sizeBytes, this.#comparison.signal)
+      const checksum = await readItem(this.#comparison, item, (found) => checksumOfBytes(found.open()))
+      if (checksum === photo.checksum) return { state: 'copied' }
+    }
+    return { ...leftBehind('conflict', this.#explainConflict(write)), storedEtag: photo?.etag }
+  }
+
+  async #lastWriteOf(name: string): Promise<Write | undefined> {
+    const { scope } = this.#comparison
+    const lookup = await findName(scope, storedNameOf(scope, name))
+    const live = liveIn(lookup)
+    const photo = live && listedPhotoOf(name, live.shard.id, live.blob)
+    return lookup.newest && { version: lookup.newest.version, photo }
+  }
+
+  /** Whether the photo is a copy of the item, as far as that shows without reading the item. */
+  #isUnchanged(item: SourceItem, photo: ListedPhoto | undefined): boolean {
+    if (photo?.sizeBytes !== item.sizeBytes) return false
+    const { setting } = this.#comparison
+    const { etag, modifiedAtMs: storedMs } = photo.attributes ?? {}
+    if (etag !== undefined && item.etag !== undefined && withQuotes(etag) === withQuotes(item.etag))
+      return true
+    const dateMs = item.attributes?.modifiedAtMs ?? item.modifiedAtMs
+    // A response header has whole seconds.
+    if (dateMs === undefined || (storedMs !== dateMs && storedMs !== dateMs - (dateMs % 1_000))) return false
+    const versionMs = photo.version === fetchedVersionOf(setting) ? Infinity : photo.modifiedAtMs
+    return (item.changedAtMs ?? dateMs) + timeStepMs < Math.min(versionMs, originSetAtMs(setting))
+  }
+
+  /** Whether the write was made during the move, and not before `timeMs`. A tagging or a rewind keeps the date of the bytes. */
+  #isAfter({ version, photo }: Write, timeMs: number): boolean {
+    const writtenAtMs = Math.min(msOfVersion(version), photo?.attributes?.modifiedAtMs ?? Infinity)
+    return writtenAtMs >= Math.max(timeMs, originSetAtMs(this.#comparison.setting))
+  }
+
+  #explainConflict(write: Write): string {
+    if (write.version === fetchedVersionOf(this.#comparison.setting))
+      return 'It has changed in the origin since it was copied'
+    const when = this.#isAfter(write, 0) ? 'before it changed in the origin' : 'before the move'
+    return write.photo === undefined
+      ? `It was deleted from the bucket ${when}`
+      : `The bucket has another version, from ${when}`
+  }
+}
+
+/**
+ * The modification time may be in the future, and `chmod` advances the change time, so neither alone may outrank an upload or a delete. A
+ * photo that has kept a date may be a copy of the file, which every later change outranks.
+ */
+function writtenAtMsOf(
+  { modifiedAtMs = 0, changedAtMs = modifiedAtMs }: SourceItem,
+  photo: ListedPhoto | undefined,
+): number {
+  return Math.floor(
+    photo?.attributes?.modifiedAtMs === undefined ? Math.min(modifiedAtMs, changedAtMs) : changedAtMs,
+  )
+}
+
+/** For an error that concerns one entry. Throws any other. */
+export function verdictOfError(error: unknown): Verdict {
+  const code = codeOf(error) ?? ''
+  if (['NAME_INVALID', 'NAME_TOO_LONG'].includes(code)) return leftBehind('invalid-name', messageOf(error))
+  if (['ORIGIN_AWAY', 'IMAGE_FAILED'].includes(code)) return leftBehind('unreadable', messageOf(error))
+  throw error
+}
+
+/** Calls `read` with the complete item, within the time of a fetch. Throws ORIGIN_AWAY and NAME_INVALID. */
+export async function readItem<Result extends object | string>(
+  { origin, signal }: Comparison,
+  item: SourceItem,
+  read: (found: SourceItem) => Promise<Result>,
+): Promise<Result> {
+  const waitMs = fetchMsOf(item.sizeBytes)
+  const attempt = async () => {
+    const found = await origin.find(item.name, anySignal([signal, AbortSignal.timeout(waitMs)]), item)
+    return found === undefined ? null : read(found)
+  }
+  const result = await within(waitMs, attempt()).catch((error: unknown) => Promise.reject(originAway(error)))
+  if (result === undefined) throw originAway(new Error('It is too slow'))
+  if (result === null) throw new ClusterError('NAME_INVALID', unreachableName)
+  return result
+}
+
+/** Every entry of the origin. It ends without an error only if the origin was available before and after. */
+export async function* batchesOf({ origin, signal }: Comparison): AsyncGenerator<SourceEntry[]> {
+  async function* gather() {
+    let batch: SourceEntry[] = []
+    await origin.requireAvailable(signal)
+    for await (const entry of origin.entries(signal)) {
+      if (batch.push(entry) < batchEntries) continue
+      yield batch
+      batch = []
+    }
+    yield batch
+    await origin.requireAvailable(signal)
+  }
+  const batches = gather()
+  try {
+    for (;;) {
+      const next = await within(batchMs, batches.next())
+      // A listing also ends when it is aborted.
+      signal.throwIfAborted()
+      if (next === undefined) throw originAway(new Error('It does not respond'))
+      if (next.done === true) return
+      yield next.value
+    }
+  } finally {
+    // This would wait for a file system that hangs.
+    batches.return().catch(() => undefined)
+  }
+}

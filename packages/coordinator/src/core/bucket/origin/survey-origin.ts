@@ -1,0 +1,226 @@
+// Compares a whole origin with its bucket for a command: before the move, during it, and before the origin is removed.
+import type { BucketOrigin, NamedBucket } from '@backpack/cluster-model'
+import { codeOf, messageOf } from '@backpack/protocol'
+import { anySignal } from '@backpack/system'
+import type { OriginAddress, SourceEntry, SourceItem } from '@backpack/transfer'
+import { setMaxListeners } from 'node:events'
+import { buffer } from 'node:stream/consumers'
+import pMap, { pMapIterable } from 'p-map'
+import { bucketOf } from '../../consistency/current-bucket.js'
+import { needleBytes, SpaceBudget } from '../../history/rewind/space-budget.js'
+import { admitImage, checkAnnounced } from '../objects/admit-image.js'
+import { type BucketWriteScope, prefixOf } from '../objects/bucket-scope.js'
+import type { Bucket, InternalOptions, PhotoBody } from '../objects/bucket.js'
+import { walkNames } from '../objects/list-names.js'
+import {
+  batchesOf,
+  type Comparison,
+  EntryJudge,
+  type Judgement,
+  readItem,
+  verdictOfError,
+} from './entry-judge.js'
+import { isUncopied, leftBehind, type Verdict } from './left-behind.js'
+import { addTo, countEntry, noTallies, type Tallies, type Tally } from './origin-progress.js'
+import { fetchMsOf } from './origins.js'
+import { codesOfRefusal, metadataOfItem, oversizeOf } from './store-fetched.js'
+import { mayOmitObjects, parentFinder } from './unlisted-objects.js'
+
+const concurrency = 16
+/** Each inspection holds a whole image in memory, and waits for a worker. */
+const inspectionsMax = 2
+
+/** `path` is its place in the origin, and `name` is its name in the bucket. */
+export type SurveyedEntry = Verdict & { readonly path: string; readonly name: string | undefined }
+
+export interface SurveyOptions {
+  readonly setting: BucketOrigin
+  /** For an origin that is not set yet. */
+  readonly planned?: Pick<OriginAddress, 'key'>
+  readonly replacesConflicts?: boolean
+  /** The survey waits for it. */
+  readonly onEntries: (entries: readonly SurveyedEntry[]) => Promise<void>
+  readonly signal: AbortSignal
+}
+
+export interface Survey extends Tallies {
+  copiedCount: number
+  supersededCount: number
+  replacedCount: number
+  /** Conflicts whose replacement has failed. */
+  unreplacedCount: number
+  /** Of the entries that the background copy has yet to store. */
+  uncopiedBytes: number
+  /** The same with an upper estimate for their names and metadata. */
+  neededBytes: number
+  availableBytes: number
+  /** Objects that the origin has served, but does not list. */
+  readonly unlisted: Tally
+}
+
+type Writer = Pick<Bucket<PhotoBody, InternalOptions>, 'put'>
+
+/** Throws if a part of the origin or of the bucket could not be examined. */
+export async function surveyOrigin(
+  scope: BucketWriteScope,
+  writer: Writer,
+  options: SurveyOptions,
+): Promise<Survey> {
+  const { setting, planned } = options
+  const bucket: NamedBucket = { ...bucketOf(scope), origin: setting }
+  const origin = await scope.context.origins.connect(bucket, planned)
+  const signal = anySignal([options.signal])
+  setMaxListeners(0, signal)
+  try {
+    return await new Surveyor({ scope, setting, origin, signal }, writer, options).run()
+  } finally {
+    await origin.close()
+  }
+}
+
+class Surveyor {
+  readonly #comparison: Comparison
+  readonly #writer: Writer
+  readonly #options: SurveyOptions
+  readonly #judge: EntryJudge
+  readonly #survey: Survey = {
+    ...noTallies(),
+    copiedCount: 0,
+    supersededCount: 0,
+    replacedCount: 0,
+    unreplacedCount: 0,
+    uncopiedBytes: 0,
+    neededBytes: 0,
+    availableBytes: 0,
+    unlisted: { count: 0, examples: [] },
+  }
+
+  constructor(comparison: Comparison, writer: Writer, options: SurveyOptions) {
+    this.#comparison = comparison
+    this.#writer = writer
+    this.#options = options
+    this.#judge = new EntryJudge(comparison)
+  }
+
+  async run(): Promise<Survey> {
+    const { scope, setting } = this.#comparison
+    const parentOf = parentFinder()
+    let mayBeIncomplete = mayOmitObjects(setting)
+    for await (const batch of batchesOf(this.#comparison)) {
+      // A service that lists one nested object lists them all.
+      mayBeIncomplete &&= !batch.some((entry) => entry.kind === 'item' && parentOf(entry.name) !== undefined)
+      await this.#judge.prepare(batch)
+      await this.#examine(batch)
+    }
+    if (mayBeIncomplete) await this.#examineUnlisted()
+    await scope.context.nodeStats.pollNow()
+    return { ...this.#survey, availableBytes: new SpaceBudget(scope).report.availableBytes }
+  }
+
+  async #examineUnlisted(): Promise<void> {
+    const { scope, origin, signal } = this.#comparison
+    const prefix = prefixOf(scope, 'photo')
+    const parentOf = parentFinder()
+    async function* nestedNames() {
+      for await (const { name } of walkNames(scope, { prefix })) {
+        signal.throwIfAborted()
+        const parent = parentOf(name)
+        if (parent !== undefined)
+          yield { name: name.slice(prefix.length), parent: parent.slice(prefix.length) }
+      }
+    }
+    const examine = async ({ name, parent }: { name: string; parent: string }) => {
+      const inTime = anySignal([signal, AbortSignal.timeout(fetchMsOf(0))])
+      const item = (await origin.has(parent, inTime)) ? await origin.find(name, inTime) : undefined
+      if (item === undefined) return
+      addTo(this.#survey.unlisted, item.origin)
+      await this.#examine([{ ...item, load: (stop) => origin.find(name, stop) }])
+    }
+    for await (const _ of pMapIterable(nestedNames(), examine, { concurrency })) signal.throwIfAborted()
+  }
+
+  async #examine(batch: readonly SourceEntry[]): Promise<void> {
+    const judged = await pMap(
+      batch,
+      async (entry) => ({ entry, judgement: await this.#judge.judge(entry) }),
+      { concurrency },
+    )
+    const isInspected = bucketOf(this.#comparison.scope).acceptedImages !== undefined
+    const concluded = await pMap(
+      judged,
+      async ({ entry, judgement }) => ({ entry, verdict: await this.#conclude(entry, judgement) }),
+      { concurrency: isInspected ? inspectionsMax : concurrency },
+    )
+    const survey = this.#survey
+    for (const { entry, verdict } of concluded) {
+      countEntry(survey, entry, verdict)
+      if (verdict.state === 'copied') survey.copiedCount++
+      if (verdict.state === 'superseded') survey.supersededCount++
+      if (entry.kind !== 'item' || !isUncopied(verdict)) continue
+      survey.uncopiedBytes += entry.sizeBytes
+      survey.neededBytes += entry.sizeBytes + needleBytes + 2 * Buffer.byteLength(entry.name)
+    }
+    await this.#options.onEntries(
+      concluded.map(({ entry, verdict }) => ({ path: entry.origin, name: entry.name, ...verdict })),
+    )
+  }
+
+  async #conclude(entry: SourceEntry, { storedEtag, ...verdict }: Judgement): Promise<Verdict> {
+    if (entry.kind !== 'item' || verdict.state !== 'left-behind') return verdict
+    try {
+      if (isUncopied(verdict)) return (await this.#findObstacle(entry)) ?? verdict
+      if (verdict.cause !== 'conflict' || this.#options.replacesConflicts !== true) return verdict
+      return await this.#replace(entry, storedEtag)
+    } catch (error) {
+      if (verdict.cause === 'conflict') this.#survey.unreplacedCount++
+      return codesOfRefusal.has(codeOf(error))
+        ? leftBehind('not-accepted', messageOf(error))
+        : verdictOfError(error)
+    }
+  }
+
+  /** Makes the checks of a fetch, and stores nothing. */
+  async #findObstacle(item: SourceItem): Promise<Verdict | undefined> {
+    const { scope } = this.#comparison
+    const oversize = oversizeOf(scope, item)
+    if (oversize !== undefined) return leftBehind('too-large', oversize)
+    checkAnnounced(scope, item)
+    if (item.requireReadable !== undefined)
+      await readItem(this.#comparison, item, async (found) => {
+        await item.requireReadable?.()
+        return found
+      })
+    if (bucketOf(scope).acceptedImages === undefined) return undefined
+    const image = await readItem(this.#comparison, item, async (found) => ({
+      ...found,
+      body: await buffer(found.open()),
+    }))
+    await admitImage(scope, image)
+    return undefined
+  }
+
+  /** An upload or delete that the application makes meanwhile fails the condition, and stays. */
+  async #replace(item: SourceItem, storedEtag: string | undefined): Promise<Verdict> {
+    const found = await readItem(this.#comparison, item, (each) => Promise.resolve(each))
+    const { sizeBytes, expiresAtMs } = found
+    const { contentType, headers, attributes } = metadataOfItem(this.#comparison.scope, found)
+    const condition = storedEtag === undefined ? { ifNoneMatch: '*' } : { ifMatch: storedEtag }
+    try {
+      await this.#writer.put(item.name, found.open(), {
+        sizeBytes,
+        expiresAtMs,
+        contentType,
+        headers,
+        attributes,
+        ...condition,
+      })
+    } catch (error) {
+      if (codeOf(error) !== 'PRECONDITION_FAILED') throw error
+      const { storedEtag: _, ...verdict } = await this.#judge.judge(item)
+      if (verdict.state === 'left-behind') this.#survey.unreplacedCount++
+      return verdict
+    }
+    this.#survey.replacedCount++
+    return { state: 'copied' }
+  }
+}

@@ -1,0 +1,33 @@
+// If `u/1` is an object, MinIO stores and serves `u/1/thumb.jpg`, but omits it from every listing. See docs/minio-limits.md in its source.
+import type { BucketOrigin } from '@backpack/cluster-model'
+import { findName } from '../../consistency/find-name.js'
+import { type BucketScope, storedNameOf } from '../objects/bucket-scope.js'
+
+/** Bounds the lookups that one request for a missing name causes. */
+const parentsMax = 8
+
+export const unlistedCaveat =
+  'Only what the origin lists can be verified. MinIO does not list an object below another object, such as u/1/thumb.jpg beside u/1. If your application has such keys, request each of them from Backpack while the origin is set'
+
+/** A proxy can hide which service it is, so only Amazon is known to list everything. */
+export function mayOmitObjects({ endpoint }: BucketOrigin): boolean {
+  return endpoint !== undefined && !/\.amazonaws\.com\/?$/.test(endpoint)
+}
+
+/** Whether the bucket has or had an object that is named like one of the folders of this name. */
+export async function isBelowObject(scope: BucketScope, name: string): Promise<boolean> {
+  const ends = [...name.matchAll(/(?<=.)\//gs)].slice(-parentsMax)
+  const lookups = await Promise.all(
+    ends.map(({ index }) => findName(scope, storedNameOf(scope, name.slice(0, index)))),
+  )
+  return lookups.some(({ newest }) => newest !== undefined)
+}
+
+/** The function takes the names of a listing in order, and returns the earlier object that a name is below. */
+export function parentFinder(): (name: string) => string | undefined {
+  let prefixes: string[] = []
+  return (name) => {
+    prefixes = [...prefixes.filter((earlier) => name.startsWith(earlier)), name]
+    return name.endsWith('/') ? undefined : prefixes.find((earlier) => name[earlier.length] === '/')
+  }
+}
