@@ -109,7 +109,15 @@ export class S3Origin implements Origin {
       ? this.#photos.lookUp(key, signal)
       : this.#photos.listed(key, signal))
     if (entry === undefined) await this.requireAvailable(signal)
-    return entry === undefined || this.#isMarker(entry) ? undefined : entry
+    if (entry === undefined || this.#isMarker(entry)) return undefined
+    return !key.startsWith('/') || (await this.#hasLeadingSlashes(signal)) ? entry : undefined
+  }
+
+  /** For the prefix `/a`, MinIO lists the object `a` as `/a`. A listing without a prefix shows whether such keys really exist. */
+  async #hasLeadingSlashes(signal: AbortSignal): Promise<boolean> {
+    // The dot is the character before the slash.
+    const { objects } = await this.#photos.page({ 'start-after': '.\u{10fffd}', 'max-keys': '1' }, signal)
+    return objects.some((entry) => entry.name?.startsWith('/'))
   }
 
   #isMarker({ name, sizeBytes }: ListingEntry): boolean {

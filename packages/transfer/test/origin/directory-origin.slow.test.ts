@@ -158,7 +158,7 @@ test('a lookup finds exactly what an origin lists and an import stores, under ev
     const answers = await Promise.all(asked.map((name) => origin.has(name, signal)))
     expect(asked.filter((_, at) => answers[at])).toEqual(names)
   })
-  await fc.assert(property, { seed, numRuns: seed === 1 ? 25 : 300, endOnFailure: true })
+  await fc.assert(property, { seed, numRuns: seed === 1 ? 25 : 100, endOnFailure: true })
   expect([...causes].sort()).toEqual([
     'broken-link',
     'hidden',

@@ -42,6 +42,9 @@ test('a name that MinIO cannot store is missing, and one that it does not list i
     'u//1',
     'u/../u/1',
     '/u/1',
+    '//u/1',
+    './u/1',
+    'u/1/',
     'u\\1',
     'u/',
   ])

@@ -112,6 +112,7 @@ test('an export moves in with its metadata and its escaped names', async () => {
 test('both commands read the layout of Rails', async () => {
   const { old, succeed, origin, send } = await site({ '.keep': '', 'ab/cd/abcdef': gif })
   await succeed('import', old, 'photos', '--layout', 'rails', '--prefix', 'imported/')
+  await origin(old, '--layout', 'rails', '--dry-run')
   await origin(old, '--layout', 'rails')
   for (const name of ['abcdef', 'imported/abcdef'])
     expect((await send(name, { method: 'HEAD' })).headers.get('content-type')).toBe('image/gif')
@@ -145,7 +146,11 @@ test('the page of a proxy is neither an object nor its absence', async () => {
   }
   // The ETag of a multipart upload cannot expose a wrong download.
   const photo = { body: Buffer.from('photo'), etag: `${'a'.repeat(32)}-2` }
-  const genuine = { document: { ...photo, headers: html }, quiet: { ...photo, hidesEtag: true } }
+  const genuine = {
+    '/slash': photo,
+    document: { ...photo, headers: html },
+    quiet: { ...photo, hidesEtag: true },
+  }
   const { args } = await serviceWith(
     { ...Object.fromEntries(Object.keys(pages).map((name) => [name, photo])), ...genuine },
     { intercept },
@@ -159,6 +164,6 @@ test('the page of a proxy is neither an object nor its absence', async () => {
   expect(await origin.has('missing-unlisted', signal)).toBe(false)
   const { run } = await site()
   expect((await run('import', 's3://old', 'photos', ...args)).stdout).toMatch(
-    /^Imported 2 photos .*, 6 failed/,
+    /^Imported 3 photos .*, 6 failed/,
   )
 })
