@@ -127,7 +127,7 @@ export type { ObjectHistory, ObjectVersion } from './history/versions/history.js
 export { trashOf } from './history/trash/list-trash.js'
 export { auditedRewind } from './history/rewind/audited-rewind.js'
 export type { ChooseVersion } from './history/rewind/history-source.js'
-export { describeLeftBehind, type LeftBehind, remediesOf } from './bucket/origin/left-behind.js'
+export { describeLeftBehind, type LeftBehind, remediesOf, repetitionOf } from './bucket/origin/left-behind.js'
 export { expectedCopyMs } from './bucket/origin/origin-job.js'
 export { readProgress, saveProgress } from './bucket/origin/origin-progress.js'
 export {

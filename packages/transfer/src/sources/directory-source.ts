@@ -220,6 +220,8 @@ export class DirectorySource implements Source {
         ...rejectionOf(showBytes(found.relative), reason, isSkipped ? 'skipped' : 'failed'),
         cause,
         name,
+        ...(name !== undefined &&
+          'stats' in found && { modifiedAtMs: found.stats.mtimeMs, changedAtMs: found.stats.ctimeMs }),
       }
     }
     if ('obstacle' in found) {

@@ -73,7 +73,7 @@ export type RejectionCause =
   /** A later attempt may work. */
   | 'unreadable'
 
-export interface SourceRejection {
+export interface SourceRejection extends Pick<SourceItem, 'modifiedAtMs' | 'changedAtMs'> {
   readonly kind: 'rejection'
   readonly origin: string
   /** 'skipped': a store cannot hold this, such as a link; 'failed': somebody should look at it. */

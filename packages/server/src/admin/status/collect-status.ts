@@ -114,7 +114,11 @@ export async function collectStatus(server: Server, signal: AbortSignal): Promis
       parked,
       backups,
     }))
-  const origins = await readOriginReports(tree, snapshot).catch(() => [])
+  const originProblems: string[] = []
+  const origins = await readOriginReports(tree, snapshot).catch(() => {
+    originProblems.push('The progress of the moves cannot be read, so keep their origins')
+    return []
+  })
   const { collectHistory } = await import('./collect-history.js')
   const history = await collectHistory(tree, snapshot, { reports, queue: figures })
   const treeProblems =
@@ -149,7 +153,7 @@ export async function collectStatus(server: Server, signal: AbortSignal): Promis
     jobs,
     orphanedUploads,
     ...(reported === undefined && coordinatorUrls(snapshot).length > 0 && { areCoordinatorsSilent: true }),
-    problems: [...treeProblems, ...problems],
+    problems: [...treeProblems, ...originProblems, ...problems],
     alarms: condition.alarms,
     underReplicated: condition.underReplicated,
   }

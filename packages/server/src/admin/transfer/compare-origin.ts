@@ -19,6 +19,7 @@ import {
   mayOmitObjects,
   readProgress,
   remediesOf,
+  repetitionOf,
   saveProgress,
   type Survey,
   type SurveyedEntry,
@@ -88,7 +89,7 @@ export async function compareOrigin(server: Server, request: ComparisonRequest):
     throw new CliError(
       showName(`${setting.source} could not be compared with the bucket. ${messageOf(error)}`),
       {
-        advice: `This machine must be able to read the origin and every shard. If the origin is gone for good, \`${move.program} bucket origin ${name} --off --force\` removes it without a comparison.`,
+        advice: `This machine must be able to read the origin and every shard.${isPlanned ? '' : ` If you have removed files from the origin, ${repetitionOf(move)}. If it is gone for good, --off --force removes it without a comparison.`}`,
         cause: error,
       },
     )

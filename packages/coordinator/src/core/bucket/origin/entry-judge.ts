@@ -72,10 +72,11 @@ export class EntryJudge {
     }
   }
 
-  async #judgeRejection({ cause, reason, name }: SourceRejection): Promise<Verdict> {
+  async #judgeRejection(rejection: SourceRejection): Promise<Verdict> {
+    const { cause, reason, name } = rejection
     if (cause === 'hidden') return { state: 'hidden', cause, reason }
     const write = name === undefined ? undefined : await this.#lastWriteOf(name)
-    return write !== undefined && this.#isAfter(write, 0)
+    return write !== undefined && this.#isAfter(write, writtenAtMsOf(rejection, write.photo))
       ? { state: 'superseded' }
       : leftBehind(cause, reason)
   }
@@ -139,7 +140,7 @@ export class EntryJudge {
  * photo that has kept a date may be a copy of the file, which every later change outranks.
  */
 function writtenAtMsOf(
-  { modifiedAtMs = 0, changedAtMs = modifiedAtMs }: SourceItem,
+  { modifiedAtMs = 0, changedAtMs = modifiedAtMs }: SourceEntry,
   photo: ListedPhoto | undefined,
 ): number {
   return Math.floor(
