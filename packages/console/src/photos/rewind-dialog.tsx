@@ -67,9 +67,13 @@ function describeChanges({ restored, reverted }: RewindView): string {
   return `${formatNumber(restored)} restored, ${formatNumber(reverted)} reverted`
 }
 
-function describeLost({ unknown, unavailable }: RewindView): string {
+function describeLost({ unknown, unavailable, lacksOrigin }: RewindView): string {
   const count = unknown + unavailable
-  return count === 0 ? '' : `The earlier state of ${countOf(count, 'object')} is unknown or no longer stored.`
+  const lost =
+    count === 0 ? '' : `The earlier state of ${countOf(count, 'object')} is unknown or no longer stored.`
+  const unfetched =
+    'Objects that were deleted or overwritten before they were fetched are only in the former origin.'
+  return lacksOrigin ? `${lost} ${unfetched}`.trim() : lost
 }
 
 function describeNewer({ newerDeleted }: RewindView): string {

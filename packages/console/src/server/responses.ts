@@ -287,6 +287,7 @@ export interface RewindView {
   readonly unknown: number
   readonly unavailable: number
   readonly newerDeleted: number
+  readonly lacksOrigin?: true
   readonly neededBytes: number
 }
 

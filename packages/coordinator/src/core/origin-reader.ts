@@ -1,7 +1,7 @@
 // What reads and writes know of the origins of buckets. bucket/origin has the implementation.
 import type { BucketOrigin, NamedBucket } from '@backpack/cluster-model'
 import { formatVersion } from '@backpack/protocol'
-import type { Origin, OriginAddress } from '@backpack/transfer'
+import type { Origin, OriginAddress, SourceItem } from '@backpack/transfer'
 
 export interface OriginReader {
   /**
@@ -9,6 +9,8 @@ export interface OriginReader {
    * not accept it. Throws ORIGIN_AWAY, and like an upload.
    */
   fetch(bucket: NamedBucket, name: string): Promise<boolean>
+  /** Stores nothing. The call and the item's bytes throw ORIGIN_AWAY. */
+  find(bucket: NamedBucket, name: string): Promise<SourceItem | undefined>
   /** Throws ORIGIN_AWAY. */
   has(bucket: NamedBucket, name: string): Promise<boolean>
   /** A connection that the caller closes. `planned` has the key of an origin that is not set yet. */

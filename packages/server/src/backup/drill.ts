@@ -13,9 +13,7 @@ export async function turnEventsOff(directory: string): Promise<string[]> {
   const notes = [
     `This is a drill. Start it without ${variables.join(' and ')}, at an address that no client of the original uses.`,
   ]
-  for (const { name, events, origin } of (await readCluster(tree)).buckets.values()) {
-    if (origin !== undefined && origin.copiedAtMs === undefined)
-      notes.push(`Bucket ${name} will still copy the photos that it lacks from ${origin.source}.`)
+  for (const { name, events } of (await readCluster(tree)).buckets.values()) {
     if (events === undefined) continue
     await removeEvents(tree, { name }, { actor: processActor('command') })
     notes.push(`The events of bucket ${name} are turned off.`)

@@ -1,5 +1,5 @@
 // A manifest, which lists everything in one state of a backup. docs/design/formats/backup.md is the specification.
-import { bucketsMapCodec, treePaths } from '@backpack/cluster-model'
+import { bucketsMapCodec, type NamedBucket, treePaths } from '@backpack/cluster-model'
 import { hasCode } from '@backpack/transfer'
 import { createHash } from 'node:crypto'
 import { text } from 'node:stream/consumers'
@@ -159,11 +159,11 @@ export function ownFilesOf(contents: BackupContents | undefined): SegmentFile[] 
   return [...(contents?.indexes ?? []), ...(contents?.vanished?.indexes ?? [])]
 }
 
-export function bucketsOf({ model }: BackupContents): { name: string; namespace: string }[] {
+export function bucketsOf({ model }: BackupContents): Pick<NamedBucket, 'name' | 'namespace' | 'origin'>[] {
   const text = model[treePaths.bucketsMap]
   const entries =
     text === undefined ? [] : [...bucketsMapCodec.decode(treePaths.bucketsMap, Buffer.from(text))]
-  return entries.map(([name, { namespace = name }]) => ({ name, namespace }))
+  return entries.map(([name, { namespace = name, origin }]) => ({ name, namespace, origin }))
 }
 
 export function totalsOf(contents: Pick<BackupContents, 'shards'>): {

@@ -24,7 +24,7 @@ import { exitCodeOfProblems, TargetInUse, withAdvice } from './problems.js'
 import { forgetTarget } from './forget-target.js'
 import type { Generation } from './generations.js'
 import { keepArgument } from './keep-policy.js'
-import { totalsOf } from './manifest.js'
+import { bucketsOf, totalsOf } from './manifest.js'
 import { keyVariable, type Target, targetShape, targetWords, withTarget } from './open-target.js'
 import {
   countVanished,
@@ -162,8 +162,12 @@ function describeHeld({ createdAtMs, contents }: Generation, args: Arguments): s
     `  ${showName([...program, ...words, ...targetWords(args)].map(shellWord).join(' '))}`
   const rewind = (bucket: string) =>
     command(['rewind', bucket, '--to', 'now', '--from-backup', target, '--file', directory, '--yes'])
+  const isMoving =
+    contents !== undefined &&
+    bucketsOf(contents).some(({ name, origin }) => origin !== undefined && buckets.includes(name))
+  const which = `that nobody has deleted${isMoving ? ', or whose deletion during a move it has lost' : ''}`
   return [
-    `The source lacks ${countOf(objects, 'object')} (${formatBytes(sizeBytes)}) that nobody has deleted. The generation of ${time} has them, and stays until they are back. To restore them:`,
+    `The source lacks ${countOf(objects, 'object')} (${formatBytes(sizeBytes)}) ${which}. The generation of ${time} has them, and stays until they are back. To restore them:`,
     ...(buckets.length > 0
       ? buckets.map(rewind)
       : [command(['restore', target, 'NEW-DIRECTORY', '--at', time])]),

@@ -30,7 +30,7 @@ import { exitCodeOfProblems, refuse, withAdvice } from './problems.js'
 import { checkDestination, type Claim, claimDirectory } from './claim-directory.js'
 import { type Generation, pickGeneration, readGenerations } from './generations.js'
 import { listGenerations } from './list-generations.js'
-import { type BackupContents, readManifest, totalsOf, writeManifest } from './manifest.js'
+import { type BackupContents, bucketsOf, readManifest, totalsOf, writeManifest } from './manifest.js'
 import { type Target, targetShape, withTarget } from './open-target.js'
 import { findUnfinished, placeStores, removeAllButVolumes } from './restore-places.js'
 import { turnEventsOff, withoutAlerts } from './drill.js'
@@ -118,6 +118,7 @@ async function restore(
   const problems = [
     ...ofManifests,
     ...describeHeld(generations, contents),
+    ...describeMoves(contents),
     ...contents.gaps.map(
       (gap) => `The backup ${contents.isUncertain ? 'is uncertain' : 'was made with --force'}. ${gap}`,
     ),
@@ -220,6 +221,15 @@ async function restore(
     progress.stop()
     for (const claim of claims) await claim.release()
   }
+}
+
+/** The origin may have been wiped since the backup, so photos may be missing. */
+function describeMoves(contents: BackupContents): string[] {
+  return bucketsOf(contents).flatMap(({ name, origin }) =>
+    origin === undefined || origin.copiedAtMs !== undefined
+      ? []
+      : `This backup was made during a move, so it lacks the photos of bucket ${name} that were only in ${origin.source}. The server will still copy them from there, and they are missing if that is gone`,
+  )
 }
 
 /** Objects that had vanished from the server by the time of this state are only in earlier generations. */

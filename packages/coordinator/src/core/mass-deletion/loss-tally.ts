@@ -20,6 +20,9 @@ export interface LossVerdict {
   readonly headroom: number
 }
 
+/** What has become of the origin's object, if the first write of a name has replaced one. 'kept': the name has that content now. */
+export type Unfetched = 'lost' | 'kept' | undefined
+
 /** How the counts of one second differ from those of the second before. */
 interface Step {
   objects: number
@@ -51,13 +54,22 @@ export class LossTally {
     return this.#changedSinceStart
   }
 
-  add(object: ObjectHistory): void {
+  add(object: ObjectHistory, unfetched?: Unfetched): void {
     const { versions, earlier } = object
     if (earlier?.isDeletion === false) this.#changedSinceStart++
     const restorable = new Set(trashOf(object, this.#nowMs).map(({ version }) => version))
     // If the object has returned to an earlier content, what it had in between is no loss.
-    const returnedTo = versions.findLastIndex((version) => hasSameContent(version, versions[0]))
+    const returnedTo =
+      unfetched === 'kept'
+        ? versions.length
+        : versions.findLastIndex((version) => hasSameContent(version, versions[0]))
     let nextSecond = secondOf(this.#sinceMs)
+    if (unfetched !== undefined) {
+      this.#changedSinceStart++
+      if (unfetched === 'lost') this.#lostSinceStart++
+      this.#change(nextSecond, 1, unfetched === 'lost')
+      nextSecond = this.#end((versions.at(-1) ?? versions[0]).writtenAtMs, unfetched === 'lost')
+    }
     for (const [at, version] of [...versions.entries()].reverse()) {
       if (version.isDeletion) continue
       const replacedAtMs = versions[at - 1]?.writtenAtMs
@@ -67,11 +79,7 @@ export class LossTally {
       const from = Math.max(nextSecond, secondOf(version.writtenAtMs))
       if (replacedAtMs !== undefined && secondOf(replacedAtMs) < from) continue
       this.#change(from, 1, isLost)
-      if (replacedAtMs === undefined) continue
-      nextSecond = secondOf(replacedAtMs) + 1
-      this.#change(nextSecond, -1, isLost)
-      const step = this.#stepOf(secondOf(replacedAtMs))
-      if (isLost) step.firstLossMs = Math.min(step.firstLossMs, replacedAtMs)
+      if (replacedAtMs !== undefined) nextSecond = this.#end(replacedAtMs, isLost)
     }
   }
 
@@ -97,6 +105,15 @@ export class LossTally {
       each.lost - ((ratio / 2) * each.objects * (this.#nowMs - each.atMs)) / windowMs
     const [loss] = candidates.sort((one, other) => scoreOf(other) - scoreOf(one))
     return { loss, headroom: Math.max(0, Math.min(headroom, allowedOf(objects))) }
+  }
+
+  /** Returns the first second in which the replaced version no longer counts. */
+  #end(replacedAtMs: number, isLost: boolean): number {
+    const second = secondOf(replacedAtMs)
+    this.#change(second + 1, -1, isLost)
+    const step = this.#stepOf(second)
+    if (isLost) step.firstLossMs = Math.min(step.firstLossMs, replacedAtMs)
+    return second + 1
   }
 
   #change(second: number, by: number, isLost: boolean): void {

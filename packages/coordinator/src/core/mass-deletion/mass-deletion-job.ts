@@ -14,8 +14,8 @@ import {
 import { codeOf } from '@backpack/protocol'
 import type { PeriodicJob } from '@backpack/system'
 import type { CoreContext } from '../core-context.js'
-import { readHistory } from '../history/versions/read-history.js'
-import { LossTally, massDeletionRule } from './loss-tally.js'
+import { massDeletionRule } from './loss-tally.js'
+import { judgeLosses, readLosses } from './read-losses.js'
 
 /** Retention can end without any change in the stores, so a recorded mass deletion is checked this often. */
 const recheckMs = 600_000
@@ -61,7 +61,9 @@ export class MassDeletionJob {
     if (!leadership.isLeader) return 'idle'
     const records = await this.#records.read()
     const { snapshot } = watch
-    if (records.size === 0 && !this.#mayHaveLoss({ shards: [...snapshot.shards.values()] })) return 'idle'
+    const origin = [...snapshot.buckets.values()].find((bucket) => bucket.origin !== undefined)?.origin
+    if (records.size === 0 && !this.#mayHaveLoss({ shards: [...snapshot.shards.values()], origin }))
+      return 'idle'
     const buckets = new Map([...snapshot.buckets.values()].map((bucket) => [bucket.namespace, bucket]))
     for (const removed of await readRemovedBuckets(tree)) {
       const isRecent = Date.now() - removed.removedAtMs < massDeletionRule.windowMs
@@ -89,7 +91,7 @@ export class MassDeletionJob {
   }
 
   /** False if the shards have too few names for a large bucket, or hold nothing that was deleted. */
-  #mayHaveLoss({ shards }: Pick<NamedBucket, 'shards'>): boolean {
+  #mayHaveLoss({ shards, origin }: Pick<NamedBucket, 'shards' | 'origin'>): boolean {
     let names = 0
     let hasDeleted = false
     for (const { nodes } of shards) {
@@ -99,6 +101,8 @@ export class MassDeletionJob {
         [replacedNeedles, space?.retainedBytes, space?.garbageBytes].some(Boolean),
       )
     }
+    // The loss of an object that is only in the origin adds a name, and replaces nothing.
+    if (origin !== undefined) return names > massDeletionRule.ratio * massDeletionRule.objects
     return names >= massDeletionRule.objects && hasDeleted
   }
 
@@ -117,12 +121,14 @@ export class MassDeletionJob {
     return this.#replacedSince(bucket, last) > last.headroom
   }
 
-  /** By node id: a number that grows by at least 1 with each replaced blob, until the node restarts. */
-  #counters({ shards }: NamedBucket): Map<string, number> {
+  /** By node id: a number that grows by at least 1 with each replaced blob or object of the origin, until the node restarts. */
+  #counters({ shards, origin }: NamedBucket): Map<string, number> {
     const counters = new Map<string, number>()
     for (const { id } of shards.flatMap(({ nodes }) => nodes)) {
       const figures = this.#context.nodeStats.of(id)
-      if (figures !== undefined) counters.set(id, figures.replacedNeedles ?? figures.usedBytes)
+      if (figures === undefined) continue
+      const { usedBytes, replacedNeedles = usedBytes, names = usedBytes } = figures
+      counters.set(id, replacedNeedles + (origin === undefined ? 0 : names))
     }
     return counters
   }
@@ -188,14 +194,12 @@ export class MassDeletionJob {
     const { name: bucketName, namespace } = bucket
     const isRemoved = context.watch.snapshot.buckets.get(bucketName)?.namespace !== namespace
     const scope = isRemoved ? { context, bucketName, removed: bucket } : { context, bucketName, namespace }
-    const history = await readHistory(scope, { sinceMs, signal })
-    const tally = new LossTally({ sinceMs, nowMs })
-    for await (const object of history) tally.add(object)
+    const period = { sinceMs, nowMs, signal }
     if (found !== undefined) {
+      const { tally, unchanged, isComplete } = await readLosses(scope, period)
       const lost = tally.lostSinceStart
       // A reading counts an object twice if that changes meanwhile, so the next one corrects the total.
-      const isComplete = history.completeSinceMs <= sinceMs
-      const objects = isComplete ? history.unchanged + tally.changedSinceStart : found.objects
+      const objects = isComplete ? unchanged + tally.changedSinceStart : found.objects
       // The rewind that has undone it must not count as the next one.
       const change =
         lost > remainingRatio * found.objects
@@ -203,7 +207,7 @@ export class MassDeletionJob {
           : { found: undefined, settledUntilMs: clockMs }
       return { change, headroom: 0 }
     }
-    const { loss, headroom } = tally.judge(history.unchanged)
+    const { loss, headroom } = await judgeLosses(scope, period)
     if (loss === undefined) return { change: {}, headroom }
     const { atMs, objects, lost } = loss
     // A time of the clock stands for a time of versions that may be a little later, so this takes the one before.

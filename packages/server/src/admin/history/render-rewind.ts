@@ -10,10 +10,13 @@ const meanings = {
   unchanged: 'the same as then',
   unknown: 'changed, but the history is incomplete; left alone',
   newer: 'created since then; kept, unless you pass --delete-newer',
-  deleted: 'created since then',
+  deleted: 'created since then, or their deletion was lost',
   unavailable: 'the earlier version is damaged or no longer stored; left alone',
   skipped: 'written during the rewind; left alone',
 }
+
+const withoutOrigin =
+  'The bucket was moving in at that time, and its origin has been removed. Objects that were deleted or overwritten before they were fetched cannot be brought back: they count as unavailable or newer, or not at all. If you still have the old files, upload those objects.'
 
 type Outcome = keyof typeof meanings
 
@@ -26,6 +29,7 @@ export function renderPlan(folder: string, plan: RewindReport): string[] {
     `Plan to rewind ${showName(folder)} to ${formatLocalTime(toMs)} (time zone ${timeZone}):`,
     ...renderCounts(plan),
     ...describeNewerDeleted(plan),
+    ...(plan.lacksOrigin ? [withoutOrigin] : []),
     `Space needed: ${formatBytes(neededBytes)}, of ${formatBytes(availableBytes)} available.`,
     ...(plan.unknown === 0 ? [] : [describeUnknown(plan)]),
   ]

@@ -88,11 +88,26 @@ async function replaceFailed(
 ): Promise<void> {
   const { tree, snapshot, signal, isRunning } = context
   const isLost = survivors.length === 0
+  const revivals = [...snapshot.buckets.values()]
+    .filter(
+      ({ origin, shards }) =>
+        isLost &&
+        origin !== undefined &&
+        origin.copiedAtMs === undefined &&
+        shards.some(({ id }) => id === shard.id),
+    )
+    .map(
+      ({ name }) =>
+        `Bucket ${name} is moving in, so it can serve deleted and overwritten photos from its origin until it is rewound. To prevent that, keep the server stopped until then`,
+    )
   if (isLost && !args.force)
-    throw new CliError(`No copy of shard ${shard.id} is available, so ${next.place} would stay empty.`, {
-      advice:
-        'Mount one of its disks. If all are lost, repeat this with --force, and then restore the photos: backpack rewind BUCKET --to now --from-backup TARGET',
-    })
+    throw new CliError(
+      `${[`No copy of shard ${shard.id} is available, so ${next.place} would stay empty`, ...revivals].join('. ')}.`,
+      {
+        advice:
+          'Mount one of its disks. If all are lost, repeat this with --force, and then restore the photos: backpack rewind BUCKET --to now --from-backup TARGET',
+      },
+    )
   if (isUnreachable && lack === undefined && !args.force)
     throw new CliError(
       `${place} does not respond${old.isCovered === true ? '' : ', and may have photos that no other copy has'}.`,
@@ -138,6 +153,7 @@ async function replaceFailed(
       ]
   const warnings = [
     ...(lack === undefined ? [] : [`The changes that only ${place} has are given up: ${lack}`]),
+    ...revivals,
     ...plan.warnings,
     ...old.warnings,
     ...report.warnings,

@@ -1,6 +1,6 @@
 // Compares two states of a backup by their name indexes. A deletion leaves a tombstone, so an object that is merely absent from the later
 // state, or has an older version there, has vanished: the server has lost it.
-import { namespaceInName, photoNamespacesPrefix } from '@backpack/protocol'
+import { formatVersion, namespaceInName, photoNamespacesPrefix } from '@backpack/protocol'
 import { type BackupContents, bucketsOf, indexesOf, type Vanished } from '../manifest.js'
 import { encodeIndexFile, type IndexedNeedle } from './index-file.js'
 import type { NameIndex } from './name-index.js'
@@ -42,16 +42,21 @@ export async function compareStates(
     needle?.kind === 'blob' && (needle.expirySeconds === 0 || needle.expirySeconds > nowSeconds)
       ? needle
       : undefined
+  const lostToOrigin = lostToOriginIn(later)
   const counts = { before: 0, after: 0, lost: 0 }
   const vanished = new VanishedList(segments)
   /** The lists of the multipart objects of the later state, by upload. The names of objects come before those of parts. */
   const lists = new Map<string, string>()
   for await (const { name, needles } of index.names([...indexesOf(earlier), ...indexesOf(later)], '')) {
     const newest = needles.find(({ file }) => ofLater?.has(file))
-    const before = ifLive(needles.find(({ file }) => ofEarlier?.has(file)))
+    const previous = needles.find(({ file }) => ofEarlier?.has(file))
+    const before = ifLive(previous)
     const after = ifLive(newest)
+    const isLostToOrigin = previous !== undefined && lostToOrigin(previous, newest)
     const hasVanished =
-      before !== undefined && (newest?.version ?? '') < before.version && !mayBeDeleted(before)
+      before !== undefined &&
+      ((newest?.version ?? '') < before.version || isLostToOrigin) &&
+      !mayBeDeleted(before)
     if (!isObject(name)) {
       const [, uploadId = '', id = ''] = (hasVanished && partPattern.exec(name)) || []
       const isUsed = id.startsWith('list.') ? id === `list.${lists.get(uploadId)}` : lists.has(uploadId)
@@ -61,6 +66,7 @@ export async function compareStates(
     const [, uploadId, listId] = pointerPattern.exec(after?.metadata ?? '') ?? []
     if (uploadId !== undefined && listId !== undefined) lists.set(uploadId, listId)
     if (after !== undefined) counts.after++
+    if (isLostToOrigin && before === undefined) await vanished.add(previous, name)
     if (before === undefined) continue
     counts.before++
     if (hasVanished) await vanished.add(before, name)
@@ -68,6 +74,23 @@ export async function compareStates(
       counts.lost++
   }
   return { ...counts, vanished: earlier && (await vanished.finish(earlier)) }
+}
+
+/**
+ * Returns a test for whether a bucket has lost the write that kept its origin's object out. It takes the newest needle of a name in each
+ * state. Such a write may be a tombstone, and may have a lower version than the copy that was fetched in its place.
+ */
+export function lostToOriginIn(
+  later: BackupContents,
+): (before: IndexedNeedle, after: IndexedNeedle | undefined) => boolean {
+  const origins = new Map(bucketsOf(later).map(({ namespace, origin }) => [namespace, origin]))
+  return ({ name, kind, version, expirySeconds }, after) => {
+    const origin = origins.get(namespaceInName(name) ?? '')
+    if (origin === undefined || !isObject(name)) return false
+    const fetched = formatVersion(BigInt(origin.versionMs) << 16n)
+    if (kind === 'tombstone') return version > fetched && (after?.version ?? fetched) === fetched
+    return kind === 'blob' && expirySeconds === 0 && version < fetched && after?.version === fetched
+  }
 }
 
 export function isObject(name: string): boolean {

@@ -2,7 +2,7 @@
 // catalogue that the new state has dropped, and a loss can only be large if many needles have changed.
 import pMap from 'p-map'
 import { type BackupContents, indexesOf } from '../manifest.js'
-import { type ComparedStates, isObject, isPart } from './compare-states.js'
+import { type ComparedStates, isObject, isPart, lostToOriginIn } from './compare-states.js'
 import { type IndexedNeedle, readDeletions, readIndexBlocks, readIndexHeader } from './index-file.js'
 import type { NameIndex } from './name-index.js'
 import type { IndexFile, SegmentFiles } from '../volumes/segment-files.js'
@@ -29,6 +29,7 @@ export async function ruleOutLosses(
   const [before, after] = [indexesOf(earlier), indexesOf(later)]
   const [ofEarlier, ofLater] = [hashesOf(before), hashesOf(after)]
   const changed = [...before, ...after].filter(({ sha256 }) => ofEarlier.has(sha256) !== ofLater.has(sha256))
+  const lostToOrigin = lostToOriginIn(later)
   let { objects } = earlier
   let { uncounted } = earlier.split
   /** The versions that the changed files have lost, by name. */
@@ -49,6 +50,7 @@ export async function ruleOutLosses(
       if (hasExpired || mayBeDeleted(old)) uncounted++
       else absent.set(name, old.version)
     }
+    if (old !== undefined && lostToOrigin(old, added[0])) return undefined
     if (uncounted > uncountedRatioMax * earlier.objects || absent.size > absentMax) return undefined
   }
   await dropSuperseded(segments, absent, after.filter(({ sha256 }) => ofEarlier.has(sha256)).reverse())

@@ -1,7 +1,7 @@
 // A bucket in a backup, as a rewind reads it.
 import { formatLocalTime } from '@backpack/command-line'
 import { crc32, formatChecksum, headersInLines, namespaceOf } from '@backpack/protocol'
-import { gone, type SavedBucket, type SavedVersion } from '@backpack/coordinator/core'
+import { fetchedVersionOf, gone, type SavedBucket, type SavedVersion } from '@backpack/coordinator/core'
 import { buffer } from 'node:stream/consumers'
 import { refuse } from '../problems.js'
 import { byTime, pickGeneration, readGenerations } from '../generations.js'
@@ -58,6 +58,11 @@ export async function withSavedBucket<Result>(
   )
   const states = [before, ...later, ...held]
   const namespace = namespaceIn(states, wanted)
+  const origins = states.map((state) => bucketsOf(state).find((each) => each.namespace === namespace)?.origin)
+  if (origins[0] !== undefined && origins[0].copiedAtMs === undefined)
+    problems.push(
+      `The backup was made during a move, so it lacks the photos that were only in ${origins[0].source}`,
+    )
   const segments = new SegmentFiles(writingToMemory(target.files), { signal })
   const index = new NameIndex(segments, {
     onScan: wanted.onScan,
@@ -103,6 +108,7 @@ export async function withSavedBucket<Result>(
       createdAtMs,
       problems,
       completeSinceMs: isExact ? toMs : Infinity,
+      fetchedVersions: origins.flatMap((origin) => (origin ? fetchedVersionOf(origin) : [])),
       isLatest: toMs === Infinity,
       async *names(kind, prefix) {
         const start = namespaceOf({ namespace }, kind)

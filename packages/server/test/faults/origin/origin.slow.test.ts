@@ -89,7 +89,7 @@ test('reads fetch what the bucket has never had, and its own state wins', async 
   expect((await run('doctor')).stdout).toContain('some photos are only there')
   expect((await run('bucket', 'origin', 'photos', '--off')).stderr).toContain('only in the origin')
   const rewind = ['rewind', 'photos', '--to', before]
-  expect((await run(...rewind, '--json')).stdout).toMatch(/"unavailable": ?3/)
+  expect((await run(...rewind, '--json')).stdout).toMatch(/"restored": ?2,\s*"reverted": ?1/)
   expect((await run(...rewind, '--delete-newer', '--yes')).stderr).toContain('was moving in')
 
   renameSync(old, `${old}-away`)

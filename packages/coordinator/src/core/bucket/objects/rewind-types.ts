@@ -35,7 +35,7 @@ export interface RewindCounts {
   readonly unchanged: number
   /** They did not exist at that time, and stay. */
   readonly newer: number
-  /** They did not exist at that time, and `deleteNewer` deletes them. */
+  /** They did not exist at that time, and `deleteNewer` deletes them. A rewind from a backup also repeats the lost deletions of a move. */
   readonly deleted: number
   /** They have changed since, but the history is incomplete at that time. They are left alone. */
   readonly unknown: number
@@ -68,6 +68,11 @@ export interface RewindReport extends RewindCounts, RewindSpace {
   readonly startedAtMs: number
   /** The history is complete from this time on. Undefined if it is not known to be complete at any time. */
   readonly completeSinceMs: number | undefined
+  /**
+   * Set if the bucket was moving in at the time, and its origin has been removed. Objects that were deleted or overwritten before they
+   * were fetched cannot be restored then, and the counts may lack them.
+   */
+  readonly lacksOrigin?: true
   /** False if an object fits into no shard. Then rewind() refuses. */
   readonly hasSpace: boolean
   readonly shards: readonly (RewindSpace & { readonly shardId: string })[]

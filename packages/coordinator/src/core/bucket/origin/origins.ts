@@ -38,6 +38,8 @@ export class Origins implements OriginReader {
   readonly #connections = new Map<string, Connection>()
   readonly #inFlight = new Map<string, Promise<FetchOutcome>>()
   readonly #absent = new LRUCache<string, true>({ max: absentMax, ttl: absentMs })
+  /** A rewind has hundreds of writes in flight, which must not take the slots of clients. */
+  readonly #slotsOfRewinds = new FetchSlots()
   readonly #aborts = new Set<AbortController>()
 
   /** The context contains this object, so it is only available later. */
@@ -65,6 +67,36 @@ export class Origins implements OriginReader {
       this.#inFlight.set(key, fetching)
     }
     return fetching
+  }
+
+  async find(bucket: NamedBucket, name: string): Promise<SourceItem | undefined> {
+    const origin = await this.open(bucket)
+    const abort = new AbortController()
+    const inTime = async <Result>(work: Promise<Result>) => {
+      try {
+        const done = await within(responseMs, Promise.all([work]))
+        if (done === undefined) throw new Error('It does not respond')
+        return done[0]
+      } catch (error) {
+        abort.abort(error)
+        throw originAway(error)
+      }
+    }
+    const item = await inTime(origin.find(name, abort.signal))
+    const slots = this.#slotsOfRewinds
+    async function* read(found: SourceItem): AsyncGenerator<Buffer> {
+      const chunks = found.open()[Symbol.asyncIterator]()
+      const release = await slots.take()
+      try {
+        for (let next = await inTime(chunks.next()); next.done !== true; next = await inTime(chunks.next()))
+          yield next.value
+      } finally {
+        release()
+        // This does not settle while a read hangs.
+        chunks.return?.().catch(() => undefined)
+      }
+    }
+    return item && { ...item, open: () => read(item) }
   }
 
   async has(bucket: NamedBucket, name: string): Promise<boolean> {

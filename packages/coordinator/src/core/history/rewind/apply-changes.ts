@@ -5,7 +5,7 @@ import { whileOpen } from '../../consistency/closed-buckets.js'
 import type { BucketWriteScope } from '../../bucket/objects/bucket-scope.js'
 import type { RewindCallbacks, RewindOptions, RewindOutcome } from '../../bucket/objects/rewind-types.js'
 import { decideObject, isWrite, type RewindRules } from './decide-object.js'
-import { deleteNewer, restoreObject } from './restore-object.js'
+import { deleteNewer, restoreDeletion, restoreObject } from './restore-object.js'
 import { type MultipartRestoration, restoreMultipart } from './restore-parts.js'
 import type { Change, Changes, RewindSource } from './rewind-source.js'
 import type { RewindTally } from './rewind-tally.js'
@@ -67,10 +67,11 @@ export async function applyChanges(scope: BucketWriteScope, changes: Changes, ru
         multiparts.set(earlier.pointer.uploadId, change as MultipartRestoration)
         if (multiparts.size === multipartBatchMax) await restoreMultiparts()
       } else {
-        const write = () =>
-          typeof earlier === 'string'
-            ? deleteNewer(scope, change)
-            : restoreObject(scope, { ...change, earlier })
+        const write = async () => {
+          if (typeof earlier !== 'string') await restoreObject(scope, { ...change, earlier })
+          else if (change.lostDeletion === undefined) await deleteNewer(scope, change)
+          else await restoreDeletion(scope, change.name, change.lostDeletion)
+        }
         await window.begin(sizeOf(earlier), async () =>
           finish(change, await attempt(scope, change, write, signal)),
         )
@@ -100,6 +101,8 @@ async function attempt(
       // Stores refuse an expiry that has passed.
       const hasExpired = typeof earlier !== 'string' && (earlier.photo.expiresAtMs ?? Infinity) <= Date.now()
       if (detailOf(error, 'code') === 'VERSION_GONE' || hasExpired) return 'unavailable'
+      // One unreadable file must not stop the rest. If the whole origin fails, so does the lookup of the next name.
+      if (codeOf(error) === 'ORIGIN_AWAY') return 'unavailable'
       const delayMs = retryDelaysMs[tries]
       if (delayMs === undefined || !mayPass(error)) throw error
       await sleepUnlessAborted(delayMs, { signal })

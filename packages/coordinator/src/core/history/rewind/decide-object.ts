@@ -15,6 +15,8 @@ export interface RewindRules extends Pick<RewindOptions, 'deleteNewer' | 'includ
 
 /** Undefined if the name had no object then, and has none now. */
 export function decideObject(change: Change, rules: RewindRules): RewindOutcome | undefined {
+  // The tombstone keeps its old version, so it loses to every concurrent write.
+  if (change.lostDeletion !== undefined && change.earlier === 'absent') return 'deleted'
   const outcome = outcomeAtRest(change, rules)
   // The history is read page by page, so a late page shows writes that arrived long after the start. The condition of the rewind's own
   // write cannot protect them, because it accepts the version on that page.

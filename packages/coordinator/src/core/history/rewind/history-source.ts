@@ -1,12 +1,16 @@
 // The history in a bucket's own stores, as the source of a rewind.
+import { pMapIterable } from 'p-map'
+import type { VersionTimes } from '../../clock/version-times.js'
 import { bucketOf } from '../../consistency/current-bucket.js'
 import type { ObjectHistory, ObjectVersion } from '../versions/history.js'
 import { openVersion } from '../versions/open-version.js'
 import { readHistory } from '../versions/read-history.js'
+import { isUnfetchedErased, mayReplaceUnfetched, originLookupsAtOnce } from '../versions/unfetched.js'
 import type { BucketWriteScope } from '../../bucket/objects/bucket-scope.js'
 import type { RewindOptions } from '../../bucket/objects/rewind-types.js'
+import { originBlobOf } from './origin-blob.js'
 import { type Change, type RewindSource, type SourceBlob, uploadsAmong } from './rewind-source.js'
-import { fetchedVersionOf, isDuringMove } from '../../origin-reader.js'
+import { fetchedVersionOf } from '../../origin-reader.js'
 
 /**
  * Picks the version that an object returns to, instead of the one at the time of the rewind. Undefined leaves the object out. Unless
@@ -33,9 +37,16 @@ export function historySource(
           return history.unchanged
         },
         async *[Symbol.asyncIterator]() {
+          const { origin, movedUntilMs } = bucketOf(scope)
+          if (choose === undefined && (origin ?? movedUntilMs) !== undefined) {
+            const times = await scope.context.versions.times()
+            const compare = (object: ObjectHistory) => changeWithOrigin(scope, object, { times, signal })
+            yield* pMapIterable(history, compare, { concurrency: originLookupsAtOnce })
+            return
+          }
           for await (const object of history) {
             const chosen = choose?.(object)
-            if (choose === undefined) yield await changeWithOrigin(scope, object, { toMs, signal })
+            if (choose === undefined) yield changeOf(scope, object, signal)
             else if (chosen !== undefined) {
               const change = changeOf(scope, { ...object, earlier: chosen.version, isComplete: true }, signal)
               yield { ...change, isProtected: !chosen.mayReplace }
@@ -59,20 +70,27 @@ export function historySource(
   }
 }
 
-/** Before its first write, a name had the origin's object. If that was never fetched, it cannot be restored. */
-async function changeWithOrigin(
+/** Before its first write, a name had the origin's object, whether that was fetched or not. Throws ORIGIN_AWAY. */
+export async function changeWithOrigin(
   scope: BucketWriteScope,
   object: ObjectHistory,
-  { toMs, signal }: Pick<RewindOptions, 'toMs' | 'signal'>,
+  { times, signal }: { readonly times: VersionTimes; readonly signal?: AbortSignal | undefined },
 ): Promise<Change> {
   const bucket = bucketOf(scope)
   const { origin } = bucket
-  if (origin === undefined || object.earlier !== undefined || !isDuringMove(bucket, toMs))
-    return changeOf(scope, object, signal)
-  const fetched = object.versions.find(({ version }) => version === fetchedVersionOf(origin))
-  const change = changeOf(scope, { ...object, earlier: fetched }, signal)
-  if (fetched !== undefined || !(await scope.context.origins.has(bucket, object.name))) return change
-  return { ...change, earlier: 'lost', newer: undefined, isCertain: true }
+  const earlier =
+    object.earlier ?? (origin && object.versions.find(({ version }) => version === fetchedVersionOf(origin)))
+  const change = changeOf(scope, { ...object, earlier }, signal)
+  if (!mayReplaceUnfetched(scope, object, times)) return change
+  const lost = { ...change, earlier: 'lost', newer: undefined, isCertain: true } as const
+  // Nobody can tell any more what the origin had, but a name that was only ever deleted has probably existed.
+  if (origin === undefined)
+    return object.isComplete && object.versions.every(({ isDeletion }) => isDeletion) ? lost : change
+  // An incomplete history may lack a deletion from before the time, or the trash was emptied.
+  if (!object.isComplete || isUnfetchedErased(scope, object))
+    return (await scope.context.origins.has(bucket, object.name)) ? lost : change
+  const blob = await originBlobOf(scope, change)
+  return blob === undefined ? change : { ...change, earlier: blob, newer: undefined }
 }
 
 function changeOf(

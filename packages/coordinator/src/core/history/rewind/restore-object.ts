@@ -1,5 +1,6 @@
 // The writes of a rewind for one object. Each is conditional on the version that the rewind has seen.
-import { ClusterError } from '@backpack/protocol'
+import { ClusterError, codeOf, messageOf, pathOfName } from '@backpack/protocol'
+import { bucketOf } from '../../consistency/current-bucket.js'
 import { findName, isLive, liveIn, type NameLookup } from '../../consistency/find-name.js'
 import { requireEveryShard } from '../../consistency/query-shards.js'
 import { attributesOfCopy, s3ListedAtMs } from '../../object-attributes.js'
@@ -7,10 +8,15 @@ import { markCompleted } from '../../bucket/multipart/upload-markers.js'
 import { type BucketWriteScope, storedNameOf } from '../../bucket/objects/bucket-scope.js'
 import type { PhotoBody } from '../../bucket/objects/bucket.js'
 import { deleteObject } from '../../bucket/objects/delete-object.js'
-import { type PartsPointer, photoOf, pointerHeader } from '../../bucket/objects/photo-of.js'
+import { metadataOfPhoto, type PartsPointer, photoOf, pointerHeader } from '../../bucket/objects/photo-of.js'
 import type { BucketReceipt } from '../../bucket/objects/upload-to-bucket.js'
 import { writeConditionally } from '../../bucket/objects/write-object.js'
+import { removeOlderCopies } from '../../bucket/objects/remove-replaced.js'
+import { codesOfRefusal } from '../../bucket/origin/store-fetched.js'
+import { writeTombstones } from '../../delete/handle-delete.js'
+import { gone } from '../versions/deleted-versions.js'
 import { isRewoundTo } from './decide-object.js'
+import { resemblesOrigin } from './origin-blob.js'
 import type { Change, SourceBlob } from './rewind-source.js'
 import { preferredShardOf } from './space-budget.js'
 import { reportCreation, reportRemoval } from '../../bucket/objects/report-change.js'
@@ -27,29 +33,47 @@ interface Content {
 }
 
 /** For an object without parts. Throws PRECONDITION_FAILED if it has changed, gone(), and like a conditional put(). */
-export async function restoreObject(scope: BucketWriteScope, object: Restoration): Promise<void> {
+export async function restoreObject(scope: BucketWriteScope, object: Restoration): Promise<BucketReceipt> {
   const body = await object.earlier.open()
-  await writeEarlier(scope, object, { body, preferredShardId: preferredShardOf(object, object.earlier) })
+  try {
+    return await writeEarlier(scope, object, {
+      body,
+      preferredShardId: preferredShardOf(object, object.earlier),
+    })
+  } catch (error) {
+    const isRefused = object.earlier.isInOrigin === true && codesOfRefusal.has(codeOf(error))
+    throw isRefused ? gone(`The origin's object cannot be stored. ${messageOf(error)}`) : error
+  }
 }
 
-/** Writes the content with the metadata of the earlier version. Like an undelete it writes no new bytes, so `acceptedImages` does not apply. */
+/** Writes the content with the metadata of the earlier version. Only bytes from the origin are new to the bucket, and are admitted like an upload. */
 export async function writeEarlier(
   scope: BucketWriteScope,
   object: Restoration,
   { body, pointer, preferredShardId }: Content,
 ): Promise<BucketReceipt> {
   const { name, earlier } = object
-  const { contentType, headers, expiresAtMs, sizeBytes } = earlier.photo
+  const { contentType, headers, expiresAtMs, sizeBytes, attributes } = earlier.photo
+  const isRestored = earlier.isInOrigin !== true
   await markReplacedParts(scope, object)
   const blob = {
     name: storedNameOf(scope, name),
     body,
     sizeBytes: pointer === undefined ? sizeBytes : 0,
     contentType,
-    metadata: { headers: { ...headers, ...(pointer && pointerHeader(pointer)) }, expiresAtMs },
-    attributes: attributesOfCopy(earlier.photo, { modifiedAtMs: s3ListedAtMs(earlier.photo) }),
+    ...(isRestored
+      ? {
+          metadata: { headers: { ...headers, ...(pointer && pointerHeader(pointer)) }, expiresAtMs },
+          attributes: attributesOfCopy(earlier.photo, { modifiedAtMs: s3ListedAtMs(earlier.photo) }),
+        }
+      : {
+          metadata: metadataOfPhoto({ headers, expiresAtMs }),
+          attributes,
+          getsEtag: true,
+          needsAdmission: true,
+        }),
   }
-  const write = { object: { name, preferredShardId }, blob, isRestored: true }
+  const write = { object: { name, preferredShardId }, blob, isRestored }
   const receipt = await writeConditionally(scope, write, (lookup) => requireUnchanged(object, lookup))
   await reportCreation(scope, 'ObjectCreated:Copy', name, receipt)
   return receipt
@@ -68,12 +92,34 @@ export async function deleteNewer(scope: BucketWriteScope, change: Change): Prom
 }
 
 /**
+ * Writes a lost tombstone again. With a new version, a later rewind would take the name for one that existed until now. The deletion has
+ * had its event, and a fetch has none. Throws PRECONDITION_FAILED if the name has a later write, and like a delete.
+ */
+export async function restoreDeletion(
+  scope: BucketWriteScope,
+  objectName: string,
+  version: string,
+): Promise<void> {
+  const name = storedNameOf(scope, objectName)
+  const lookup = await findName(scope, name, 'write')
+  requireEveryShard(lookup)
+  const shard = lookup.newest?.shard ?? bucketOf(scope).shards[0]
+  if (shard === undefined || (lookup.newest?.version ?? '') > version) throw changed()
+  const plan = { version, expected: version, noteUnsent: () => undefined }
+  await writeTombstones(scope.context, shard, { path: pathOfName(name), newerThan: version, plan })
+  await removeOlderCopies(scope, name, { shardId: shard.id, version })
+}
+
+/**
  * Throws PRECONDITION_FAILED if somebody else has written the name since the rewind saw it, and NODES_AWAY. An attempt of the rewind
  * that failed may have reached a node, and is written over.
  */
 export function requireUnchanged({ current, earlier }: Restoration, lookup: NameLookup): void {
   const { newest } = lookup
-  const isOwn = () => isLive(newest) && isRewoundTo(photoOf('', newest.shard.id, newest.blob), earlier.photo)
+  // Without a date, the upload of a client could resemble the origin's object.
+  const hasOriginDate = earlier.isInOrigin === true && earlier.photo.attributes?.modifiedAtMs !== undefined
+  const isCopy = hasOriginDate ? resemblesOrigin : isRewoundTo
+  const isOwn = () => isLive(newest) && isCopy(photoOf('', newest.shard.id, newest.blob), earlier.photo)
   if (newest !== undefined && newest.version > current.version && !isOwn()) throw changed()
   requireEveryShard(lookup)
 }

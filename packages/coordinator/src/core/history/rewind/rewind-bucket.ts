@@ -26,6 +26,7 @@ export type RewindOrigin = SavedBucket | ChooseVersion
 
 interface Rewind extends RewindOptions, RewindRules {
   readonly source: RewindSource
+  readonly lacksOrigin: boolean
 }
 
 const callbackSchema = z.custom((value) => typeof value === 'function', 'must be a function').optional()
@@ -109,7 +110,9 @@ async function begin(
     typeof from === 'object' ? savedSource(scope, from, shared) : historySource(scope, shared, from)
   const isAhead = (timeMs: number) =>
     timeMs > Math.max(versions.timeMs, msOfVersion(startVersion)) + limits.versionLeadMsMax
-  return { ...shared, startVersion, isAhead, source }
+  const bucket = bucketOf(scope)
+  const lacksOrigin = typeof from !== 'function' && bucket.origin === undefined && isDuringMove(bucket, toMs)
+  return { ...shared, startVersion, isAhead, source, lacksOrigin }
 }
 
 async function plan(scope: BucketWriteScope, rewind: Rewind): Promise<RewindReport> {
@@ -167,7 +170,7 @@ async function untilAfter({ context }: BucketWriteScope, startedAtMs: number): P
 }
 
 function reportOf(
-  { toMs, startVersion }: Rewind,
+  { toMs, startVersion, lacksOrigin }: Rewind,
   { changes, tally, space }: { changes: Changes; tally: RewindTally; space: SpaceReport },
 ): RewindReport {
   const { neededBytes, availableBytes, hasSpace, shards } = space
@@ -176,6 +179,7 @@ function reportOf(
     newerDeleted: tally.newerDeleted,
     startedAtMs: msOfVersion(startVersion),
     completeSinceMs: Number.isFinite(changes.completeSinceMs) ? changes.completeSinceMs : undefined,
+    ...(lacksOrigin && { lacksOrigin }),
     ...tally.counts,
     unchanged: tally.counts.unchanged + changes.unchanged,
     neededBytes,

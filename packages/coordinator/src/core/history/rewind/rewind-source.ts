@@ -26,6 +26,8 @@ export interface Change {
   readonly isCertain: boolean
   /** The last content of an object that was created after the time, and is deleted now. */
   readonly newer?: SourceBlob | undefined
+  /** The version of a tombstone that the bucket has lost, and that kept the origin's object out. */
+  readonly lostDeletion?: string | undefined
   /** Whether the current version must not be replaced, although it is older than the rewind. */
   readonly isProtected?: boolean | undefined
 }
@@ -49,6 +51,8 @@ export interface SourceBlob {
   readonly photo: Photo
   /** For a multipart object, which has no bytes of its own. */
   readonly pointer: PartsPointer | undefined
+  /** Whether the bucket has never stored it. The photo then has no version, ETag or checksum. */
+  readonly isInOrigin?: boolean
   /** The call or the body throws gone() if no intact copy is left. */
   readonly open: () => Promise<PhotoBody>
 }

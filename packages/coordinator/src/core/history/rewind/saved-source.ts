@@ -1,6 +1,7 @@
 // A backup as the source of a rewind. The earlier state comes from the backup, and the present one from a listing of the bucket.
 import {
   compareCodePoints,
+  formatVersion,
   msOfVersion,
   type NamespaceKind,
   noVersion,
@@ -8,6 +9,8 @@ import {
 } from '@backpack/protocol'
 import type { NodeBlob } from '@backpack/store-client'
 import { pMapIterable } from 'p-map'
+import { bucketOf } from '../../consistency/current-bucket.js'
+import { fetchedVersionOf } from '../../origin-reader.js'
 import { findName, liveIn, versionIn } from '../../consistency/find-name.js'
 import type { PhotoBody } from '../../bucket/objects/bucket.js'
 import { type BucketWriteScope, prefixOf, storedNameOf } from '../../bucket/objects/bucket-scope.js'
@@ -33,6 +36,8 @@ export interface SavedBucket {
   readonly isLatest?: boolean | undefined
   /** Whether every object is read, to find damage that no store knows of. */
   readonly verifies?: boolean | undefined
+  /** The version of fetched copies, for each saved state in which the bucket has an origin. */
+  readonly fetchedVersions?: readonly string[] | undefined
   /** Yields names in the bucket, in the order of their UTF-8 bytes. */
   names(kind: NamespaceKind, prefix: string): AsyncIterable<SavedName>
 }
@@ -72,8 +77,15 @@ export function savedSource(
     async changes() {
       let unchanged = 0
       const isDamaged = await damageCheck(scope, { prefix, readsAll: from.verifies === true })
+      const { origin } = bucketOf(scope)
+      const fetchedVersions = [
+        ...(from.fetchedVersions ?? []),
+        ...(origin ? [fetchedVersionOf(origin)] : []),
+      ].sort()
       const compare = async (pair: Pair) => {
         signal?.throwIfAborted()
+        const lost = await lostWriteOf(scope, pair, fetchedVersions)
+        if (lost !== undefined) return lost
         const found = await changeOf(scope, pair, toMs)
         const change = (await repairOf(scope, pair, { found, isDamaged })) ?? found
         if (change === undefined && pair.listed !== undefined) unchanged++
@@ -144,6 +156,37 @@ async function changeOf(
   const current = await currentOf(scope, name)
   if (current.writtenAtMs <= toMs && current.version >= (saved?.blob.version ?? '')) return undefined
   return { name, current, earlier, isCertain: true }
+}
+
+/**
+ * The change for a name whose upload or deletion is lost, so that the origin's object has returned, or would. If the
+ * origin was set later, that object has a higher version than the write, and must still yield to it. `fetchedVersions` is ascending.
+ */
+async function lostWriteOf(
+  scope: BucketWriteScope,
+  { name, saved, newer, listed }: Pair,
+  fetchedVersions: readonly string[],
+): Promise<Change | undefined> {
+  const [first, last] = [fetchedVersions[0], fetchedVersions.at(-1)]
+  if (saved === undefined || first === undefined || last === undefined) return undefined
+  const { version } = saved.blob
+  const earlier = earlierOf(name, saved)
+  // A tombstone from before the move may have been dropped by then, so that the name was rightly fetched.
+  if ((earlier === 'absent' && version < first) || fetchedVersions.includes(version)) return undefined
+  if (listed !== undefined && !fetchedVersions.includes(listed.version)) return undefined
+  const current = await currentOf(scope, name)
+  if (current.version !== noVersion && !fetchedVersions.includes(current.version)) return undefined
+  if (earlier !== 'absent') return { name, current, earlier, isCertain: true }
+  const lostDeletion = version > last ? version : formatVersion(BigInt(`0x${last}`) + 1n)
+  const later = earlierOf(name, newer)
+  return {
+    name,
+    current,
+    earlier,
+    lostDeletion,
+    newer: typeof later === 'string' ? undefined : later,
+    isCertain: true,
+  }
 }
 
 /** The change for an object that would stay as it is, but is damaged. Only the same content repairs it. */

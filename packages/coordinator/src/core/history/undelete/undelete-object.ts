@@ -3,7 +3,7 @@
 // The stores copy the needles themselves, because those before 1.3.0 cannot send a deleted one. So the part list is restored before it
 // can be read, whereas a rewind (restore-parts.ts) writes it last.
 import type { Shard, TreeLock } from '@backpack/cluster-model'
-import { msOfVersion, pathOfName, versionBefore } from '@backpack/protocol'
+import { detailOf, msOfVersion, pathOfName, versionBefore } from '@backpack/protocol'
 import { restoreVersion, versionsAt } from './handle-undelete.js'
 import { gone, type PhotoPlace, type DeletedVersionsReport } from '../versions/deleted-versions.js'
 import { folderOfUpload, type BucketWriteScope, storedNameOf } from '../../bucket/objects/bucket-scope.js'
@@ -11,7 +11,10 @@ import type { ShardVersion, UndeleteReceipt } from '../../bucket/objects/undelet
 import { bucketOf } from '../../consistency/current-bucket.js'
 import { requireEveryNode, requireEveryShard } from '../../consistency/query-shards.js'
 import { findIn, findName, isLive } from '../../consistency/find-name.js'
-import { ownSinceMs } from '../versions/read-history.js'
+import { ownSinceMs, readHistory } from '../versions/read-history.js'
+import { changeWithOrigin } from '../rewind/history-source.js'
+import { restoreObject } from '../rewind/restore-object.js'
+import { allowTags } from '../../bucket/objects/retag-object.js'
 import { listPrefix, readPartList } from '../../bucket/objects/part-list.js'
 import {
   listedPhotoOf,
@@ -77,6 +80,11 @@ export async function undeleteObject(
     await reportCreation(scope, 'ObjectCreated:Copy', photoName, blob)
     const { etag, sizeBytes } = listedPhotoOf(photoName, receipt.shardId, blob)
     return { ...receipt, etag, sizeBytes }
+  } catch (error) {
+    const hasNoVersion = (version ?? source) === undefined && detailOf(error, 'code') === 'VERSION_GONE'
+    const receipt = hasNoVersion ? await undeleteUnfetched(scope, photoName) : undefined
+    if (receipt === undefined) throw error
+    return receipt
   } finally {
     for (const each of touched) {
       const { uploadId } = pointerIn(each) ?? {}
@@ -88,6 +96,29 @@ export async function undeleteObject(
     }
     await lock?.release()
   }
+}
+
+/** Restores the origin's object, if the only write of the name has replaced that. */
+async function undeleteUnfetched(
+  scope: BucketWriteScope,
+  name: string,
+): Promise<UndeleteReceipt | undefined> {
+  if (bucketOf(scope).origin === undefined) return undefined
+  const { newest } = await findName(scope, storedNameOf(scope, name), 'write')
+  if (newest === undefined) return undefined
+  for await (const object of await readHistory(scope, {
+    prefix: name,
+    sinceMs: msOfVersion(newest.version) - 1,
+  })) {
+    if (object.name !== name) break
+    const change = await changeWithOrigin(scope, object, { times: await scope.context.versions.times() })
+    const { earlier } = change
+    if (typeof earlier === 'string' || earlier.isInOrigin !== true) break
+    await allowTags(scope)
+    const { shardId, version, etag, sizeBytes, nodes } = await restoreObject(scope, { ...change, earlier })
+    return { shardId, version, etag, sizeBytes, nodes }
+  }
+  return undefined
 }
 
 /** See Bucket.deletedVersions(). */
