@@ -1,12 +1,16 @@
 // `backpack disk replace` and `backpack disk remove`. A disk that still works leaves only when the other copies have all of its photos.
 // Neither command deletes a file.
-import { replaceDisk, replaceServer, type ServerNode, type Shard } from '@backpack/cluster-model'
+import { readCluster, replaceDisk, replaceServer, type ServerNode, setLocalStores, type Shard } from '@backpack/cluster-model'
 import { CliError, parseArguments, pathArgument, shellWord } from '@backpack/command-line'
 import { findWeakenings, layoutOf, type Place, withShard } from '@backpack/coordinator/internal'
+import { messageOf } from '@backpack/protocol'
+import { HttpNodeClient, sendHistoryGap } from '@backpack/store-client'
+import { Store } from '@backpack/store/internal'
 import * as z from 'zod'
 import { acceptWeakenings, applyPlaces, planPlaces, withMachinesLock } from '../../disks/add-places.js'
 import { parsePlace } from '../../disks/check-places.js'
 import { checkRoom } from '../../disks/check-room.js'
+import { localStoresIn } from '../../disks/local-stores.js'
 import { refuseMovedDisk } from '../../disks/moved-disks.js'
 import {
   compareLayouts,
@@ -98,7 +102,7 @@ async function replaceFailed(
     )
     .map(
       ({ name }) =>
-        `Bucket ${name} is moving in, so it can serve deleted and overwritten photos from its origin until it is rewound. To prevent that, keep the server stopped until then`,
+        `Bucket ${name} is moving in, so it can serve deleted and overwritten photos from its origin until it is rewound. Keep clients away until then, for example by starting the server with another --port`,
     )
   if (isLost && !args.force)
     throw new CliError(
@@ -142,6 +146,7 @@ async function replaceFailed(
     : replaceServer(tree, { ...request, url: next.place }, options))
   if (!args.dryRun && old.promotion !== undefined) await promoteCopies(context, [old.promotion])
   if (!args.dryRun) await whenRunning(context, [node.id])
+  const ofHistory = shard.nodes.length === 1 && !args.dryRun ? await endHistory(context, node.id, next) : []
   const done = isLost
     ? [
         `${next.place} has replaced ${place}, and is empty.`,
@@ -154,11 +159,36 @@ async function replaceFailed(
   const warnings = [
     ...(lack === undefined ? [] : [`The changes that only ${place} has are given up: ${lack}`]),
     ...revivals,
+    ...ofHistory,
     ...plan.warnings,
     ...old.warnings,
     ...report.warnings,
   ]
   printChange(change, { shard: shard.id, done, warnings }, args)
+}
+
+/**
+ * A new store claims a complete history, and no repair corrects that for a shard's only one. A rewind would then take the recovered objects
+ * for new ones, and delete them or replace them with those of an origin. Returns a warning if the store cannot be told.
+ */
+async function endHistory({ tree, isRunning, clusterSecret, signal }: DiskContext, id: string, { place, isLocal }: Place): Promise<string[]> {
+  try {
+    if (!isRunning && isLocal) {
+      await using store = await Store.open({ path: place, ballast: false })
+      await store.historyBounds.noteWiped()
+      const entry = localStoresIn({ snapshot: await readCluster(tree) }).find((each) => each.id === id)
+ if (entry !== undefined) await setLocalStores(tree, [{ ...entry, storeUuid: store.uuid }])
+      return []
+    }
+    const node = (await readCluster(tree)).servers.get(id)
+    await using client = new HttpNodeClient({ clusterSecret })
+    if (node !== undefined) await sendHistoryGap(client, node, 'wiped', signal)
+    return []
+  } catch (error) {
+    return [
+      `The loss of the shard's history could not be recorded, so rewind to an earlier time only from a backup. ${messageOf(error)}`,
+    ]
+  }
 }
 
 async function remove(context: DiskContext, old: OldDisk, args: DiskArguments): Promise<void> {

@@ -87,6 +87,8 @@ test.each([[[]], [['--split']]])(
     rmSync(disk, { recursive: true })
 
     const replaced = await succeed('disk', 'replace', disk, folder('new'), '--force')
+    const plan = await succeed('rewind', 'photos', '--to', 'now', '--from-backup', target)
+    expect(plan.stdout).toContain('6 deleted')
     server = await start()
     await server.read(...fetched, 'edited')
     await server.send('reused', { method: 'PUT', body: 'new' })
@@ -97,7 +99,7 @@ test.each([[[]], [['--split']]])(
     expect(await server.read(...fetched, 'unread')).toEqual([404, 404, 404, 404, 404])
     expect(await server.read('reused', 'edited', 'kept')).toEqual(['new', 'new', 'old kept'])
     await backUp(0)
-    expect(replaced.stderr).toContain('keep the server stopped')
+    expect(replaced.stderr).toContain('Keep clients away')
   },
 )
 
