@@ -1,6 +1,13 @@
 // `backpack disk replace` and `backpack disk remove`. A disk that still works leaves only when the other copies have all of its photos.
 // Neither command deletes a file.
-import { readCluster, replaceDisk, replaceServer, type ServerNode, setLocalStores, type Shard } from '@backpack/cluster-model'
+import {
+  readCluster,
+  replaceDisk,
+  replaceServer,
+  type ServerNode,
+  setLocalStores,
+  type Shard,
+} from '@backpack/cluster-model'
 import { CliError, parseArguments, pathArgument, shellWord } from '@backpack/command-line'
 import { findWeakenings, layoutOf, type Place, withShard } from '@backpack/coordinator/internal'
 import { messageOf } from '@backpack/protocol'
@@ -150,6 +157,9 @@ async function replaceFailed(
   const done = isLost
     ? [
         `${next.place} has replaced ${place}, and is empty.`,
+        ...(shard.nodes.length > 1
+          ? ['Replace the other disks of the shard in the same way, because it waits for them.']
+          : []),
         `Restore the photos of shard ${shard.id}, for each bucket: backpack rewind BUCKET --to now --from-backup TARGET`,
       ]
     : [
@@ -171,13 +181,17 @@ async function replaceFailed(
  * A new store claims a complete history, and no repair corrects that for a shard's only one. A rewind would then take the recovered objects
  * for new ones, and delete them or replace them with those of an origin. Returns a warning if the store cannot be told.
  */
-async function endHistory({ tree, isRunning, clusterSecret, signal }: DiskContext, id: string, { place, isLocal }: Place): Promise<string[]> {
+async function endHistory(
+  { tree, isRunning, clusterSecret, signal }: DiskContext,
+  id: string,
+  { place, isLocal }: Place,
+): Promise<string[]> {
   try {
     if (!isRunning && isLocal) {
       await using store = await Store.open({ path: place, ballast: false })
       await store.historyBounds.noteWiped()
       const entry = localStoresIn({ snapshot: await readCluster(tree) }).find((each) => each.id === id)
- if (entry !== undefined) await setLocalStores(tree, [{ ...entry, storeUuid: store.uuid }])
+      if (entry !== undefined) await setLocalStores(tree, [{ ...entry, storeUuid: store.uuid }])
       return []
     }
     const node = (await readCluster(tree)).servers.get(id)

@@ -1,10 +1,9 @@
 // An object in the origin of a bucket, as the earlier version of a name that was written before it was fetched.
-import { crc32, formatChecksum, noVersion, sortedTags } from '@backpack/protocol'
-import type { SourceItem } from '@backpack/transfer'
+import { checksumOfBytes, crc32, guessContentType, noVersion, sortedTags } from '@backpack/protocol'
 import { isDeepStrictEqual } from 'node:util'
 import type { BucketWriteScope } from '../../bucket/objects/bucket-scope.js'
 import type { Photo } from '../../bucket/objects/bucket.js'
-import { storableMetadata } from '../../bucket/origin/storable-metadata.js'
+import { metadataOfItem } from '../../bucket/origin/store-fetched.js'
 import { bucketOf } from '../../consistency/current-bucket.js'
 import type { Change, SourceBlob } from './rewind-source.js'
 
@@ -16,17 +15,11 @@ export async function originBlobOf(
   const bucket = bucketOf(scope)
   const item = await scope.context.origins.find(bucket, name)
   if (item === undefined || (item.expiresAtMs ?? Infinity) <= Date.now()) return undefined
-  const given = {
-    contentType: item.contentType,
-    headers: item.headers ?? {},
-    expiry: undefined,
-    attributes: item.attributes,
-  }
   const {
-    contentType = 'application/octet-stream',
+    contentType = guessContentType(name) ?? 'application/octet-stream',
     headers,
     attributes,
-  } = storableMetadata(given, Date.now())
+  } = metadataOfItem(scope, item)
   const { sizeBytes, expiresAtMs } = item
   const shardId = bucket.shards[crc32(Buffer.from(name)) % bucket.shards.length]?.id ?? ''
   const unstored = { version: noVersion, etag: '', checksum: '', modifiedAtMs: 0 }
@@ -37,7 +30,7 @@ export async function originBlobOf(
     current.photo !== undefined &&
     current.pointer === undefined &&
     resemblesOrigin(current.photo, photo) &&
-    (await hasBytesOf(current.photo, item))
+    (await checksumOfBytes(item.open())) === current.photo.checksum
   )
     return { photo: current.photo, pointer: undefined, open }
   return { photo, pointer: undefined, open, isInOrigin: true }
@@ -50,10 +43,4 @@ export function resemblesOrigin(stored: Photo, { sizeBytes, attributes }: Photo)
     stored.attributes?.modifiedAtMs === attributes?.modifiedAtMs &&
     isDeepStrictEqual(sortedTags(stored.attributes?.tags), sortedTags(attributes?.tags))
   )
-}
-
-async function hasBytesOf({ checksum }: Photo, item: SourceItem): Promise<boolean> {
-  let found = 0
-  for await (const chunk of item.open()) found = crc32(chunk, found)
-  return formatChecksum(found) === checksum
 }
