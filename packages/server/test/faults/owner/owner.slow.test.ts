@@ -3,7 +3,7 @@ import { faultCount, fullFaults } from '@backpack/test-cluster/fault-count'
 import { afterAll, expect, test } from 'vitest'
 import { play } from './play.js'
 import { firstSeed, seedsToPlay } from './seeds.js'
-import { generate, shrink } from './sequences.js'
+import { generate, lossDuringMove, shrink } from './sequences.js'
 import { Build } from './site.js'
 
 const { BACKPACK_MODEL_SHRINK_MS } = process.env
@@ -26,5 +26,10 @@ test.each(seeds)('the sequence of seed %i loses nothing, recovers, erases and wa
     return true
   }
   if (failure !== undefined) await shrink(sequence, failsAlike, Number(BACKPACK_MODEL_SHRINK_MS ?? 180_000))
+  expect(failure?.message, `\n${failure?.transcript}\n`).toBeUndefined()
+})
+
+test('a shard that is lost during a move is recovered without the deleted and outdated files of the origin', async () => {
+  const failure = await play(build, lossDuringMove)
   expect(failure?.message, `\n${failure?.transcript}\n`).toBeUndefined()
 })

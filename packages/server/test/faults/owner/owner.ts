@@ -2,6 +2,7 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { Application } from './application.js'
 import { contentOf, versionsIn } from './disk-contents.js'
+import { Move } from './move.js'
 import { Reference } from './reference.js'
 import { restoreServer, tryDrill } from './restores.js'
 import type { Sequence, StepName } from './sequences.js'
@@ -25,12 +26,13 @@ export class Owner implements Record<StepName, (choice: number) => Promise<Permi
   readonly application: Application
   /** The real time of the last backup of this server, by target. */
   readonly backedUpAtMs = new Map<string, number>()
+  /** Set while the bucket has an origin. */
+  moving: Move | undefined
   /** The target of each backup that has finished. */
   readonly #runs: string[] = []
   /** What the clock showed at each upload. */
   readonly #times: string[] = []
   #oldDirectory: string | undefined
-  #hasOrigin = false
 
   constructor(site: Site) {
     this.site = site
@@ -121,33 +123,26 @@ export class Owner implements Record<StepName, (choice: number) => Promise<Permi
     }
   }
 
-  /** Sets an origin, or tries to remove the one that is set. It has new names, and outdated files for the keys that exist. */
+  /** Sets an origin, or tries to remove the one that is set. */
   async origin(choice: number) {
     const { site, reference } = this
     if (!(await site.start())) return
-    if (this.#hasOrigin) {
-      this.#hasOrigin = (await site.admin('bucket', 'origin', 'photos', '--off')).code !== 0
+    if (this.moving !== undefined) {
+      if (await this.moving.end(choice)) this.moving = undefined
       return
     }
-    const deleted = `moved-${reference.keyOf.length}`
-    const added = [deleted, ...keys.filter((key) => !reference.keyOf.includes(key))]
-    const outdated = keys.filter((key) => reference.live.has(key) && !reference.uncertain.has(key))
-    const files = new Map([...added, ...outdated].map((key) => [key, reference.newVersion(key)]))
-    const folder = site.newDirectory('files')
-    for (const [key, id] of files) writeFileSync(`${folder}/${key}`, contentOf(id))
-    site.note(`# ${folder} has ${[...files].map(([key, id]) => `${key} as ${contentOf(id)}`).join(', ')}`)
-    const before = await Promise.all(outdated.map((key) => this.read(key)))
-    this.#hasOrigin = (await site.admin('bucket', 'origin', 'photos', folder)).code === 0
-    if (!this.#hasOrigin) return
-    for (const key of added) reference.change(key, files.get(key), site.realMs)
-    if (choice % 2 === 0) await this.read(deleted)
-    const { status } = await site.send('DELETE', deleted)
-    this.#noteChange(`curl -X DELETE $url/photos/${deleted}`, status, deleted, undefined)
-    if (status === 204 && typeof (await this.read(deleted)) === 'number')
-      throw new Violation(`Origin: ${deleted} has returned after its deletion`)
-    for (const [at, key] of outdated.entries())
-      if (typeof before[at] === 'number' && (await this.read(key)) === files.get(key))
-        throw new Violation(`Origin: its file has replaced version ${before[at]} of ${key}`)
+    const move = new Move({
+      site,
+      reference,
+      read: (key) => this.read(key),
+      upload: (key, isMultipart) => this.#upload(key, isMultipart),
+      remove: async (key) => {
+        const { status } = await site.send('DELETE', key)
+        this.#noteChange(`curl -X DELETE $url/photos/${key}`, status, key, undefined)
+        return status === 204
+      },
+    })
+    if (await move.begin(keys, choice)) this.moving = move
   }
 
   /** Sets a target for events, replaces its secret, or tries to remove it. The receiver fails half of the time. */
@@ -226,6 +221,7 @@ export class Owner implements Record<StepName, (choice: number) => Promise<Permi
     if (code !== 0 && code !== 3) return
     this.backedUpAtMs.set(target, site.realMs)
     this.#runs.push(target)
+    if (code === 0) this.moving?.noteBackup()
   }
 
   async forget(choice: number) {

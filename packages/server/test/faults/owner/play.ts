@@ -26,7 +26,7 @@ export async function play(build: Build, sequence: Sequence): Promise<Failure | 
   try {
     await owner.begin(sequence)
     for (const [at, { name, choice }] of [...steps, { name: 'status', choice: 0 } as const].entries()) {
-      if (at === Math.min(outage.afterSteps, steps.length))
+      if (outage !== undefined && at === Math.min(outage.afterSteps, steps.length))
         await keepingLastCopies(owner, () => playOutage(site, outage.name, isHealthy))
       isHealthy &&= harmlessSteps.has(name)
       await keepingLastCopies(owner, () => owner[name](choice))
@@ -59,7 +59,7 @@ async function keepingLastCopies(owner: Owner, step: () => Promise<Permission>):
   const { reference, site } = owner
   const before = survey(owner)
   const permission = await step()
-  if (permission === 'anything') return
+  if (permission === 'anything') return owner.moving?.noteAccident()
   const after = survey(owner)
   for (const [key, id] of reference.live)
     if (before.anywhere.has(id) && !after.anywhere.has(id) && !reference.uncertain.has(key))
@@ -151,10 +151,11 @@ async function checkRecovery(owner: Owner): Promise<void> {
       if (found !== id && anywhere.has(id) && !reference.uncertain.has(key))
         faults.push(`Recovery: version ${id} of ${key} still exists, but a read gets ${found}`)
     }
-    return faults[0]
+    return faults[0] ?? owner.moving?.findRevived()
   }
   await keepingLastCopies(owner, async () => {
     await site.admin('repair', '--watch')
+    await owner.moving?.refetch()
     if ((await findUnread()) === undefined) return
     for (const target of owner.usedTargets.toReversed())
       await site.admin('rewind', 'photos', '--to', 'now', '--from-backup', target, '--yes')

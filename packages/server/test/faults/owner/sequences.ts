@@ -64,7 +64,7 @@ export interface Sequence {
   readonly copies: number
   readonly shards: number
   readonly steps: readonly Step[]
-  readonly outage: { readonly name: OutageName; readonly afterSteps: number }
+  readonly outage?: { readonly name: OutageName; readonly afterSteps: number }
   readonly hasHeartbeat: boolean
 }
 
@@ -92,6 +92,19 @@ export function generate(seed: number): Sequence {
   const name = names[(seed + 7 * Math.floor(seed / groups.length)) % names.length]!
   const afterSteps = name === 'erasureFails' || random.chance(0.6) ? 0 : random.between(1, steps.length - 1)
   return { copies, shards, steps, outage: { name, afterSteps }, hasHeartbeat: random.chance(0.5) }
+}
+
+/** Few seeds have these steps in this order. The object `a` is older than the move, and hides a file of the origin. */
+export const lossDuringMove: Sequence = {
+  copies: 1,
+  shards: 2,
+  steps: [
+    { name: 'wait', choice: 0 },
+    { name: 'origin', choice: 1 },
+    { name: 'backup', choice: 0 },
+    { name: 'lose', choice: 0 },
+  ],
+  hasHeartbeat: false,
 }
 
 /** Removes steps for as long as the sequence still fails, and time remains. */
