@@ -139,7 +139,7 @@ export {
   readOriginReports,
 } from './bucket/origin/origin-report.js'
 export type { Survey, SurveyedEntry, SurveyOptions } from './bucket/origin/survey-origin.js'
-export { mayOmitObjects, unlistedCaveat } from './bucket/origin/unlisted-objects.js'
+export { mayOmitObjects, unlistedCaveat } from './bucket/objects/unlisted-objects.js'
 export { storableMetadata } from './bucket/origin/storable-metadata.js'
 export type { EventBacklog, EventSink } from './events/event-link.js'
 export { testMessageOf } from './events/event-messages.js'

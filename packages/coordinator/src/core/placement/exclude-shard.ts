@@ -27,6 +27,9 @@ export interface Exclusion {
  */
 const headroom = { ratio: 0.015, bytesMax: 32 * 1024 ** 2 }
 
+/** An upper estimate for a needle and its index record with the attributes and the namespace, but without name, metadata and data. */
+export const needleBytes = 640
+
 const spaceCodes: ReadonlySet<ExclusionCode> = new Set([
   'no-room',
   'hard-limit',
@@ -78,6 +81,18 @@ export function exclusionOf(
     }
   }
   return exclusionByNodes(shard, measurements, sizeBytes)
+}
+
+/** The most bytes that placement would still send to the shard, by binary search. */
+export function roomOf(shard: Shard, measurements: Measurements): number {
+  let low = 0
+  let high = shard.capacityBytes ?? 0
+  while (low < high) {
+    const middle = low + Math.ceil((high - low) / 2)
+    if (exclusionOf(shard, measurements, middle) === undefined) low = middle
+    else high = middle - 1
+  }
+  return low
 }
 
 /** Every node gets a copy, so one node that cannot take it excludes the shard. */

@@ -22,7 +22,7 @@ import { resumableBody } from '../../read/resumable-body.js'
 import { queryNode } from '../../nodes/node-health.js'
 import type { NameQueryOptions } from '../../consistency/name-query.js'
 import { bucketOf } from '../../consistency/current-bucket.js'
-import { isBelowObject, mayOmitObjects } from '../origin/unlisted-objects.js'
+import { isBelowObject, mayOmitObjects } from './unlisted-objects.js'
 import { isMoving } from '../../origin-reader.js'
 import { revealFromOne } from '../../consistency/reveal-version.js'
 

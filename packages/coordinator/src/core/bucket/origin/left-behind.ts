@@ -102,7 +102,10 @@ export function remediesOf(move: Move): Record<LeftBehindCause, string> {
     link: `Move them out of the origin if they lead to nothing that you need. To copy what they lead to, ${repetitionOf(move, '--follow-links')}`,
     'broken-link': `Correct the links, ${orMoveOut}`,
     'hidden-image': `Move them out of the origin if you do not need them. To copy them, ${repetitionOf(move, '--hidden-images')}`,
-    'name-encoding': `Rename them, or give the encoding in which their names are right. For Latin-1, ${repetitionOf(move, '--name-encoding latin1')}`,
+    'name-encoding':
+      origin.options?.nameEncoding !== undefined
+        ? `Rename them, ${orMoveOut}`
+        : `Rename them, or give the encoding in which their names are right. For Latin-1, ${repetitionOf(move, '--name-encoding latin1')}`,
     'name-clash': `Rename them, ${orMoveOut}`,
     layout: `Upload those that you need, and move them out of the origin. Then ${repeat}`,
     unreadable: `Make them readable for the server, ${orMoveOut}`,

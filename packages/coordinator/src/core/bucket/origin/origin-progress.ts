@@ -136,17 +136,18 @@ export async function readProgress(
   { namespace, origin }: NamedBucket,
 ): Promise<OriginProgress> {
   const of = JSON.stringify([origin?.source, origin?.versionMs])
+  const optionsOf = (options: object | undefined) => JSON.stringify([origin?.endpoint, options])
   const setting = {
     of,
     changedAtMs: origin?.changedAtMs,
-    options: JSON.stringify([origin?.endpoint, origin?.options]),
+    options: optionsOf(origin?.options),
   }
   const fresh = { ...setting, total: 0, totalBytes: 0, entriesMax: 0, causesBefore: {} }
   const node = await tree.get(`${treePaths.originProgress}/${namespace}`)
   const saved = progressSchema.safeParse(node && parseJson(node.data.toString())).data
   if (saved?.of !== of) return beginPass(fresh, 'counting')
   if (origin?.copiedAtMs !== undefined || saved.changedAtMs === setting.changedAtMs) return saved
-  if (saved.options !== setting.options) return beginPass(fresh, 'counting')
+  if ((saved.options ?? optionsOf(undefined)) !== setting.options) return beginPass(fresh, 'counting')
   if (saved.phase !== 'verifying') return { ...saved, ...setting }
   return beginPass({ ...fresh, total: saved.total, totalBytes: saved.totalBytes }, 'verifying')
 }

@@ -16,7 +16,7 @@ import {
   type TalliesByCause,
   type Tally,
 } from './origin-progress.js'
-import { mayOmitObjects, unlistedCaveat } from './unlisted-objects.js'
+import { mayOmitObjects, unlistedCaveat } from '../objects/unlisted-objects.js'
 
 /** Fewer failures wait for the pass that verifies, which tries them again. */
 const failedShareMax = 0.05

@@ -7,7 +7,8 @@ import { setMaxListeners } from 'node:events'
 import { buffer } from 'node:stream/consumers'
 import pMap, { pMapIterable } from 'p-map'
 import { bucketOf } from '../../consistency/current-bucket.js'
-import { needleBytes, SpaceBudget } from '../../history/rewind/space-budget.js'
+import { measurementsOf } from '../../placement/choose-shard.js'
+import { needleBytes, roomOf } from '../../placement/exclude-shard.js'
 import { admitImage, checkAnnounced } from '../objects/admit-image.js'
 import { type BucketWriteScope, prefixOf } from '../objects/bucket-scope.js'
 import type { Bucket, InternalOptions, PhotoBody } from '../objects/bucket.js'
@@ -24,7 +25,7 @@ import { isUncopied, leftBehind, type Verdict } from './left-behind.js'
 import { addTo, countEntry, noTallies, type Tallies, type Tally } from './origin-progress.js'
 import { fetchMsOf } from './origins.js'
 import { codesOfRefusal, metadataOfItem, oversizeOf } from './store-fetched.js'
-import { mayOmitObjects, parentFinder } from './unlisted-objects.js'
+import { mayOmitObjects, parentFinder } from '../objects/unlisted-objects.js'
 
 const concurrency = 16
 /** Each inspection holds a whole image in memory, and waits for a worker. */
@@ -114,7 +115,9 @@ class Surveyor {
     }
     if (mayBeIncomplete) await this.#examineUnlisted()
     await scope.context.nodeStats.pollNow()
-    return { ...this.#survey, availableBytes: new SpaceBudget(scope).report.availableBytes }
+    const measurements = measurementsOf(scope.context)
+    const availableBytes = bucketOf(scope).shards.reduce((sum, shard) => sum + roomOf(shard, measurements), 0)
+    return { ...this.#survey, availableBytes }
   }
 
   async #examineUnlisted(): Promise<void> {

@@ -1,9 +1,7 @@
 // Works out whether the new versions of a rewind fit into the shards of its bucket.
-import type { Shard } from '@backpack/cluster-model'
 import { bucketOf } from '../../consistency/current-bucket.js'
-import type { Measurements } from '../../nodes/measurements.js'
 import { measurementsOf } from '../../placement/choose-shard.js'
-import { exclusionOf } from '../../placement/exclude-shard.js'
+import { needleBytes, roomOf } from '../../placement/exclude-shard.js'
 import type { BucketWriteScope } from '../../bucket/objects/bucket-scope.js'
 import type { RewindReport } from '../../bucket/objects/rewind-types.js'
 import type { Change, SourceBlob } from './rewind-source.js'
@@ -16,8 +14,6 @@ interface ShardSpace {
   neededBytes: number
 }
 
-/** An upper estimate for a needle and its index record with the attributes and the namespace, but without name, metadata and data. */
-export const needleBytes = 640
 /** The parts of a multipart object are not listed for the plan. At 5 MiB or more each, their needles add less than this. */
 const partsRatio = 0.001
 /** Its list and markers. */
@@ -74,16 +70,4 @@ function bytesToWrite({ name, current }: Change, { photo, pointer }: SourceBlob)
   const partsBytes =
     current.pointer?.uploadId === pointer.uploadId && current.isDamaged !== true ? 0 : photo.sizeBytes
   return ownBytes + uploadBytes + Math.ceil(partsBytes * (1 + partsRatio))
-}
-
-/** The most bytes that placement would still send to the shard, by binary search. */
-function roomOf(shard: Shard, measurements: Measurements): number {
-  let low = 0
-  let high = shard.capacityBytes ?? 0
-  while (low < high) {
-    const middle = low + Math.ceil((high - low) / 2)
-    if (exclusionOf(shard, measurements, middle) === undefined) low = middle
-    else high = middle - 1
-  }
-  return low
 }

@@ -1,7 +1,7 @@
 // If `u/1` is an object, MinIO stores and serves `u/1/thumb.jpg`, but omits it from every listing. See docs/minio-limits.md in its source.
 import type { BucketOrigin } from '@backpack/cluster-model'
 import { findName } from '../../consistency/find-name.js'
-import { type BucketScope, storedNameOf } from '../objects/bucket-scope.js'
+import { type BucketScope, storedNameOf } from './bucket-scope.js'
 
 /** Bounds the lookups that one request for a missing name causes. */
 const parentsMax = 8
