@@ -184,7 +184,9 @@ export class OriginJob {
     if (!isUncopied(verdict)) return verdict
     const oversize = oversizeOf(scope, item)
     if (oversize !== undefined) return leftBehind('too-large', oversize)
-    await bytes?.take(item.sizeBytes, signal)
+    // A file that the bucket refuses for its size is not read.
+    if (item.sizeBytes <= (bucketOf(scope).acceptedImages?.bytesMax ?? Infinity))
+      await bytes?.take(item.sizeBytes, signal)
     const outcome = await this.#origins.copy(bucket, item.name, item)
     if (outcome === 'stored') return { state: 'copied' }
     return outcome === 'missing'
