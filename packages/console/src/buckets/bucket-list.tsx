@@ -51,6 +51,7 @@ export function BucketList(): VNode {
                 <Exposure bucket={bucket} />
               </div>
               <Size usage={counts.get(bucket.name)} />
+              {bucket.isMoving && <p class="info">Still moving in, so the count is partial.</p>}
             </a>
           </li>
         ))}

@@ -66,6 +66,11 @@ export function Badge({ kind, label }: { kind: string; label: string }): VNode {
   return <span class={`badge ${kind}`}>{label}</span>
 }
 
+/** For a text whose commands stand between backquotes. */
+export function WithCommands({ text }: { text: string }): VNode {
+  return <>{text.split('`').map((part, at) => (at % 2 === 0 ? part : <code>{part}</code>))}</>
+}
+
 export function TopBar({ children }: Parent): VNode {
   return (
     <header class="top">

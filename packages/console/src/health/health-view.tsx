@@ -1,13 +1,13 @@
 // The verdict, the problems, whether the photos are safe, traffic, shards, and the internals.
 import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
-import { Badge, Button, Failure, Heading } from '../components/layout.js'
+import { Badge, Button, Failure, Heading, WithCommands } from '../components/layout.js'
 import { countOf, formatBytes, formatDuration, formatNumber, formatTime } from '../format.js'
 import { useLoad } from '../hooks.js'
 import { getJson } from '../server/requests.js'
 import type { Alarm, Health, Job, Safety, Sample, ShardHealth } from '../server/responses.js'
 import { Chart, type Point } from './chart.js'
-import { adviceIn, SafetyCards } from './safety.js'
+import { countRisks, SafetyCards } from './safety.js'
 import { verdictOf } from './verdict.js'
 
 const everyMs = 2_000
@@ -66,7 +66,7 @@ function VerdictLine({ health, safety, isStale }: ReportProps): VNode {
         Checking …
       </p>
     )
-  const risks = safety === undefined ? 0 : adviceIn(safety).length
+  const risks = safety === undefined ? 0 : countRisks(safety)
   const copies = underReplicated ? ` Copies are missing for ${countOf(underReplicated, 'photo')}.` : ''
   const advice = kind === 'good' && risks > 0 ? ` See ${countOf(risks, 'risk')} below.` : ''
   return (
@@ -120,7 +120,9 @@ function AlarmItem({ alarm, atMs }: { alarm: Alarm; atMs: number }): VNode {
   return (
     <li class="card">
       <Badge kind={`severity ${severity}`} label={severity} /> <strong>{message}</strong>
-      <p>{remedy.split('`').map((part, at) => (at % 2 === 0 ? part : <code>{part}</code>))}</p>
+      <p>
+        <WithCommands text={remedy} />
+      </p>
       {sinceMs !== undefined && (
         <small>{`For ${formatDuration(atMs - sinceMs)}, since ${formatTime(sinceMs)}`}</small>
       )}

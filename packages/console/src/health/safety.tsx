@@ -3,12 +3,14 @@ import type { VNode } from 'preact'
 import { Badge, type Parent } from '../components/layout.js'
 import { countOf, formatBytes, formatDuration, formatTime } from '../format.js'
 import type { Advice, DiskView, Safety } from '../server/responses.js'
+import { MoveCard } from './move-card.js'
 
 const dayMs = 86_400_000
 const forecastDaysMax = 3_650
 
-export function adviceIn({ copies, backups, history, space }: Safety): Advice[] {
-  return [copies, backups, history, space].flatMap((section) => section?.advice ?? [])
+export function countRisks({ copies, backups, history, space, moves }: Safety): number {
+  const advice = [copies, backups, history, space].flatMap((section) => section?.advice ?? [])
+  return advice.length + moves.filter(({ leftBehind }) => leftBehind.length > 0).length
 }
 
 export function SafetyCards({ safety }: { safety: Safety }): VNode {
@@ -19,16 +21,12 @@ export function SafetyCards({ safety }: { safety: Safety }): VNode {
   const reach = history.sinceMs ? `To ${formatTime(history.sinceMs)}, ${ago(history.sinceMs)}` : 'To any time'
   return (
     <div class="cards safety">
+      {safety.moves.map((move) => (
+        <MoveCard key={move.bucket} move={move} />
+      ))}
       <Card title="Copies" answer={copies.count} advice={copies.advice}>
         <p>{copies.loss}.</p>
       </Card>
-      {safety.origins?.map(([answer = '', ...details]) => (
-        <Card title="Origin" answer={answer} advice={undefined}>
-          {details.map((line) => (
-            <p>{line}.</p>
-          ))}
-        </Card>
-      ))}
       <Card title="Backup" answer={backups ? lastBackup : 'Not recorded'} advice={backups?.advice}>
         {!backups && <p>A cluster is backed up store by store, which it does not record.</p>}
         {backups?.targets.length === 0 && (

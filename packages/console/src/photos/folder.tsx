@@ -3,6 +3,7 @@ import type { VNode } from 'preact'
 import { useEffect, useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks'
 import { Exposure } from '../buckets/bucket-list.js'
 import { Button, Empty, Failure, focusHeading, Heading, Link } from '../components/layout.js'
+import { notify } from '../components/notices.js'
 import { formatName, formatNumber } from '../format.js'
 import { useChanges, useEvent } from '../hooks.js'
 import { currentRoute, navigate, type Route } from '../route.js'
@@ -12,7 +13,7 @@ import { SelectionBar } from '../selection/selection-bar.js'
 import { askToDelete, askToMove, askToRename } from '../selection/selection-dialogs.js'
 import { listPage } from '../server/objects.js'
 import type { BucketView } from '../server/responses.js'
-import { refreshSession } from '../session.js'
+import { currentSession, refreshSession } from '../session.js'
 import { Trash } from './trash.js'
 import { DropTarget } from './drop-target.js'
 import { FolderActions } from './folder-actions.js'
@@ -29,6 +30,8 @@ interface Props {
 
 const searchAfterMs = 200
 const retryEveryMs = 5_000
+const partialRefusal =
+  'This would miss the objects that are not copied yet. Select single objects, or wait until the bucket has moved in.'
 
 export function Folder({ bucket, route }: Props): VNode {
   const { name, mayList, mayWrite, mayManage } = bucket
@@ -66,7 +69,7 @@ export function Folder({ bucket, route }: Props): VNode {
 }
 
 function Contents({ bucket, route }: Props): VNode {
-  const { name, mayWrite } = bucket
+  const { name, mayWrite, isMoving } = bucket
   const { folder = '', search = '', order = '', object } = route
   const query = useMemo(() => new FolderQuery(folder, (prefix, token) => listPage(name, prefix, token)), [])
   const listing = useMemo(() => new Listing((token) => query.page({ search, order }, token)), [search, order])
@@ -78,6 +81,12 @@ function Contents({ bucket, route }: Props): VNode {
     void listing.reload()
   }
   useEvent(objectChanges, 'change', reload)
+  // A partial list must not outlast its note.
+  const wasMoving = useRef(isMoving)
+  useEffect(() => {
+    if (wasMoving.current && !isMoving) reload()
+    wasMoving.current = isMoving
+  }, [isMoving])
   useEffect(() => {
     if (listing.error === undefined) return undefined
     // The key or the bucket may be gone, or the server may return.
@@ -107,6 +116,12 @@ function Contents({ bucket, route }: Props): VNode {
         <Arrangement route={route} />
         {mayWrite && <FolderActions bucket={name} folder={folder} />}
       </div>
+      {isMoving && (
+        <p class="message info" role="status">
+          This bucket is still moving in, so the list is partial.
+          {currentSession().maySeeHealth && <Link to={{ view: 'health' }} label="Show progress" />}
+        </p>
+      )}
       {query.isTooLarge && search + order !== '' && (
         <p class="message info" role="status">
           This folder has more than {formatNumber(wholeFolderMax)} entries. It is sorted by name, and the
@@ -123,7 +138,7 @@ function Contents({ bucket, route }: Props): VNode {
         </Empty>
       )}
       {isEmpty && search === '' && (
-        <Empty icon="photo" title="No photos yet">
+        <Empty icon="photo" title={isMoving ? 'Nothing has been copied here yet' : 'No photos yet'}>
           {mayWrite && 'Drop photos or folders here, or choose Upload.'}
         </Empty>
       )}
@@ -151,14 +166,16 @@ function Actions({
   const entries = selected.isAll ? [{ key: folder + search }] : [...selected.entries.values()]
   const target = { bucket: bucket.name, folder, entries }
   const clear = () => selected.clear()
-  const remove = bucket.mayWrite ? () => askToDelete(target, clear) : undefined
+  // The objects that are only in the origin would be missed. Those of a deleted folder would even stay public.
+  const isPartial = bucket.isMoving && entries.some((entry) => !('object' in entry))
+  const start = (action: typeof askToDelete) => () =>
+    isPartial ? notify(partialRefusal, { isError: true }) : action(target, clear)
+  const remove = bucket.mayWrite ? start(askToDelete) : undefined
   return (
     <SelectionBar selected={selected} listing={listing} onDelete={remove}>
-      <Button label="Download" onClick={() => downloadAll(target)} />
-      {remove && selected.entries.size === 1 && (
-        <Button label="Rename" onClick={() => askToRename(target, clear)} />
-      )}
-      {remove && <Button label="Move" onClick={() => askToMove(target, clear)} />}
+      <Button label="Download" onClick={start(downloadAll)} />
+      {remove && selected.entries.size === 1 && <Button label="Rename" onClick={start(askToRename)} />}
+      {remove && <Button label="Move" onClick={start(askToMove)} />}
       {remove && <Button kind="critical" label="Delete" onClick={remove} />}
     </SelectionBar>
   )

@@ -8,7 +8,7 @@ const imageLinkSeconds = 900
 
 export type Headers = ReadonlyMap<string, string>
 
-/** `isDeep` lists every object below the prefix, and no folders. */
+/** `isDeep` lists every object below the prefix, and no folders. Actions work by such listings, so only the others may be partial. */
 export async function listPage(
   bucket: string,
   prefix: string,
@@ -22,6 +22,7 @@ export async function listPage(
     'max-keys': String(pageSize),
     'continuation-token': token,
     delimiter: isDeep ? undefined : '/',
+    'backpack-partial': isDeep ? undefined : 'true',
     prefix,
   }
   const { responseXML: xml } = await send('GET', `/${bucket}`, { query })

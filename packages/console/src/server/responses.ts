@@ -21,6 +21,8 @@ export interface BucketView {
   readonly exposure: 'open' | 'public-read' | 'partly-public' | 'private'
   /** Whether it has no access list. */
   readonly isOpen: boolean
+  /** Whether objects may be only in its origin, so that its listings and its count are partial. */
+  readonly isMoving: boolean
   readonly mayList: boolean
   readonly mayWrite: boolean
   readonly mayManage: boolean
@@ -171,12 +173,36 @@ export interface DiskView {
   readonly availableBytes?: number | undefined
 }
 
+/** A bucket that has an origin. Commands in its sentences stand between backquotes. */
+export interface MoveView {
+  readonly bucket: string
+  readonly source: string
+  /** Whether the copy has ended. It may have left something behind. */
+  readonly isCopied: boolean
+  readonly phase: 'counting' | 'copying' | 'verifying'
+  readonly done: number
+  readonly doneBytes: number
+  readonly total: number
+  readonly totalBytes: number
+  readonly endsAtMs?: number | undefined
+  readonly problem?: string | undefined
+  /** One for each cause. */
+  readonly leftBehind: readonly {
+    readonly count: number
+    readonly examples: readonly string[]
+    readonly remedy: string
+  }[]
+  readonly hiddenCount: number
+  /** Why the listing of the origin may be incomplete. */
+  readonly caveat?: string | undefined
+  readonly commands: { readonly list: string; readonly off: string }
+}
+
 /** The sentences have no full stop. */
 export interface Safety {
   readonly atMs: number
   readonly copies: { readonly count: string; readonly loss: string; readonly advice: readonly Advice[] }
-  /** For each bucket with an origin: sentences without a full stop, of which the first has its progress. */
-  readonly origins?: readonly (readonly string[])[] | undefined
+  readonly moves: readonly MoveView[]
   /** A cluster does not record its backups. */
   readonly backups?:
     | {

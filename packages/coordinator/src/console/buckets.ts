@@ -21,6 +21,7 @@ import { variantsSchema, variantsSettings, variantsWarnings } from '../settings/
 import { creatorOf, isAdmin, isProtected, may } from '../api/auth/bucket-rights.js'
 import { hasKeys } from '../api/auth/setup-code.js'
 import { ApiError } from '../api/common/api-error.js'
+import { isMoving } from '../core/index.js'
 import {
   allowedBucket,
   type ConsoleCall,
@@ -89,6 +90,7 @@ function viewOf(call: ConsoleCall, bucket: NamedBucket, mayCreateBuckets: boolea
     name,
     exposure: exposureOf(bucket),
     isOpen: access === 'open',
+    isMoving: isMoving(bucket),
     mayList: may(access, call.signature, 'list'),
     mayWrite,
     mayManage: mayCreateBuckets && (mayWrite || isAdmin(snapshot, call.signature)),

@@ -136,8 +136,8 @@ export interface CoreBucket extends Omit<Bucket<BucketBody, InternalOptions>, 'g
   /** The name of a photo in the stores. Throws NAME_INVALID and NAME_TOO_LONG. */
   storedName(name: string): string
   open: Bucket['get']
-  /** See listPhotoLines(). */
-  listLines(options: PageOptions): Promise<LinePage>
+  /** See listPhotoLines() and listIfComplete(). */
+  listLines(options: PageOptions, mayBePartial?: boolean): Promise<LinePage>
   /** See layoutOfPhoto(). */
   layout(name: string): Promise<PhotoLayout | undefined>
   deletedVersions(name: string): Promise<DeletedVersionsReport>
@@ -397,8 +397,8 @@ class BucketPhotos implements CoreBucket {
     return listIfComplete(this.#scope, () => listPhotos(this.#scope, options))
   }
 
-  listLines(options: PageOptions) {
-    return listIfComplete(this.#scope, () => listPhotoLines(this.#scope, options))
+  listLines(options: PageOptions, mayBePartial = false) {
+    return listIfComplete(this.#scope, () => listPhotoLines(this.#scope, options), mayBePartial)
   }
 
   expirationOf(photo: ListedPhoto) {

@@ -12,8 +12,12 @@ export type Page = Awaited<ReturnType<Awaited<ReturnType<typeof openBrowser>>['n
 
 export const admin = { accessKey: 'root', secretKey: tokenOf('root') }
 
-/** A `host` resolves to the server, and is not a secure context. */
-export async function openConsole(options: BackpackOptions = {}, host = '127.0.0.1', launch = openBrowser) {
+/** A `host` resolves to the server, and is not a secure context. `timeZone` is the browser's. */
+export async function openConsole(
+  { timeZone = 'UTC', ...options }: BackpackOptions & { timeZone?: string } = {},
+  host = '127.0.0.1',
+  launch = openBrowser,
+) {
   const server = await startBackpack(options)
   onTestFinished(() => server.close())
   const { port } = new URL(server.url)
@@ -21,7 +25,12 @@ export async function openConsole(options: BackpackOptions = {}, host = '127.0.0
   const browser = await launch()
   const viewport = { width: 1_280, height: 800 }
   const page = await (
-    await browser.newContext({ viewport, locale: 'en-US', timezoneId: 'UTC', hasTouch: host !== '127.0.0.1' })
+    await browser.newContext({
+      viewport,
+      locale: 'en-US',
+      timezoneId: timeZone,
+      hasTouch: host !== '127.0.0.1',
+    })
   ).newPage()
   page.setDefaultTimeout(120_000)
   /** Script errors, policy violations, dialogs and requests to other origins. */

@@ -1,9 +1,9 @@
 // Answers the questions at the top of the console's health page: copies, backups, how far back a rewind reaches, and space.
-import { isBackupLate, nameOfTarget, readBackupRecords } from '@backpack/cluster-model'
+import { isBackupLate, nameOfTarget, programFor, readBackupRecords } from '@backpack/cluster-model'
 import { shellWord } from '@backpack/command-line'
-import type { Advice, DiskView, Safety } from '@backpack/console'
+import type { Advice, DiskView, MoveView, Safety } from '@backpack/console'
 import { describeRetention, effectiveRetention, mayBeEmptiedAtMs } from '@backpack/protocol'
-import { type Core, describeOrigin, readOriginReports } from '../../core/index.js'
+import { type Core, readOriginReports } from '../../core/index.js'
 import { forecastFor } from '../../disks/growth.js'
 import { describeCopies, findWeaknesses, layoutOf, placeOf } from '../../disks/layout.js'
 import { findWorstLoss } from '../../disks/worst-loss.js'
@@ -19,8 +19,15 @@ export async function describeSafety(core: Core): Promise<Safety> {
     directory === undefined ? undefined : describeBackups(core, directory),
     describeHistory(core, directory),
   ])
-  const origins = (await readOriginReports(core.tree, core.snapshot())).map(describeOrigin)
-  return { atMs: Date.now(), ...copies, backups, history, ...(origins.length > 0 && { origins }) }
+  return { atMs: Date.now(), ...copies, backups, history, moves: await describeMoves(core) }
+}
+
+async function describeMoves(core: Core): Promise<MoveView[]> {
+  const snapshot = core.snapshot()
+  return (await readOriginReports(core.tree, snapshot)).map((report) => {
+    const command = `${programFor(snapshot)} bucket origin ${report.bucket}`
+    return { ...report, commands: { list: `${command} --list`, off: `${command} --off` } }
+  })
 }
 
 async function describeShards(

@@ -59,7 +59,9 @@ class Listing {
 
   async photosAfter(after: string | undefined): Promise<LinePage> {
     if (this.isEmpty) return { prefix: '', lines: [], prefixes: [], next: undefined }
-    return bucketOf(this.#call).listLines(this.optionsAfter(after))
+    // The console asks for this, because it tells its user when a bucket is still moving in. No S3 client does.
+    const mayBePartial = this.#call.target.query.has('backpack-partial')
+    return bucketOf(this.#call).listLines(this.optionsAfter(after), mayBePartial)
   }
 
   encode(name: string | undefined): string | undefined {

@@ -28,7 +28,9 @@ export function afterFetchIfConditional<Result>(
 export async function listIfComplete<Result>(
   scope: BucketScope,
   list: () => Promise<Result>,
+  mayBePartial = false,
 ): Promise<Result> {
+  if (mayBePartial) return list()
   requireListable(scope)
   const result = await list()
   requireListable(scope)
