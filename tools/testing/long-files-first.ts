@@ -5,6 +5,7 @@ import { BaseSequencer, type TestSpecification } from 'vitest/node'
 const longFiles = [
   'tools/test/install/',
   '/faults/owner/',
+  '/faults/origin/finish.',
   'test-cluster/test/upgrades/',
   '/faults/partitions.',
   '/faults/mutants-found.',
