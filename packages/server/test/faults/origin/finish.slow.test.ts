@@ -123,7 +123,8 @@ async function importAsTrial(move: Move, trial: 'kept' | 'emptied'): Promise<voi
     await server.write(name, undefined)
     meanwhile.push(undefined)
   }
-  for (const kind of inOrigin) await change({ ...move, touched: new Set() }, kind)
+  // The new file comes last, so that the other changes affect imported files.
+  for (const kind of inOrigin.toReversed()) await change({ ...move, touched: new Set() }, kind)
 }
 
 async function dryRun({ site, server }: Move): Promise<Listed[] | undefined> {
