@@ -58,6 +58,10 @@ export function planSetOrigin(model: ClusterModel, request: SetOriginRequest): E
   if (options !== undefined || (origin.endpoint ?? origin.witness) === undefined)
     entry = requireFeature(model, entry, { feature: optionsFeature, action: 'This origin' })
   const warnings = isRenaming ? [renamingText] : []
+  if (before !== undefined && !isSame)
+    warnings.push(
+      `Nothing reads ${before.source} any more, and its files that are not copied yet must be in the new place. They must have kept their dates, or they conflict with later uploads and deletes`,
+    )
   if (origin.allowsPartialListings)
     warnings.push('Listings lack objects until the copy has finished, so a sync tool may delete by them')
   else if (before?.copiedAtMs !== undefined)

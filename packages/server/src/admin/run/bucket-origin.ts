@@ -86,7 +86,8 @@ function checkUsage(args: Arguments): void {
         ? 'off: it removes the origin, so leave out the options for one'
         : 'The options of an origin need its source.',
     )
-  if (args.force && source === undefined && !off) throw usageError('force: only with a source or --off')
+  if (args.force && source === undefined && list)
+    throw usageError('force: --list changes nothing, so leave it out')
 }
 
 async function set({ server, args, options }: Run, source: string): Promise<void> {
@@ -98,12 +99,14 @@ async function set({ server, args, options }: Run, source: string): Promise<void
   await using client = new HttpNodeClient({ clusterSecret: await clusterSecretOf(args) })
   const storeFeatures = await queryStoreFeatures(client, snapshot.servers.values())
   const bucket = snapshot.buckets.get(name)
-  const notes = bucket === undefined || bucket.origin !== undefined ? [] : await warnOfObjects(server, bucket)
+  const isFirst = bucket !== undefined && bucket.origin === undefined
+  const notes = isFirst ? await warnOfObjects(server, bucket) : []
   const origin = {
     ...address,
     bytesPerSecond: args.rate ?? defaultOriginBytesPerSecond,
     allowsPartialListings: args.partialListings,
-    changedAtMs: Date.now(),
+    // The versions of objects are compared with the beginning of the move, so it must not depend on the clock of this machine.
+    changedAtMs: isFirst ? await (await server.core()).bucket(name).versionTimeMs() : Date.now(),
   }
   const edit = await setOrigin(tree, { name, origin, key, force, storeFeatures }, options)
   const report = { ...edit, warnings: [...edit.warnings, ...notes] }
@@ -139,7 +142,8 @@ async function examine({ server, args, options: { signal } }: Run): Promise<numb
   const report = await compareOrigin(server, {
     ...args,
     setting,
-    replacesConflicts,
+    replaces: !replacesConflicts ? [] : args.force ? ['conflict', 'bucket-newer'] : ['conflict'],
+    onReplaced: json ? undefined : (each) => printLine(`replaced      ${showName(each)}`),
     printed: list ? listed : [],
     signal,
   })
@@ -149,7 +153,9 @@ async function examine({ server, args, options: { signal } }: Run): Promise<numb
   else if (json) printJson({ dryRun, comparison: report })
   else printLine(text)
   for (const warning of report.warnings) printNote(`Warning: ${warning}.`)
-  return report.unreplacedCount > 0 ? exitCodes.failed : exitCodes.done
+  const hasConflicts =
+    report.unreplacedCount > 0 || report.leftBehind.some(({ cause }) => cause === 'bucket-newer')
+  return replacesConflicts && hasConflicts ? exitCodes.failed : exitCodes.done
 }
 
 async function switchOff(run: Run): Promise<void> {

@@ -236,7 +236,8 @@ const originCommand: SharedCommand = {
     force: {
       type: 'boolean',
       default: false,
-      describe: 'With --off, give up what is only in the origin; otherwise, accept that the origin has moved',
+      describe:
+        'With --off, give up what is only in the origin; with --replace-conflicts, replace newer versions too; otherwise, accept that the origin has moved',
     },
     ...clusterSecretOption,
     ...redisAccessOptions,

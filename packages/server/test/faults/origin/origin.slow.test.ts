@@ -137,7 +137,9 @@ test('a dry run changes nothing, and names what would be left behind', async () 
   )
   writeFileSync(join(old, 'film'), '')
   truncateSync(join(old, 'film'), 2 ** 31)
-  const compare = async () => JSON.parse((await run(...dryRun, '--json')).stdout).comparison
+  const compare = async () =>
+    (JSON.parse((await run(...dryRun, '--json')).stdout) as { comparison: { availableBytes: number } })
+      .comparison
   expect(await compare()).toMatchObject({
     count: 5,
     uncopiedCount: 1,
@@ -160,12 +162,15 @@ test('a dry run changes nothing, and names what would be left behind', async () 
 
 test('--off refuses after a trial import and late changes, until the remedies are followed', async () => {
   const names = ['same', 'stale', 'emptied', 'deleted', 'replaced', 'edited', 'removed']
-  const { old, run, send, read, status } = await site(Object.fromEntries(names.map((name) => [name, 'old'])))
+  const { old, directory, run, send, read, status } = await site(
+    Object.fromEntries(names.map((name) => [name, 'old'])),
+  )
   const origin = (...words: string[]) => run('bucket', 'origin', 'photos', ...words)
   const leftBehind = async () =>
     (await origin('--list', '--json')).stdout
       .match(/.+/g)
-      ?.map((line) => `${JSON.parse(line).cause} ${JSON.parse(line).path}`)
+      ?.map((line) => JSON.parse(line) as { cause: string; path: string })
+      .map(({ cause, path }) => `${cause} ${path}`)
   const rewrite = (name: string) => {
     writeFileSync(join(old, name), 'new')
     utimesSync(join(old, name), 1e9, 1e9)
@@ -173,7 +178,11 @@ test('--off refuses after a trial import and late changes, until the remedies ar
   await run('import', old, 'photos')
   for (const name of ['emptied', 'deleted']) await send(name, { method: 'DELETE' })
   rewrite('stale')
-  expect((await origin(old)).stderr).toContain('already has objects')
+  utimesSync(join(old, 'replaced'), 4e9, 4e9)
+  const set = await runHosted('backpack', ['bucket', 'origin', 'photos', old, '--file', directory], {
+    clockAheadMs: 120_000,
+  })
+  expect(set.stderr).toContain('already has objects')
   await send('deleted', { method: 'DELETE' })
   await send('replaced', { method: 'PUT', body: 'own' })
   await expect.poll(status).toMatch(/has left \d files behind/)
@@ -181,18 +190,22 @@ test('--off refuses after a trial import and late changes, until the remedies ar
   for (const name of ['edited', 'late']) rewrite(name)
   expect(await leftBehind()).toEqual([
     'conflict edited',
-    'conflict emptied',
+    'bucket-newer emptied',
     'not-copied late',
     'conflict stale',
   ])
   expect(await origin('--off')).toMatchObject({
     code: 1,
-    stderr: expect.stringContaining('--replace-conflicts'),
+    stderr: expect.stringContaining('--replace-conflicts') as string,
   })
 
   expect(await origin('--replace-conflicts')).toMatchObject({
+    code: 1,
+    stdout: expect.stringContaining('Replaced 2') as string,
+  })
+  expect(await origin('--replace-conflicts', '--force')).toMatchObject({
     code: 0,
-    stdout: expect.stringContaining('Replaced 3'),
+    stdout: expect.stringMatching(/^replaced +emptied/) as string,
   })
   expect(await status()).toContain('has left 1 file behind')
   await origin(old)
@@ -203,7 +216,7 @@ test('--off refuses after a trial import and late changes, until the remedies ar
   renameSync(old, `${old}-away`)
   expect(await origin('--off')).toMatchObject({
     code: 1,
-    stderr: expect.stringContaining('could not be compared'),
+    stderr: expect.stringContaining('could not be compared') as string,
   })
   renameSync(`${old}-away`, old)
   expect(await origin('--off')).toMatchObject({ code: 0 })

@@ -1,6 +1,7 @@
 // Decides whether the bucket has an entry of its origin. The background copy and the commands share it. The rules are in
 // docs/design/formats/origin.md#comparing-an-entry.
 import { type BucketOrigin, originSetAtMs } from '@backpack/cluster-model'
+import { formatBytes, formatTime } from '@backpack/command-line'
 import { ClusterError, checksumOfBytes, codeOf, messageOf, msOfVersion } from '@backpack/protocol'
 import { anySignal, type Throttle, within } from '@backpack/system'
 import type { Origin, SourceEntry, SourceItem, SourceRejection } from '@backpack/transfer'
@@ -76,7 +77,7 @@ export class EntryJudge {
     const { cause, reason, name } = rejection
     if (cause === 'hidden') return { state: 'hidden', cause, reason }
     const write = name === undefined ? undefined : await this.#lastWriteOf(name)
-    return write !== undefined && this.#isAfter(write, writtenAtMsOf(rejection, write.photo))
+    return write !== undefined && this.#supersedes(write, rejection)
       ? { state: 'superseded' }
       : leftBehind(cause, reason)
   }
@@ -88,13 +89,13 @@ export class EntryJudge {
     if (write === undefined) return leftBehind('not-copied', 'The bucket does not have it')
     const { photo } = write
     if (this.#isUnchanged(item, photo)) return { state: 'copied' }
-    if (this.#isAfter(write, writtenAtMsOf(item, photo))) return { state: 'superseded' }
+    if (this.#supersedes(write, item)) return { state: 'superseded' }
     if (photo?.sizeBytes === item.sizeBytes) {
       await this.#comparison.bytes?.take(item.sizeBytes, this.#comparison.signal)
       const checksum = await readItem(this.#comparison, item, (found) => checksumOfBytes(found.open()))
       if (checksum === photo.checksum) return { state: 'copied' }
     }
-    return { ...leftBehind('conflict', this.#explainConflict(write)), storedEtag: photo?.etag }
+    return { ...this.#conflictOf(write, item), storedEtag: photo?.etag }
   }
 
   async #lastWriteOf(name: string): Promise<Write | undefined> {
@@ -119,33 +120,32 @@ export class EntryJudge {
     return (item.changedAtMs ?? dateMs) + timeStepMs < Math.min(versionMs, originSetAtMs(setting))
   }
 
-  /** Whether the write was made during the move, and not before `timeMs`. A tagging or a rewind keeps the date of the bytes. */
-  #isAfter({ version, photo }: Write, timeMs: number): boolean {
-    const writtenAtMs = Math.min(msOfVersion(version), photo?.attributes?.modifiedAtMs ?? Infinity)
-    return writtenAtMs >= Math.max(timeMs, originSetAtMs(this.#comparison.setting))
+  #supersedes(write: Write, entry: SourceEntry): boolean {
+    return isLater(write, entry) && dateOfWrite(write) >= originSetAtMs(this.#comparison.setting)
   }
 
-  #explainConflict(write: Write): string {
-    if (write.version === fetchedVersionOf(this.#comparison.setting))
-      return 'It has changed in the origin since it was copied'
-    const when = this.#isAfter(write, 0) ? 'before it changed in the origin' : 'before the move'
-    return write.photo === undefined
-      ? `It was deleted from the bucket ${when}`
-      : `The bucket has another version, from ${when}`
+  #conflictOf(write: Write, item: SourceItem): Verdict {
+    const { version, photo } = write
+    if (version === fetchedVersionOf(this.#comparison.setting))
+      return leftBehind('conflict', 'It has changed in the origin since it was copied')
+    const ofBucket = `${photo === undefined ? 'a deletion' : formatBytes(photo.sizeBytes)} from ${formatTime(dateOfWrite(write))}`
+    const ofOrigin = `${formatBytes(item.sizeBytes)} from ${formatTime(item.modifiedAtMs ?? 0)}`
+    return leftBehind(
+      isLater(write, item) ? 'bucket-newer' : 'conflict',
+      `The bucket has ${ofBucket}, and the origin has ${ofOrigin}`,
+    )
   }
 }
 
-/**
- * The modification time may be in the future, and `chmod` advances the change time, so neither alone may outrank an upload or a delete. A
- * photo that has kept a date may be a copy of the file, which every later change outranks.
- */
-function writtenAtMsOf(
-  { modifiedAtMs = 0, changedAtMs = modifiedAtMs }: SourceEntry,
-  photo: ListedPhoto | undefined,
-): number {
-  return Math.floor(
-    photo?.attributes?.modifiedAtMs === undefined ? Math.min(modifiedAtMs, changedAtMs) : changedAtMs,
-  )
+/** An import, a tagging and a rewind keep the date of the bytes. */
+function dateOfWrite({ version, photo }: Write): number {
+  return Math.min(msOfVersion(version), photo?.attributes?.modifiedAtMs ?? Infinity)
+}
+
+/** The change time of a file does not count, because `chmod` advances it. It only reveals a date that a wrong clock has put into the future. */
+function isLater(write: Write, { modifiedAtMs = 0, changedAtMs = modifiedAtMs }: SourceEntry): boolean {
+  const isCopy = Math.abs((write.photo?.attributes?.modifiedAtMs ?? Infinity) - modifiedAtMs) <= 1
+  return !isCopy && (modifiedAtMs > changedAtMs + timeStepMs || dateOfWrite(write) >= modifiedAtMs)
 }
 
 /** For an error that concerns one entry. Throws any other. */

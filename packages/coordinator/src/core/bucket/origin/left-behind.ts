@@ -5,6 +5,7 @@ import { formatCount, shellWord } from '@backpack/command-line'
 export const leftBehindCauses = [
   'not-copied',
   'conflict',
+  'bucket-newer',
   'not-accepted',
   'invalid-name',
   'too-large',
@@ -42,7 +43,8 @@ export interface Move {
 
 const titles: Record<LeftBehindCause, string> = {
   'not-copied': 'Not copied yet',
-  conflict: 'Conflicts with the bucket',
+  conflict: 'Conflicts with an older version in the bucket',
+  'bucket-newer': 'Conflicts with a newer version or deletion from before the move',
   'not-accepted': 'Not accepted by the bucket',
   'invalid-name': 'Names that cannot be used',
   'too-large': 'Too large to be fetched',
@@ -90,12 +92,15 @@ export function remediesOf(move: Move): Record<LeftBehindCause, string> {
   const bucket = shellWord(move.bucket)
   const repeat = repetitionOf(move)
   const orMoveOut = `or move them out of the origin. Then ${repeat}`
+  const resolve = (options: string) =>
+    `Where the bucket is right, upload or delete the object again, or move the file out of the origin. To take the origin's version of all others, run \`${program} bucket origin ${bucket} ${options}\`${isDryRun === true ? ' after the switch' : ''}`
   return {
     'not-copied':
       origin.copiedAtMs === undefined
         ? 'Wait until the copy has finished'
         : `Stop whatever still writes to the origin. Then ${repeat}`,
-    conflict: `Where the bucket is right, move the file out of the origin. To take the origin's version of all others, run \`${program} bucket origin ${bucket} --replace-conflicts\`${isDryRun === true ? ' after the switch' : ''}`,
+    conflict: resolve('--replace-conflicts'),
+    'bucket-newer': `If these changes were real and no trial, keep them: end the move with --force when nothing else is left behind. ${resolve('--replace-conflicts --force')}`,
     'not-accepted': `Let the bucket take them with \`${program} bucket accept ${bucket} --anything\`, ${orMoveOut}`,
     'invalid-name': `Rename them, ${orMoveOut}`,
     'too-large': `Upload them with an S3 client, ${orMoveOut}`,

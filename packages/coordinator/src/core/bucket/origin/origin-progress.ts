@@ -94,7 +94,7 @@ export function countEntry(tallies: Tallies, entry: SourceEntry, verdict: Verdic
   tallies.doneBytes += entry.kind === 'item' ? entry.sizeBytes : 0
   if (verdict === undefined || !('cause' in verdict)) return
   const { cause, reason } = verdict
-  const example = `${entry.origin}: ${reason}`
+  const example = `${entry.origin.slice(0, exampleLengthMax / 2)}${entry.origin.length > exampleLengthMax / 2 ? '…' : ''}: ${reason}`
   if (cause === 'hidden') tallies.hiddenCount++
   else addTo((tallies.causes[cause] ??= { count: 0, examples: [] }), example)
   if (cause === 'unreadable' || cause === 'too-large') addTo(tallies.failed, example)

@@ -21,7 +21,7 @@ import {
   readItem,
   verdictOfError,
 } from './entry-judge.js'
-import { isUncopied, leftBehind, type Verdict } from './left-behind.js'
+import { isUncopied, leftBehind, type LeftBehindCause, type Verdict } from './left-behind.js'
 import { addTo, countEntry, noTallies, type Tallies, type Tally } from './origin-progress.js'
 import { fetchMsOf } from './origins.js'
 import { codesOfRefusal, metadataOfItem, oversizeOf } from './store-fetched.js'
@@ -38,7 +38,9 @@ export interface SurveyOptions {
   readonly setting: BucketOrigin
   /** For an origin that is not set yet. */
   readonly planned?: Pick<OriginAddress, 'key'>
-  readonly replacesConflicts?: boolean
+  /** The origin's version is stored for conflicts with these causes. */
+  readonly replaces?: readonly LeftBehindCause[]
+  readonly onReplaced?: ((name: string) => void) | undefined
   /** The survey waits for it. */
   readonly onEntries: (entries: readonly SurveyedEntry[]) => Promise<void>
   readonly signal: AbortSignal
@@ -172,10 +174,10 @@ class Surveyor {
     if (entry.kind !== 'item' || verdict.state !== 'left-behind') return verdict
     try {
       if (isUncopied(verdict)) return (await this.#findObstacle(entry)) ?? verdict
-      if (verdict.cause !== 'conflict' || this.#options.replacesConflicts !== true) return verdict
+      if (this.#options.replaces?.includes(verdict.cause) !== true) return verdict
       return await this.#replace(entry, storedEtag)
     } catch (error) {
-      if (verdict.cause === 'conflict') this.#survey.unreplacedCount++
+      if (!isUncopied(verdict)) this.#survey.unreplacedCount++
       return codesOfRefusal.has(codeOf(error))
         ? leftBehind('not-accepted', messageOf(error))
         : verdictOfError(error)
@@ -224,6 +226,7 @@ class Surveyor {
       return verdict
     }
     this.#survey.replacedCount++
+    this.#options.onReplaced?.(item.name)
     return { state: 'copied' }
   }
 }
