@@ -61,6 +61,6 @@ export class Progress implements Disposable {
   }
 
   #redraw(): void {
-    this.#bar?.update(this.#total ?? 0, this.#value)
+    this.#bar?.update(this.#total ? Math.max(this.#total, this.#value) : 0, this.#value)
   }
 }

@@ -29,6 +29,7 @@ import { HttpNodeClient, queryStoreFeatures } from '@backpack/store-client'
 import * as z from 'zod'
 import { clusterSecretOf, coreShape } from '../cluster-options.js'
 import { editShape, printReport, withConfirmation } from '../run-edit.js'
+import { isUnsigned } from '../transfer/bucket-photos.js'
 import { checkOrigin, hasSourceOptions, originShape } from '../transfer/check-origin.js'
 import {
   compareOrigin,
@@ -96,11 +97,12 @@ async function set({ server, args, options }: Run, source: string): Promise<void
   const { signal } = options
   const snapshot = await readCluster(tree)
   const { key, ...address } = await checkOrigin({ ...args, source }, snapshot, signal)
-  await using client = new HttpNodeClient({ clusterSecret: await clusterSecretOf(args) })
+  const clusterSecret = await clusterSecretOf(args)
+  await using client = new HttpNodeClient({ clusterSecret })
   const storeFeatures = await queryStoreFeatures(client, snapshot.servers.values())
   const bucket = snapshot.buckets.get(name)
   const isFirst = bucket !== undefined && bucket.origin === undefined
-  const notes = isFirst ? await warnOfObjects(server, bucket) : []
+  const notes = isFirst ? await warnOfObjects(server, bucket, clusterSecret !== undefined) : []
   const origin = {
     ...address,
     bytesPerSecond: args.rate ?? defaultOriginBytesPerSecond,
@@ -121,13 +123,21 @@ async function set({ server, args, options }: Run, source: string): Promise<void
   printReport(withComparison(report, comparison), args)
 }
 
-async function warnOfObjects(server: Server, { name }: NamedBucket): Promise<string[]> {
+async function warnOfObjects(server: Server, { name }: NamedBucket, hasSecret: boolean): Promise<string[]> {
   const risk =
     'They hide the files of the same name in the origin, and stay even if the origin no longer has them. `status` reports those that differ as conflicts'
   try {
     const { photos } = await (await server.core()).bucket(name).list({ limit: 1 })
     return photos.length === 0 ? [] : [`Bucket ${name} already has objects. ${risk}`]
-  } catch {
+  } catch (error) {
+    if (hasSecret && isUnsigned(error))
+      throw new CliError(
+        'The stores have rejected this command, so the beginning of the move cannot be dated.',
+        {
+          advice: 'Nothing was changed. Check the clock of this machine, and the cluster secret.',
+          cause: error,
+        },
+      )
     return [`Bucket ${name} could not be listed, and may already have objects. ${risk}`]
   }
 }
@@ -194,7 +204,10 @@ async function requireFinished(
   // A comparison could take hours, only to find what is known.
   if (unfinished !== undefined && unfinished.phase !== 'verifying')
     throw refusal(
-      [...describeOrigin(unfinished), 'Wait until the copy has finished'].map((line) => `${showName(line)}.`),
+      [
+        ...describeOrigin(unfinished),
+        'Wait until the copy has finished. It advances only while the server runs',
+      ].map((line) => `${showName(line)}.`),
     )
   const report = await compareOrigin(server, { ...args, setting, signal })
   if (report.leftBehind.length === 0 && report.problem === undefined) return report

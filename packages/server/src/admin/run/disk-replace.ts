@@ -101,15 +101,12 @@ async function replaceFailed(
   const isLost = survivors.length === 0
   const revivals = [...snapshot.buckets.values()]
     .filter(
-      ({ origin, shards }) =>
-        isLost &&
-        origin !== undefined &&
-        origin.copiedAtMs === undefined &&
-        shards.some(({ id }) => id === shard.id),
+      ({ origin, shards }) => isLost && origin !== undefined && shards.some(({ id }) => id === shard.id),
     )
-    .map(
-      ({ name }) =>
-        `Bucket ${name} is moving in, so it can serve deleted and overwritten photos from its origin until it is rewound. Keep clients away until then, for example by starting the server with another --port`,
+    .map(({ name, origin }) =>
+      origin?.copiedAtMs !== undefined
+        ? `Keep the origin of bucket ${name}. After the rewind, repeat the command that has set it, to copy the photos that no backup has`
+        : `Bucket ${name} is moving in, so it can serve deleted and overwritten photos from its origin until it is rewound. Keep clients away until then, for example by starting the server with another --port`,
     )
   if (isLost && !args.force)
     throw new CliError(

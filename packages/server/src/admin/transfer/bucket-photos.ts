@@ -178,7 +178,7 @@ export class BucketPhotos implements PhotoService, BlobTarget {
   }
 }
 
-function isUnsigned(error: unknown): boolean {
+export function isUnsigned(error: unknown): boolean {
   return error instanceof Error && (detailOf(error, 'status') === 403 || isUnsigned(error.cause))
 }
 

@@ -73,9 +73,9 @@ async function addressOf(
   args: OriginArguments,
   signal: AbortSignal,
 ): Promise<OriginAddress> {
-  const unusable = (error: unknown) =>
+  const unusable = (error: unknown, advice = '') =>
     new CliError(`${showName(source)} cannot be an origin. ${messageOf(error)}`, {
-      advice: 'Nothing was changed.',
+      advice: `Nothing was changed.${advice}`,
       cause: error,
     })
   if (!isRemote(source)) {
@@ -103,7 +103,12 @@ async function addressOf(
     await origin.requireAvailable(anySignal([signal, AbortSignal.timeout(responseMs)]))
     return checked
   } catch (error) {
-    throw unusable(error)
+    throw unusable(
+      error,
+      key === undefined
+        ? ' If it needs a key, set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, also when you repeat the command.'
+        : '',
+    )
   } finally {
     await origin.close()
   }

@@ -1,5 +1,5 @@
 // The forms of `bucket origin` that read the whole origin, and what they print.
-import { type BucketOrigin, programFor } from '@backpack/cluster-model'
+import { type BucketOrigin, type ClusterSnapshot, programFor } from '@backpack/cluster-model'
 import {
   CliError,
   countOf,
@@ -26,7 +26,8 @@ import {
   type SurveyOptions,
   unlistedCaveat,
 } from '@backpack/coordinator/core'
-import { messageOf } from '@backpack/protocol'
+import { codeOf, messageOf } from '@backpack/protocol'
+import { statSync } from 'node:fs'
 import type { Server } from '../with-server.js'
 
 interface ComparisonRequest extends Omit<SurveyOptions, 'onEntries'> {
@@ -86,10 +87,13 @@ export async function compareOrigin(server: Server, request: ComparisonRequest):
   }
   const survey = await bucket.surveyOrigin({ ...request, onEntries }).catch((error: unknown) => {
     signal.throwIfAborted()
+    const isOfBucket = (codeOf(error) ?? 'ORIGIN_AWAY') !== 'ORIGIN_AWAY'
     throw new CliError(
       showName(`${setting.source} could not be compared with the bucket. ${messageOf(error)}`),
       {
-        advice: `This machine must be able to read the origin and every shard.${isPlanned ? '' : ` If you have removed files from the origin, ${repetitionOf(move)}. If it is gone for good, --off --force removes it without a comparison.`}`,
+        advice: isOfBucket
+          ? 'Keep the origin. `backpack status` shows what is wrong with the bucket.'
+          : `This machine must be able to read the origin.${isPlanned ? '' : ` If you have removed files from it, ${repetitionOf(move)}. If the origin is gone for good, --off --force removes it without a comparison.`}`,
         cause: error,
       },
     )
@@ -133,8 +137,18 @@ export async function compareOrigin(server: Server, request: ComparisonRequest):
     expectedMs: expectedCopyMs({ ...setting, entries, count: uncopiedCount, sizeBytes: uncopiedBytes }),
     leftBehind: leftBehindOf(move, survey.causes).filter(({ cause }) => !isPlanned || cause !== 'not-copied'),
     problem,
-    warnings: warningsOf(setting, survey),
+    warnings: [
+      ...warningsOf(setting, survey),
+      ...(uncopiedCount > 0 && setting.endpoint === undefined ? warnOfUser(core.snapshot()) : []),
+    ],
   }
+}
+
+function warnOfUser({ dataDirectory }: ClusterSnapshot): string[] {
+  if (dataDirectory === undefined || statSync(dataDirectory).uid === (process.geteuid?.() ?? 0)) return []
+  return [
+    `The server runs as another user, who may be unable to read some files. To find those, run this as the owner of ${showName(dataDirectory)}`,
+  ]
 }
 
 function warningsOf(setting: BucketOrigin, { unlisted: { count, examples } }: Survey): string[] {

@@ -9,7 +9,7 @@ export async function followRemedies(move: Move, refusal: string, listed: readon
   const commands = [...refusal.matchAll(/`backpack ([^`]+)`/g)].map(([, command]) => command!)
   for (const [at, command] of commands.entries()) {
     // The next round runs `status`, `--list` and `--off`.
-    if (commands.includes(command, at + 1) || /^status|--(off|force|list)\b/.test(command)) continue
+    if (commands.includes(command, at + 1) || /^status|--(off|list)\b/.test(command)) continue
     const words = command.match(/(?:'[^']*'|[^\s'])+/g)!.map((word) => word.replaceAll("'", ''))
     expect((await move.server.attempt(...words)).code, `The usage of: ${command}`).not.toBe(2)
   }

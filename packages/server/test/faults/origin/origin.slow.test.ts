@@ -8,6 +8,7 @@ import {
   chmodSync,
   copyFileSync,
   mkdirSync,
+  readdirSync,
   readFileSync,
   renameSync,
   rmSync,
@@ -179,10 +180,10 @@ test('--off refuses after a trial import and late changes, until the remedies ar
   for (const name of ['emptied', 'deleted']) await send(name, { method: 'DELETE' })
   rewrite('stale')
   utimesSync(join(old, 'replaced'), 4e9, 4e9)
-  const set = await runHosted('backpack', ['bucket', 'origin', 'photos', old, '--file', directory], {
-    clockAheadMs: 120_000,
-  })
-  expect(set.stderr).toContain('already has objects')
+  const set = (clockAheadMs: number) =>
+    runHosted('backpack', ['bucket', 'origin', 'photos', old, '--file', directory], { clockAheadMs })
+  expect((await set(-600_000)).stderr).toContain('Check the clock')
+  expect((await set(120_000)).stderr).toContain('already has objects')
   await send('deleted', { method: 'DELETE' })
   await send('replaced', { method: 'PUT', body: 'own' })
   await expect.poll(status).toMatch(/has left \d files behind/)
@@ -230,6 +231,25 @@ test('--off refuses after a trial import and late changes, until the remedies ar
     'old',
     'new',
   ])
+})
+
+test('--off refuses while a copy is known to be damaged, and the origin replaces it', async () => {
+  const { old, directory, run, read, status } = await site({ ant: 'an ant', cat: 'the only good cat' })
+  await run('bucket', 'origin', 'photos', old)
+  await expect.poll(status).toContain('and verified')
+  const files = readdirSync(directory, { recursive: true, encoding: 'utf8' })
+  const volume = join(directory, files.find((path) => /volumes.*\.volume$/.test(path))!)
+  writeFileSync(volume, readFileSync(volume, 'latin1').replace('good', 'evil'), {
+    encoding: 'latin1',
+    flag: 'r+',
+  })
+  expect(await read('cat')).toBe(503)
+  expect((await run('bucket', 'origin', 'photos', '--off')).stderr).toContain(
+    'cat: Its copy in the bucket is damaged',
+  )
+  for (const option of ['--replace-conflicts', '--off'])
+    expect(await run('bucket', 'origin', 'photos', option)).toMatchObject({ code: 0 })
+  expect(await read('cat')).toBe('the only good cat')
 })
 
 test('the log names an object whose metadata cannot be stored', async () => {

@@ -14,11 +14,15 @@ export function mayOmitObjects({ endpoint }: BucketOrigin): boolean {
   return endpoint !== undefined && !/\.amazonaws\.com\/?$/.test(endpoint)
 }
 
+/** The nearest folders of a name, without their last slash. */
+export function foldersOf(name: string): string[] {
+  return [...name.matchAll(/(?<=.)\/(?=.)/gs)].slice(-parentsMax).map(({ index }) => name.slice(0, index))
+}
+
 /** Whether the bucket has or had an object that is named like one of the folders of this name. */
 export async function isBelowObject(scope: BucketScope, name: string): Promise<boolean> {
-  const ends = [...name.matchAll(/(?<=.)\//gs)].slice(-parentsMax)
   const lookups = await Promise.all(
-    ends.map(({ index }) => findName(scope, storedNameOf(scope, name.slice(0, index)))),
+    foldersOf(name).map((folder) => findName(scope, storedNameOf(scope, folder))),
   )
   return lookups.some(({ newest }) => newest !== undefined)
 }

@@ -7,6 +7,7 @@ import { anySignal, type Throttle, within } from '@backpack/system'
 import type { Origin, SourceEntry, SourceItem, SourceRejection } from '@backpack/transfer'
 import { findName, liveIn } from '../../consistency/find-name.js'
 import { fetchedVersionOf } from '../../origin-reader.js'
+import type { DamageCheck } from '../find-damage.js'
 import { type BucketWriteScope, storedNameOf } from '../objects/bucket-scope.js'
 import type { ListedPhoto } from '../objects/bucket.js'
 import { listPhotos } from '../objects/list-names.js'
@@ -29,6 +30,7 @@ export interface Comparison {
   readonly signal: AbortSignal
   /** Limits what is read from the origin. */
   readonly bytes?: Throttle
+  readonly isDamaged?: DamageCheck
 }
 
 /** `storedEtag` identifies the bucket's object in a conflict. */
@@ -84,18 +86,24 @@ export class EntryJudge {
 
   async #judgeItem(item: SourceItem): Promise<Judgement> {
     if ((item.expiresAtMs ?? Infinity) <= Date.now()) return { state: 'superseded' }
-    if (this.#isUnchanged(item, this.#page?.photos.get(item.name))) return { state: 'copied' }
+    const listed = this.#page?.photos.get(item.name)
+    if (listed !== undefined && this.#isUnchanged(item, listed)) return this.#judgeCopy(listed)
     const write = await this.#lastWriteOf(item.name)
     if (write === undefined) return leftBehind('not-copied', 'The bucket does not have it')
     const { photo } = write
-    if (this.#isUnchanged(item, photo)) return { state: 'copied' }
+    if (photo !== undefined && this.#isUnchanged(item, photo)) return this.#judgeCopy(photo)
     if (this.#supersedes(write, item)) return { state: 'superseded' }
     if (photo?.sizeBytes === item.sizeBytes) {
       await this.#comparison.bytes?.take(item.sizeBytes, this.#comparison.signal)
       const checksum = await readItem(this.#comparison, item, (found) => checksumOfBytes(found.open()))
-      if (checksum === photo.checksum) return { state: 'copied' }
+      if (checksum === photo.checksum) return this.#judgeCopy(photo)
     }
     return { ...this.#conflictOf(write, item), storedEtag: photo?.etag }
+  }
+
+  async #judgeCopy({ name, etag }: ListedPhoto): Promise<Judgement> {
+    if ((await this.#comparison.isDamaged?.(name, undefined)) !== true) return { state: 'copied' }
+    return { ...leftBehind('conflict', 'Its copy in the bucket is damaged'), storedEtag: etag }
   }
 
   async #lastWriteOf(name: string): Promise<Write | undefined> {
@@ -107,8 +115,8 @@ export class EntryJudge {
   }
 
   /** Whether the photo is a copy of the item, as far as that shows without reading the item. */
-  #isUnchanged(item: SourceItem, photo: ListedPhoto | undefined): boolean {
-    if (photo?.sizeBytes !== item.sizeBytes) return false
+  #isUnchanged(item: SourceItem, photo: ListedPhoto): boolean {
+    if (photo.sizeBytes !== item.sizeBytes) return false
     const { setting } = this.#comparison
     const { etag, modifiedAtMs: storedMs } = photo.attributes ?? {}
     if (etag !== undefined && item.etag !== undefined && withQuotes(etag) === withQuotes(item.etag))

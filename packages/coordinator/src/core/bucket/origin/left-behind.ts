@@ -43,7 +43,7 @@ export interface Move {
 
 const titles: Record<LeftBehindCause, string> = {
   'not-copied': 'Not copied yet',
-  conflict: 'Conflicts with an older version in the bucket',
+  conflict: 'Outdated or damaged in the bucket',
   'bucket-newer': 'Conflicts with a newer version or deletion from before the move',
   'not-accepted': 'Not accepted by the bucket',
   'invalid-name': 'Names that cannot be used',
@@ -93,14 +93,14 @@ export function remediesOf(move: Move): Record<LeftBehindCause, string> {
   const repeat = repetitionOf(move)
   const orMoveOut = `or move them out of the origin. Then ${repeat}`
   const resolve = (options: string) =>
-    `Where the bucket is right, upload or delete the object again, or move the file out of the origin. To take the origin's version of all others, run \`${program} bucket origin ${bucket} ${options}\`${isDryRun === true ? ' after the switch' : ''}`
+    `Where the bucket is right, upload or delete the object again, or move the file out of the origin and set the origin again. To take the origin's version of all others, run \`${program} bucket origin ${bucket} ${options}\`${isDryRun === true ? ' after the switch' : ''}`
   return {
     'not-copied':
       origin.copiedAtMs === undefined
         ? 'Wait until the copy has finished'
-        : `Stop whatever still writes to the origin. Then ${repeat}`,
+        : `Stop whatever still writes to the origin. If a shard was lost, first restore it from a backup, which has its deletions. Then ${repeat}`,
     conflict: resolve('--replace-conflicts'),
-    'bucket-newer': `If these changes were real and no trial, keep them: end the move with --force when nothing else is left behind. ${resolve('--replace-conflicts --force')}`,
+    'bucket-newer': `If these changes were real and no trial, keep them with \`${program} bucket origin ${bucket} --off --force\` when nothing else is left behind. ${resolve('--replace-conflicts --force')}`,
     'not-accepted': `Let the bucket take them with \`${program} bucket accept ${bucket} --anything\`, ${orMoveOut}`,
     'invalid-name': `Rename them, ${orMoveOut}`,
     'too-large': `Upload them with an S3 client, ${orMoveOut}`,
@@ -110,7 +110,7 @@ export function remediesOf(move: Move): Record<LeftBehindCause, string> {
     'name-encoding':
       origin.options?.nameEncoding !== undefined
         ? `Rename them, ${orMoveOut}`
-        : `Rename them, or give the encoding in which their names are right. For Latin-1, ${repetitionOf(move, '--name-encoding latin1')}`,
+        : `Rename them, or give the encoding in which their names are right. Either way, their URLs change to UTF-8. For Latin-1, ${repetitionOf(move, '--name-encoding latin1')}`,
     'name-clash': `Rename them, ${orMoveOut}`,
     layout: `Upload those that you need, and move them out of the origin. Then ${repeat}`,
     unreadable: `Make them readable for the server, ${orMoveOut}`,

@@ -139,6 +139,9 @@ export function describeOrigin(report: OriginReport): string[] {
   return [
     isCopied ? result : `Bucket ${bucket} is moving in from ${source}: ${states[phase]}`,
     ...(problem === undefined || isCopied ? [] : [`The copy is waiting. ${problem}`]),
+    ...(isCopied && leftCount === 0
+      ? ['Keep the origin until `bucket origin --off` has compared it once more']
+      : []),
     ...leftBehind.flatMap(describeLeftBehind),
     ...(hiddenCount === 0 ? [] : [`Hidden or system files, which stay out: ${formatCount(hiddenCount)}`]),
     ...(caveat === undefined ? [] : [caveat]),

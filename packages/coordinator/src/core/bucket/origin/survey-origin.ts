@@ -9,6 +9,7 @@ import pMap, { pMapIterable } from 'p-map'
 import { bucketOf } from '../../consistency/current-bucket.js'
 import { measurementsOf } from '../../placement/choose-shard.js'
 import { needleBytes, roomOf } from '../../placement/exclude-shard.js'
+import { damageCheck } from '../find-damage.js'
 import { admitImage, checkAnnounced } from '../objects/admit-image.js'
 import { type BucketWriteScope, prefixOf } from '../objects/bucket-scope.js'
 import type { Bucket, InternalOptions, PhotoBody } from '../objects/bucket.js'
@@ -25,9 +26,10 @@ import { isUncopied, leftBehind, type LeftBehindCause, type Verdict } from './le
 import { addTo, countEntry, noTallies, type Tallies, type Tally } from './origin-progress.js'
 import { fetchMsOf } from './origins.js'
 import { codesOfRefusal, metadataOfItem, oversizeOf } from './store-fetched.js'
-import { mayOmitObjects, parentFinder } from '../objects/unlisted-objects.js'
+import { foldersOf, mayOmitObjects, parentFinder } from '../objects/unlisted-objects.js'
 
 const concurrency = 16
+const absentMax = 100_000
 /** Each inspection holds a whole image in memory, and waits for a worker. */
 const inspectionsMax = 2
 
@@ -75,7 +77,8 @@ export async function surveyOrigin(
   const signal = anySignal([options.signal])
   setMaxListeners(0, signal)
   try {
-    return await new Surveyor({ scope, setting, origin, signal }, writer, options).run()
+    const isDamaged = await damageCheck(scope, { prefix: undefined, readsAll: false })
+    return await new Surveyor({ scope, setting, origin, signal, isDamaged }, writer, options).run()
   } finally {
     await origin.close()
   }
@@ -86,6 +89,8 @@ class Surveyor {
   readonly #writer: Writer
   readonly #options: SurveyOptions
   readonly #judge: EntryJudge
+  /** Objects of the origin that the bucket may lack, and that can hide others too. */
+  readonly #absent = new Set<string>()
   readonly #survey: Survey = {
     ...noTallies(),
     copiedCount: 0,
@@ -126,12 +131,13 @@ class Surveyor {
     const { scope, origin, signal } = this.#comparison
     const prefix = prefixOf(scope, 'photo')
     const parentOf = parentFinder()
+    const absent = this.#absent
     async function* nestedNames() {
-      for await (const { name } of walkNames(scope, { prefix })) {
+      for await (const line of walkNames(scope, { prefix })) {
         signal.throwIfAborted()
-        const parent = parentOf(name)
-        if (parent !== undefined)
-          yield { name: name.slice(prefix.length), parent: parent.slice(prefix.length) }
+        const name = line.name.slice(prefix.length)
+        const parent = parentOf(name) ?? foldersOf(name).find((folder) => absent.has(folder))
+        if (parent !== undefined) yield { name, parent }
       }
     }
     const examine = async ({ name, parent }: { name: string; parent: string }) => {
@@ -161,6 +167,13 @@ class Surveyor {
       countEntry(survey, entry, verdict)
       if (verdict.state === 'copied') survey.copiedCount++
       if (verdict.state === 'superseded') survey.supersededCount++
+      if (
+        verdict.state !== 'copied' &&
+        entry.kind === 'item' &&
+        !isUncopied(verdict) &&
+        this.#absent.size < absentMax
+      )
+        this.#absent.add(entry.name)
       if (entry.kind !== 'item' || !isUncopied(verdict)) continue
       survey.uncopiedBytes += entry.sizeBytes
       survey.neededBytes += entry.sizeBytes + needleBytes + 2 * Buffer.byteLength(entry.name)

@@ -22,7 +22,7 @@ import { listPrefix, type PartList, parsePartList } from '../../bucket/objects/p
 import { type PartsPointer, photoOf } from '../../bucket/objects/photo-of.js'
 import { removeOlderCopies } from '../../bucket/objects/remove-replaced.js'
 import { uploadToBucket } from '../../bucket/objects/upload-to-bucket.js'
-import { isReadable } from './find-damage.js'
+import { isReadable } from '../../bucket/find-damage.js'
 import { requireUnchanged, type Restoration, writeEarlier } from './restore-object.js'
 import type { SourceBlob, SourceUpload } from './rewind-source.js'
 

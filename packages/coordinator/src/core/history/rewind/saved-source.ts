@@ -18,7 +18,7 @@ import { walkNames } from '../../bucket/objects/list-names.js'
 import { type BlobFacts, photoOf, pointerIn } from '../../bucket/objects/photo-of.js'
 import type { RewindOptions } from '../../bucket/objects/rewind-types.js'
 import { isSame } from './decide-object.js'
-import { type DamageCheck, damageCheck } from './find-damage.js'
+import { type DamageCheck, damageCheck } from '../../bucket/find-damage.js'
 import {
   type Change,
   type CurrentVersion,

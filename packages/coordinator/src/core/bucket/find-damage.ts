@@ -1,16 +1,16 @@
-// Finds the objects that are listed, but cannot be read, so that a rewind from a backup can repair them. Reading everything may take days,
+// Finds the objects that are listed, but cannot be read, so that a backup or an origin can replace them. Reading everything may take days,
 // so it reads only what a store has reported as damaged, unless it is told otherwise. Missing parts show without a read.
 import { codeOf, detailOf } from '@backpack/protocol'
 import { Sequence } from '@backpack/system'
 import { Readable } from 'node:stream'
 import { finished } from 'node:stream/promises'
 import * as z from 'zod'
-import { bucketOf } from '../../consistency/current-bucket.js'
-import { isWhole } from '../../bucket/multipart/verify-parts.js'
-import { type BucketWriteScope, folderOfUpload, storedNameOf } from '../../bucket/objects/bucket-scope.js'
-import type { PhotoBody } from '../../bucket/objects/bucket.js'
-import type { PartsPointer } from '../../bucket/objects/photo-of.js'
-import { getPhoto } from '../../bucket/objects/read-photo.js'
+import { bucketOf } from '../consistency/current-bucket.js'
+import { isWhole } from './multipart/verify-parts.js'
+import { type BucketWriteScope, folderOfUpload, storedNameOf } from './objects/bucket-scope.js'
+import type { PhotoBody } from './objects/bucket.js'
+import type { PartsPointer } from './objects/photo-of.js'
+import { getPhoto } from './objects/read-photo.js'
 
 const readsAtOnce = 8
 const readTriesMax = 3
