@@ -38,7 +38,10 @@ export async function runTask(
   if (successors !== undefined)
     return dropReplaced(context, { task, target: place.target, successors }, signal)
   const result = await copyBlob(context, { task, place, isHint }, signal)
-  if (result.outcome !== 'failed' || !isHint || !(await isGivenUp(context, task))) return result
+  if (result.outcome !== 'failed' || !isHint) return result
+  const write = await judgeWrite(context, { task, place, attemptsMax: result.attemptsMax })
+  if (write === 'wanted') return result
+  if (write === 'undecided') return failed(result.reason, Number.POSITIVE_INFINITY)
   context.log.warn(
     { path, to: task.to, shard: task.shard },
     'a task is closed: the copy with its write was given up',
@@ -48,19 +51,31 @@ export async function runTask(
 
 /**
  * Whether the owner has removed or replaced the only copy with the write. A parked task would keep its alarm raised, and every later backup
- * uncertain.
+ * uncertain. A removal changes the shard, the servers and the record one after the other. Meanwhile the answer is 'undecided', and the
+ * task must not be parked, because nothing would try it again.
  */
-async function isGivenUp({ model }: CopyContext, { from, to, version }: Task): Promise<boolean> {
+async function judgeWrite(
+  { model }: CopyContext,
+  { task, place, attemptsMax }: { task: Task; place: TaskPlace; attemptsMax: number },
+): Promise<'given-up' | 'undecided' | 'wanted'> {
+  const { from, to, version } = task
   const { snapshot } = model
-  if (!keepsCopyRecord(snapshot) || snapshot.problems.length > 0) return false
-  const stores = (await model.copyRecord())?.stores ?? {}
+  if (!keepsCopyRecord(snapshot)) return 'wanted'
+  const stores = (await model.copyRecord())?.stores
+  if (
+    stores === undefined ||
+    Object.values(stores).some(({ shard, isUnmerged }) => shard === place.shard.id && isUnmerged)
+  )
+    return 'undecided'
   const target = stores[to]
-  if (target?.state !== 'current') return false
-  if (Object.values(stores).some(({ shard, isUnmerged }) => shard === target.shard && isUnmerged))
-    return false
-  // A new disk or machine can have the id of the one that it replaces.
-  const wasRemoved = from.length > 0 && !from.some((id) => snapshot.servers.has(id))
-  return wasRemoved || (target.isPromoted === true && version !== undefined)
+  const hasLeft = from.length > 0 && !place.shard.nodes.some(({ id }) => from.includes(id))
+  const wasRemoved = hasLeft && !from.some((id) => snapshot.servers.has(id))
+  // A new disk or machine can have the id of the one that it replaces. But a task without a limit waits for a store that may have the write.
+  const wasReplaced = target?.isPromoted === true && version !== undefined && Number.isFinite(attemptsMax)
+  if (target?.state === 'current' && snapshot.problems.length === 0 && (wasRemoved || wasReplaced))
+    return 'given-up'
+  // A task that was queued by hand has no shard, and its source may never have been in this one.
+  return hasLeft && task.shard !== undefined ? 'undecided' : 'wanted'
 }
 
 /** The request target for the task's name, in the only spelling that cannot mean one of the stores' own routes. */
