@@ -87,6 +87,15 @@ export { historyPageBytesMax, historyTargets } from './history/store-history.js'
 export { StoredVariants } from './operations/stored-variants.js'
 export { queryNamespaces, queryStoreFeatures, type StoredNamespaces } from './operations/survey-stores.js'
 export type { DirectCall, DirectStore, DirectStores } from './transports/direct-transport.js'
-export { loadProxy, type OpenProxied } from './transports/load-proxy.js'
+export {
+  loadProxy,
+  type OpenProxied,
+  proxyRule,
+  proxyUrlOf,
+  proxyVariableFor,
+} from './transports/load-proxy.js'
+export { sendWebhook, webhookMsMax, type WebhookRequest } from './webhooks/send-webhook.js'
+export { WebhookConnections } from './webhooks/webhook-connections.js'
+export { retryAfterMsOf, WebhookError } from './webhooks/webhook-error.js'
 export { type DiskVerdict, type DiskWatch, isDiskSlow, isOutrun } from './dispatch/disk-watch.js'
 export { noteStoreClock } from './dispatch/store-clocks.js'

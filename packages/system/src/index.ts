@@ -83,9 +83,5 @@ export {
 } from './waiting.js'
 export {
   isWebhookUrl,
-  sendWebhook,
-  WebhookConnections,
-  WebhookError,
-  type WebhookRequest,
   webhookUrlRule,
-} from './webhook.js'
+} from './webhook-url.js'

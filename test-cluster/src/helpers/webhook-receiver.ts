@@ -15,6 +15,8 @@ export async function webhookReceiver() {
   const received = {
     /** The response to the next requests. */
     status: 200 as number | 'hang',
+    response: '',
+    bodyLengthMax: Infinity,
     requests: 0,
     /** These two have only what was accepted. */
     alerts: [] as ReceivedAlert[],
@@ -26,10 +28,11 @@ export async function webhookReceiver() {
     if (status === 'hang') return
     text(request).then(
       (body) => {
+        if (body.length > received.bodyLengthMax) return void response.writeHead(413).end()
         if (status === 200 && request.method === 'POST')
           received.alerts.push(JSON.parse(body) as ReceivedAlert)
         if (status === 200 && request.method === 'GET') received.heartbeats++
-        response.writeHead(status).end()
+        response.writeHead(status).end(received.response)
       },
       () => undefined,
     )

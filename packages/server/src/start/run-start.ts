@@ -28,7 +28,8 @@ import {
   workersArgument,
 } from '@backpack/command-line'
 import { bucketNameRule, describeRetention, isBucketName, Secret } from '@backpack/protocol'
-import { anySignal, sendWebhook, within } from '@backpack/system'
+import { sendWebhook } from '@backpack/store-client'
+import { anySignal, within } from '@backpack/system'
 import { allowListWarning, describeCopies, describeSetupCode, layoutOf } from '@backpack/coordinator/internal'
 import { type Core, stopAlertBodyOf } from '@backpack/coordinator/core'
 import { hostname } from 'node:os'

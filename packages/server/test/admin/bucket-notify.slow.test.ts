@@ -245,3 +245,44 @@ test('a receiver that never responds delays no upload, and workers queue events 
   expect((await status()).events[0].waiting).toBe(40)
   expect(receiver.attempts).toBeGreaterThan(0)
 })
+
+test('each format encodes keys in its own way, and only a URL replaces the settings', async () => {
+  const { run, send, put, receiver } = await site()
+  const notify = (...words: string[]) => run('bucket', 'notify', 'photos', ...words)
+  expect(await notify('--new-secret')).toMatchObject({ code: 1 })
+  await receiver.subscribe(run)
+  const headers = { 'x-amz-meta-a': Buffer.from('Zoë').toString('latin1'), 'x-amz-meta-b': 'Zoë' }
+  await send('PUT', 'u/7/a%20b', { body: 'a', headers })
+  await receiver.subscribe(run, '--format', 'minio')
+  const { secret } = JSON.parse((await notify('--new-secret', '--json')).stdout) as { secret: string }
+  expect(secret).not.toBe(receiver.secret)
+  receiver.secret = secret
+  await put('u/8')
+  await expect.poll(() => receiver.changes).toEqual(['Put u/7/a+b', 'Put u%2F8'])
+  expect(receiver.records[0]!.s3.object.userMetadata).toMatchObject({
+    'X-Amz-Meta-A': 'Zoë',
+    'X-Amz-Meta-B': 'Zoë',
+  })
+  expect(Object.keys(receiver.records[0]!.responseElements)).toEqual(['x-amz-request-id', 'x-amz-id-2'])
+  expect((await run('bucket', 'show', 'photos')).stdout).toContain('minio')
+
+  const { stdout, stderr } = await notify(receiver.url, '--prefix', '/uploads/', '--suffix', '*.jpg')
+  expect(stdout).toContain('The format changed from "minio" to "s3"')
+  expect(stderr).toMatch(/neither a pattern.*neither with a slash/s)
+  for (const response of [
+    await send('GET', '?events=s3:ObjectCreated:*&prefix='),
+    await send('PUT', '?notification'),
+  ])
+    expect([response.status, await response.text()]).toEqual([501, expect.stringContaining('bucket notify')])
+})
+
+test('a receiver gets no request before its Retry-After has passed', async () => {
+  const { run, put, receiver } = await site()
+  await receiver.subscribe(run)
+  const timesMs: number[] = []
+  receiver.headers = { 'retry-after': '4' }
+  receiver.statusOf = () => (timesMs.push(performance.now()) === 1 ? 429 : 204)
+  await put('cat')
+  await expect.poll(() => receiver.changes).toEqual(['Put cat'])
+  expect(timesMs[1]! - timesMs[0]!).toBeGreaterThan(4_000)
+})

@@ -15,14 +15,18 @@ export class EventReceiver {
   secret = ''
   url = ''
   attempts = 0
+  headers: Record<string, string> = { location: '/elsewhere' }
+  /** Runs before each response. */
+  work: () => Promise<unknown> = () => Promise.resolve()
   /** The status of the response. Undefined: there is none. */
   statusOf: (body: string) => number | undefined = () => 204
 
   static async start(): Promise<EventReceiver> {
     const receiver = new EventReceiver()
     const server = createServer((request, response) => {
-      const respond = (body: string) => {
+      const respond = async (body: string) => {
         receiver.attempts++
+        await receiver.work()
         const {
           'webhook-id': id,
           'webhook-timestamp': time,
@@ -32,7 +36,7 @@ export class EventReceiver {
         const expected = createHmac('sha256', key).update([id, time, body].join('.')).digest('base64')
         const status = signature === `v1,${expected}` ? receiver.statusOf(body) : 401
         if (status === 204) receiver.messages.push(JSON.parse(body) as ChangeMessage)
-        if (status !== undefined) response.writeHead(status, { location: '/elsewhere' }).end()
+        if (status !== undefined) response.writeHead(status, receiver.headers).end()
       }
       text(request).then(respond, () => undefined)
     })

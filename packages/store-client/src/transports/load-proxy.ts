@@ -4,6 +4,23 @@ import type { Dispatcher, Pool } from 'undici'
 /** Opens what takes the place of a pool. */
 export type OpenProxied = (options: Pool.Options, connectMs: number) => Dispatcher
 
+export const proxyRule = 'a URL such as http://proxy.example.com:3128'
+
+export function proxyVariableFor({ protocol }: URL): string | undefined {
+  const name = protocol === 'https:' ? 'https_proxy' : 'http_proxy'
+  return [name, name.toUpperCase()].find((each) => process.env[each]?.trim())
+}
+
+/** Undefined if the value of the variable is malformed. */
+export function proxyUrlOf(variable: string): URL | undefined {
+  const value = process.env[variable]?.trim() ?? ''
+  const text = value.includes('://') ? value : `http://${value}`
+  const url = /^https?:/i.test(text) && URL.canParse(text) ? new URL(text) : undefined
+  return url?.pathname === '/' && url.search + url.hash === '' && !/%(?![\da-f]{2})/i.test(text)
+    ? url
+    : undefined
+}
+
 /** Hosts in NO_PROXY are still reached directly. It is asynchronous because all of undici takes a tenth of a second to load. */
 export async function loadProxy({ href }: URL): Promise<OpenProxied> {
   const undici = await import('undici')

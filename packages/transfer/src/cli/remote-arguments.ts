@@ -1,7 +1,7 @@
 // Reads the address and the credentials of a remote service from the arguments and the environment of a command.
 import { CliError, printNote, readSecretOf, urlArgument, usageError } from '@backpack/command-line'
 import { Secret } from '@backpack/protocol'
-import { loadProxy, type OpenProxied } from '@backpack/store-client'
+import { loadProxy, type OpenProxied, proxyRule, proxyUrlOf, proxyVariableFor } from '@backpack/store-client'
 import { existsSync } from 'node:fs'
 import * as z from 'zod'
 import type { S3Address } from '../s3/sign-request.js'
@@ -112,19 +112,12 @@ function adviceOnS3(code: string, endpoint: URL): string {
     : `${s3Advice} Requests go through ${name}, unless NO_PROXY lists the host.`
 }
 
-function proxyVariableFor({ protocol }: URL): string | undefined {
-  const name = protocol === 'https:' ? 'https_proxy' : 'http_proxy'
-  return [name, name.toUpperCase()].find((each) => process.env[each]?.trim())
-}
-
 /** The value may contain a password, so no message shows it. */
 export async function proxyFor(endpoint: URL): Promise<OpenProxied | undefined> {
   const name = proxyVariableFor(endpoint)
   if (name === undefined) return undefined
-  const text = process.env[name]?.trim() ?? ''
-  const url = urlArgument.safeParse(text.includes('://') ? text : `http://${text}`).data
-  const isValid = url?.pathname === '/' && url.search + url.hash === '' && !/%(?![\da-f]{2})/i.test(text)
-  if (!isValid) throw usageError(`${name}: must be a URL such as http://proxy.example.com:3128`)
+  const url = proxyUrlOf(name)
+  if (url === undefined) throw usageError(`${name}: must be ${proxyRule}`)
   return loadProxy(url)
 }
 

@@ -3,14 +3,17 @@ import type { BucketEvents } from '../../cluster-snapshot.js'
 import { type GatedRequest, requireFeature } from '../feature-gate.js'
 import type { ClusterModel } from '../read-model.js'
 import { requireBucket, writeBuckets } from './buckets.js'
-import type { EditPlan } from './edit-plan.js'
+import { type EditPlan, refuse } from './edit-plan.js'
 
 const feature = 'bucket-events'
 
+type Settings = Pick<BucketEvents, 'prefix' | 'suffix' | 'kinds' | 'format'>
+
 export interface SetEventsRequest extends GatedRequest {
   readonly name: string
-  readonly url: string
-  readonly settings: Pick<BucketEvents, 'prefix' | 'suffix' | 'kinds' | 'format'>
+  /** Without these two, the present ones stay. */
+  readonly url?: string | undefined
+  readonly settings?: Settings | undefined
   /** For a bucket that has no target yet. */
   readonly newId: string
   readonly newSecret: string
@@ -19,9 +22,12 @@ export interface SetEventsRequest extends GatedRequest {
 
 /** A target keeps its id, so the events that are waiting go to the new URL. */
 export function planSetEvents(model: ClusterModel, request: SetEventsRequest): EditPlan {
-  const { name, url, settings, newId, newSecret, replacesSecret } = request
+  const { name, newId, newSecret, replacesSecret } = request
   const present = requireBucket(model, name)
   const before = present.eventTarget
+  const { url = before?.url, settings = present.events } = request
+  if (url === undefined || settings === undefined)
+    refuse(`Bucket ${name} has no target for events. Give its URL`)
   const secret = before === undefined || replacesSecret ? newSecret : before.secret
   const isSame = before?.url === url && before.secret === secret
   const { origin: receiver, protocol, hostname } = new URL(url)
@@ -47,12 +53,38 @@ export function planSetEvents(model: ClusterModel, request: SetEventsRequest): E
     ]),
     done: [
       `Bucket ${name} sends an event to ${receiver} for each object that is ${kinds.join(' or ')}${filter}`,
+      ...(present.events === undefined ? [] : describeChanges(present.events, settings)),
+      ...(before === undefined || before.url === url ? [] : ['The URL has changed']),
     ],
-    warnings:
-      protocol === 'https:' || isLoopback
+    warnings: [
+      ...(protocol === 'https:' || isLoopback
         ? []
-        : ['The URL has no TLS, so the names and metadata of objects cross the network as plain text'],
+        : ['The URL has no TLS, so the names and metadata of objects cross the network as plain text']),
+      ...warnOfFilters(name, settings),
+    ],
   }
+}
+
+function describeChanges(before: Settings, after: Settings): string[] {
+  return (['prefix', 'suffix', 'kinds', 'format'] as const).flatMap((field) => {
+    const [from, to] = [before, after].map((settings) => JSON.stringify(String(settings[field])))
+    return from === to ? [] : `The ${field} changed from ${from} to ${to}`
+  })
+}
+
+/** A key may have any of these characters, so they are no reason to refuse. */
+function warnOfFilters(bucket: string, { prefix, suffix }: Settings): string[] {
+  const warnings: string[] = []
+  for (const [field, text] of Object.entries({ prefix, suffix }))
+    if (/[*?,|^$\\]|^\s|\s$/.test(text))
+      warnings.push(
+        `The ${field} ${JSON.stringify(text)} is compared as it is. It is neither a pattern nor a list, so it may match no key`,
+      )
+  if (['/', './', `${bucket}/`].some((start) => prefix.startsWith(start)))
+    warnings.push(
+      `The prefix ${JSON.stringify(prefix)} may match no key. Keys usually begin neither with a slash nor with the name of the bucket`,
+    )
+  return warnings
 }
 
 export function planRemoveEvents(model: ClusterModel, { name }: { readonly name: string }): EditPlan {

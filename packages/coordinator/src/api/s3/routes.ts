@@ -102,7 +102,7 @@ const objectSubresources = words(
   'acl attributes legal-hold renameObject restore retention select tagging torrent uploadId uploads',
 )
 const bucketSubresources =
-  words(`abac accelerate acl analytics cors default-storage-class delete encryption intelligent-tiering inventory lifecycle location
+  words(`abac accelerate acl analytics cors default-storage-class delete encryption events intelligent-tiering inventory lifecycle location
   logging metadataConfiguration metadataTable metrics notification object-lock ownershipControls policy policyStatus publicAccessBlock
   replication requestPayment session tagging uploadId uploads versioning versions website`)
 
@@ -134,7 +134,7 @@ const alternatives: readonly (readonly [subresources: ReadonlySet<string>, advic
     words('abac ownershipControls publicAccessBlock'),
     'Access is granted by the command `key create`, a bucket policy or a canned ACL',
   ],
-  [words('notification'), 'It sends no events. Let the application announce its uploads, or list the bucket'],
+  [words('notification events'), 'The operator sets a webhook for events with the command `bucket notify`'],
   [
     words('replication'),
     'Every object is copied to all stores of its shard. For another site, use the command `export`',

@@ -3,13 +3,16 @@ import { countOf, showName } from '@backpack/command-line'
 import { type Alarm, sortAlarms } from '../alarms/alarm.js'
 import type { AlarmNews } from '../alarms/alarm-changes.js'
 
-/** ntfy rejects a message of more than 4,096 bytes, and an alert that is rejected would hold back all later ones. */
+/** ntfy rejects a message of more than 4,096 bytes. */
 const textBytesMax = 3_800
+/** Discord rejects more than 2,000 characters. The rest is for the last line. */
+const textLengthMax = 1_900
+const briefCodesMax = 5
 /** At most 3 bytes each. */
 const partLengthMax = 550
 
 export interface AlertBody extends AlarmNews {
-  /** One line for each alarm. Slack and its imitators show this field. */
+  /** One line for each alarm that fits. Slack and its imitators show this field. */
   readonly text: string
   readonly host: string
   /** How many further alarms have begun or ended. */
@@ -35,11 +38,24 @@ export function alertBodyOf(news: AlarmNews, host: string): AlertBody {
   )
   const ended = fitting(news.ended, ({ message }) => `Backpack on ${host}: RESOLVED: ${message}.`)
   const omitted = news.begun.length + news.ended.length - lines.length
-  if (omitted > 0)
-    lines.push(
-      `${countOf(omitted, 'more alarm')} began or ended. The command \`status\` lists all that last.`,
-    )
-  return { text: lines.join('\n'), host, begun, ended, omitted, isTest: false }
+  let length = 0
+  const shown = lines.filter((line) => (length += line.length + 1) <= textLengthMax)
+  const more = omitted + lines.length - shown.length
+  if (more > 0)
+    shown.push(`${countOf(more, 'more alarm')} began or ended. The command \`status\` lists all that last.`)
+  return { text: shown.join('\n'), host, begun, ended, omitted, isTest: false }
+}
+
+/** It has only the codes of the alarms. */
+export function briefAlertBodyOf({ begun, ended }: AlarmNews, host: string): AlertBody {
+  const codes = new Set([
+    ...sortAlarms(begun).map(({ severity, code }) => `${severity.toUpperCase()}: ${code}`),
+    ...sortAlarms(ended).map(({ code }) => `RESOLVED: ${code}`),
+  ])
+  const list =
+    [...codes].slice(0, briefCodesMax).join(', ') + (codes.size > briefCodesMax ? ', and more' : '')
+  const text = `Backpack on ${host}: ${list}. The full alert was refused, so look at the status of the server.`
+  return { text, host, begun: [], ended: [], omitted: begun.length + ended.length, isTest: false }
 }
 
 export function testAlertBodyOf(host: string): AlertBody {

@@ -4,12 +4,14 @@
 import { hostname } from 'node:os'
 import { type HeldNode, isOneProcess, keepNode, treePaths, writeNode } from '@backpack/cluster-model'
 import type { Secret } from '@backpack/protocol'
-import { backoffMs, parseJson, type PeriodicJob, sendWebhook, WebhookError, within } from '@backpack/system'
+import { retryAfterMsOf, sendWebhook, WebhookError } from '@backpack/store-client'
+import { backoffMs, parseJson, type PeriodicJob, within } from '@backpack/system'
 import * as z from 'zod'
 import type { CoreContext } from '../core-context.js'
 import { type Alarm, keyOf } from '../alarms/alarm.js'
+import type { AlarmNews } from '../alarms/alarm-changes.js'
 import { alarmsSchema } from '../alarms/alarm-schema.js'
-import { alertBodyOf, testAlertBodyOf } from './alert-body.js'
+import { alertBodyOf, briefAlertBodyOf, testAlertBodyOf } from './alert-body.js'
 import { AlertLedger } from './alert-ledger.js'
 
 export type AlertContext = Pick<CoreContext, 'tree' | 'watch' | 'alarms' | 'jobs' | 'limits'>
@@ -19,6 +21,8 @@ export type TestAlertResult =
   | { readonly outcome: 'failed'; readonly reason: string }
 
 const retryMsMax = 120_000
+/** A firewall responds with 403 or 406 to text that it dislikes, such as a path. */
+const codesOfRefusal = new Set(['HTTP_400', 'HTTP_403', 'HTTP_406', 'HTTP_413', 'HTTP_422'])
 /** Alerts must go out while the tree hangs, and while its disk is full. */
 const treeMsMax = 2_000
 /** A newly elected sender waits for this many intervals, in which its predecessor can record what it sent while the tree was unreachable. */
@@ -43,6 +47,7 @@ export class AlertSender {
   #isRecordRead = false
   #isUnsaved = false
   #failures = 0
+  #retryAfterMs = 0
 
   constructor(context: AlertContext, url: Secret) {
     const { tree, watch, alarms, jobs, limits } = context
@@ -67,7 +72,10 @@ export class AlertSender {
       name: 'alerts',
       failure: 'an alert cannot be delivered, and will be sent again',
       waitMs: () =>
-        backoffMs(Math.max(0, this.#failures - 1), { firstMs: limits.alertsEveryMs, mostMs: retryMsMax }),
+        Math.max(
+          this.#retryAfterMs,
+          backoffMs(Math.max(0, this.#failures - 1), { firstMs: limits.alertsEveryMs, mostMs: retryMsMax }),
+        ),
       run: (signal) => this.#run(signal),
     })
   }
@@ -99,6 +107,7 @@ export class AlertSender {
   }
 
   async #run(signal: AbortSignal): Promise<void> {
+    this.#retryAfterMs = 0
     await this.#send(this.#ownLedger, signal)
     this.#followElection()
     if (this.#sendsFromMs === undefined) return this.#standBy(signal)
@@ -117,10 +126,24 @@ export class AlertSender {
   async #send(ledger: AlertLedger, signal: AbortSignal, news = ledger.due(performance.now())): Promise<void> {
     if (news.begun.length + news.ended.length === 0) return
     this.#failures++
-    await sendWebhook(this.#url, { json: alertBodyOf(news, hostname()), signal })
+    await this.#post(news, signal).catch((error: unknown) => {
+      this.#retryAfterMs = retryAfterMsOf(error)
+      throw error
+    })
     this.#failures = 0
     ledger.noteSent(news)
     this.#isUnsaved ||= ledger === this.#ledger
+  }
+
+  /** Later alarms join an alert that is not delivered. So one whose content is refused goes out in a form that any receiver takes. */
+  async #post(news: AlarmNews, signal: AbortSignal): Promise<void> {
+    try {
+      await sendWebhook(this.#url, { json: alertBodyOf(news, hostname()), signal })
+    } catch (error) {
+      if (!(error instanceof WebhookError && codesOfRefusal.has(error.code)) || error.retryAfterMs > 0)
+        throw error
+      await sendWebhook(this.#url, { json: briefAlertBodyOf(news, hostname()), signal })
+    }
   }
 
   /** While the tree is unreachable nobody can be elected, so the last sender carries on. */

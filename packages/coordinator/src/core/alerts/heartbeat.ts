@@ -1,6 +1,7 @@
 // Requests a URL at intervals while all is well, so that a monitor elsewhere notices when that ends, also if the machine has died.
 import type { Secret } from '@backpack/protocol'
-import { type PeriodicJob, sendWebhook } from '@backpack/system'
+import { retryAfterMsOf, WebhookError, sendWebhook } from '@backpack/store-client'
+import type { PeriodicJob } from '@backpack/system'
 import type { CoreContext } from '../core-context.js'
 import type { Alarm, AlarmCode } from '../alarms/alarm.js'
 
@@ -54,7 +55,16 @@ export function startHeartbeat(
       const { failingAfterMs } = limits
       if (served.outcomes.failing(failingAfterMs).some(({ failedAgoMs }) => failedAgoMs < failingAfterMs))
         return 'skipped'
-      await sendWebhook(url, { signal })
+      const response = await sendWebhook(url, { signal }).catch((error: unknown) => {
+        dueAtMs = Math.max(dueAtMs, performance.now() + retryAfterMsOf(error))
+        throw error
+      })
+      // Healthchecks says this with the status 200.
+      if (response.trim() === 'OK (not found)')
+        throw new WebhookError(
+          'HTTP_404',
+          'The monitor does not know this check, so it would not notice a missing heartbeat',
+        )
       dueAtMs = startedAtMs + limits.heartbeatEveryMs
       return undefined
     },

@@ -9,6 +9,7 @@ import {
   msOfVersion,
   type NoticeMessage,
 } from '@backpack/protocol'
+import { isUtf8 } from 'node:buffer'
 
 export interface ObjectChange {
   readonly eventName: EventName
@@ -48,7 +49,7 @@ export function changeMessageOf(
 ): ChangeMessage {
   const { eventName, name, version, atMs = msOfVersion(version), created } = change
   const object = {
-    key: formEncode(name),
+    key: format === 'minio' ? formEncode(name) : name.split('/').map(formEncode).join('/'),
     size: created?.sizeBytes,
     eTag: created?.etag.slice(1, -1),
     contentType: created?.contentType,
@@ -67,8 +68,9 @@ export function changeMessageOf(
         eventTime: new Date(atMs).toISOString(),
         eventName: format === 'minio' ? `s3:${eventName}` : eventName,
         userIdentity: principal,
-        requestParameters: { sourceIPAddress: '' },
-        responseElements: {},
+        // Amazon's parsers require these three.
+        requestParameters: { sourceIPAddress: '127.0.0.1' },
+        responseElements: { 'x-amz-request-id': version.toUpperCase(), 'x-amz-id-2': btoa(object.sequencer) },
         s3: {
           s3SchemaVersion: '1.0',
           configurationId: id,
@@ -94,12 +96,19 @@ export function droppedMessageOf(bucket: string, sinceMs: number): NoticeMessage
   return { ...testMessageOf(bucket), Event: 'backpack:EventsDropped', Since: new Date(sinceMs).toISOString() }
 }
 
+/** A stored header has one character for each byte that was sent. */
+function textOf(value: string): string {
+  if (!/[\u0080-\u00ff]/.test(value)) return value
+  const bytes = Buffer.from(value, 'latin1')
+  return isUtf8(bytes) ? bytes.toString() : value
+}
+
 /** The names are spelled as MinIO spells them. */
 function userMetadataOf({ contentType, headers = {} }: CreatedObject): Record<string, string> {
   const capitalized = (name: string) => name.replace(/(?<=^|-)[a-z]/g, (letter) => letter.toUpperCase())
   const entries = Object.entries(headers).map(([name, value]): [string, string] => [
     name.startsWith('x-amz-meta-') ? capitalized(name) : name,
-    value,
+    textOf(value),
   ])
   return { 'content-type': contentType, ...Object.fromEntries(entries) }
 }

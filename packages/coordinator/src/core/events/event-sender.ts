@@ -2,18 +2,13 @@
 // the queue only when its receiver has accepted it, or when its target was removed. See docs/design/formats/events.md.
 import type { Claim, ClusterTree, ClusterWatch, EventQueue, QueuedEvent } from '@backpack/cluster-model'
 import { ClusterError, messageOf } from '@backpack/protocol'
-import {
-  backoffMs,
-  type DaemonLog,
-  type Jobs,
-  type PeriodicJob,
-  WebhookConnections,
-  WebhookError,
-  within,
-} from '@backpack/system'
+import { retryAfterMsOf, WebhookConnections, WebhookError } from '@backpack/store-client'
+import { backoffMs, type DaemonLog, type Jobs, type PeriodicJob, within } from '@backpack/system'
+import { setMaxListeners } from 'node:events'
 import type { CoordinatorLimits } from '../limits.js'
 import { type EventLink, probeEvent, targetsIn } from './event-link.js'
 import { droppedMessageOf } from './event-messages.js'
+import { RequestLimit } from './request-limit.js'
 import { type EventTarget, readEventTarget, sendEvent } from './send-event.js'
 
 interface SenderContext {
@@ -29,19 +24,22 @@ type Setting = ReturnType<typeof targetsIn>[number]
 
 interface Receiver {
   inFlight: number
+  readonly limit: RequestLimit
+  /** Claimed, but beyond the limit. */
+  readonly waiting: Claim<QueuedEvent>[]
   /** Consecutive ones. */
   failures: number
   /** On the clock of performance.now(). */
   restsUntilMs: number
+  /** From its Retry-After, on the same clock. */
+  retriesAtMs: number
   target?: { readonly revision: number; readonly reading: Promise<EventTarget> } | undefined
 }
 
 const pollMs = 1_000
 const claimsMax = 16
-/** A receiver with more requests than this in flight gets no further ones. */
-const inFlightLow = 8
 const treeMsMax = 2_000
-/** Longer than a read of the tree and a request together. */
+/** Leases are renewed at every poll, so this is how long the events of a dead coordinator wait. */
 const leaseMs = 15_000
 /** Fewer failures in a row may be the fault of single events, and do not hold up the others. */
 const failuresBeforeRest = 3
@@ -55,6 +53,8 @@ export class EventSender {
   /** By the id of the target. */
   readonly #receivers = new Map<string, Receiver>()
   readonly #deliveries = new Set<Promise<void>>()
+  /** The ids of the claims that wait or are in flight. */
+  readonly #held = new Set<string>()
   readonly #stopWatching: () => void
   #settings = new Map<string, Setting>()
   #job: PeriodicJob | undefined
@@ -86,6 +86,7 @@ export class EventSender {
       waitMs: () => pollMs,
       run: (signal) => this.#run(signal),
     })
+    setMaxListeners(0, this.#job.signal)
     void this.#job.runNow()
   }
 
@@ -94,35 +95,57 @@ export class EventSender {
     this.#stopListening ??= queue.onTask?.(() => void this.#job?.runNow())
     const nowMs = performance.now()
     const exceptTo = [...this.#receivers]
-      .filter(([, { inFlight, restsUntilMs }]) => inFlight > inFlightLow || restsUntilMs > nowMs)
+      .filter(([, { inFlight, limit, restsUntilMs }]) => inFlight >= limit.count || restsUntilMs > nowMs)
       .map(([id]) => id)
     for (const { restsUntilMs } of this.#receivers.values())
       if (restsUntilMs > nowMs) this.#job?.runWithin(restsUntilMs - nowMs)
     const claims = await queue.claim({ limit: claimsMax, leaseMs, exceptTo })
-    for (const claim of claims) this.#begin(queue, claim, signal)
+    for (const claim of claims.filter(({ id }) => !this.#held.has(id))) {
+      const receiver = this.#receiverOf(claim.task.to)
+      this.#held.add(claim.id)
+      receiver.waiting.push(claim)
+      this.#fill(queue, receiver, signal)
+    }
     if (claims.length === claimsMax) this.#job?.runWithin(0)
     if (nowMs < this.#checksDroppedAtMs) return
     this.#checksDroppedAtMs = nowMs + pollMs
+    if (this.#held.size > 0) await queue.renew([...this.#held], leaseMs)
     // A target that has been read stays usable while the tree is unreachable.
     for (const setting of this.#settings.values()) this.#targetOf(setting).catch(() => undefined)
     await this.#reportDropped(queue)
   }
 
-  #begin(queue: EventQueue, claim: Claim<QueuedEvent>, signal: AbortSignal): void {
-    const receiver = this.#receiverOf(claim.task.to)
-    receiver.inFlight++
-    const delivery: Promise<void> = this.#deliver(claim.task, signal)
-      .then(
-        () => queue.complete([claim.id]),
-        () => (signal.aborted ? undefined : queue.fail(claim.id, claim.attempts)),
-      )
-      // The event is due again when its lease ends.
-      .catch(() => undefined)
-      .finally(() => {
-        this.#deliveries.delete(delivery)
-        if (--receiver.inFlight === inFlightLow) void this.#job?.runNow()
-      })
-    this.#deliveries.add(delivery)
+  /** Begins the deliveries for which the receiver has room. */
+  #fill(queue: EventQueue, receiver: Receiver, signal: AbortSignal): void {
+    if (signal.aborted) return
+    for (const claim of receiver.waiting.splice(0, receiver.limit.count - receiver.inFlight)) {
+      receiver.inFlight++
+      const delivery: Promise<void> = this.#attempt(queue, claim, signal)
+        // The event is due again when its lease ends.
+        .catch(() => undefined)
+        .finally(() => {
+          this.#deliveries.delete(delivery)
+          receiver.inFlight--
+          this.#fill(queue, receiver, signal)
+          if (receiver.inFlight <= receiver.limit.count / 2) void this.#job?.runNow()
+        })
+      this.#deliveries.add(delivery)
+    }
+  }
+
+  async #attempt(queue: EventQueue, claim: Claim<QueuedEvent>, signal: AbortSignal): Promise<void> {
+    try {
+      await this.#deliver(claim.task, signal).finally(() => this.#held.delete(claim.id))
+    } catch (error) {
+      if (signal.aborted) return
+      // The waiting events must not follow at once, and another coordinator may be able to reach the receiver.
+      const isPaused = retryAfterMsOf(error) > 0 || webhookCodeOf(error) === 'ETIMEDOUT'
+      const returned = isPaused ? this.#receiverOf(claim.task.to).waiting.splice(0) : []
+      for (const { id } of returned) this.#held.delete(id)
+      await Promise.all([claim, ...returned].map(({ id, attempts }) => queue.fail(id, attempts)))
+      return
+    }
+    await queue.complete([claim.id])
   }
 
   async #deliver({ to, modelVersion, body }: QueuedEvent, signal: AbortSignal): Promise<void> {
@@ -135,17 +158,19 @@ export class EventSender {
       throw new ClusterError('MODEL_OUTDATED', 'The target of the event is not known yet')
     }
     const receiver = this.#receiverOf(to)
+    const position = receiver.inFlight
     try {
       const target = await this.#targetOf(setting)
-      signal.throwIfAborted()
-      await sendEvent(target, body, { connections: this.#connections })
+      const startedAtMs = performance.now()
+      await sendEvent(target, body, { connections: this.#connections, signal })
+      receiver.limit.noteAccepted({ position, tookMs: performance.now() - startedAtMs })
     } catch (error) {
       if (!signal.aborted) this.#noteFailure(setting, error)
       throw error
     }
     if (receiver.failures >= failuresBeforeRest) {
       log.info({ bucket: setting.bucket }, 'the receiver of events accepts them again')
-      receiver.restsUntilMs = 0
+      receiver.restsUntilMs = receiver.retriesAtMs
       void this.#job?.runNow()
     }
     receiver.failures = 0
@@ -156,12 +181,16 @@ export class EventSender {
     const { events, log } = this.#context
     const receiver = this.#receiverOf(id)
     events.noteFailedDelivery(id, messageOf(error))
+    const code = webhookCodeOf(error)
+    if (code === 'ETIMEDOUT' || unavailableCodes.has(code)) receiver.limit.noteOverload()
+    receiver.retriesAtMs = Math.max(receiver.retriesAtMs, performance.now() + retryAfterMsOf(error))
+    receiver.restsUntilMs = Math.max(receiver.restsUntilMs, receiver.retriesAtMs)
     if (++receiver.failures < failuresBeforeRest) return
     if (receiver.failures === failuresBeforeRest)
       log.warn({ bucket, reason: messageOf(error) }, 'events cannot be delivered, and will be sent again')
     const rounds = Math.floor(receiver.failures / claimsMax)
     const restMs = backoffMs(rounds, { firstMs: pollMs, mostMs: restMsMaxAfter(error) })
-    receiver.restsUntilMs = performance.now() + restMs
+    receiver.restsUntilMs = Math.max(performance.now() + restMs, receiver.retriesAtMs)
     this.#job?.runWithin(restMs)
   }
 
@@ -193,15 +222,26 @@ export class EventSender {
   }
 
   #receiverOf(id: string): Receiver {
-    const receiver = this.#receivers.get(id) ?? { inFlight: 0, failures: 0, restsUntilMs: 0 }
+    const receiver = this.#receivers.get(id) ?? {
+      inFlight: 0,
+      limit: new RequestLimit(),
+      waiting: [],
+      failures: 0,
+      restsUntilMs: 0,
+      retriesAtMs: 0,
+    }
     this.#receivers.set(id, receiver)
     return receiver
   }
 }
 
+/** codeOf() knows only the codes of the cluster. */
+function webhookCodeOf(error: unknown): string {
+  return error instanceof WebhookError ? error.code : ''
+}
+
 function restMsMaxAfter(error: unknown): number {
-  // codeOf() knows only the codes of the cluster.
-  const code = error instanceof WebhookError ? error.code : ''
+  const code = webhookCodeOf(error)
   if (!code.startsWith('HTTP_')) return restMsMax.unreachable
   return unavailableCodes.has(code) ? restMsMax.unavailable : restMsMax.rejecting
 }

@@ -1,7 +1,7 @@
 // One attempt to deliver a message, signed as the Standard Webhooks specification says.
 import { bucketsMapCodec, type ClusterTree, readIfValid, treePaths } from '@backpack/cluster-model'
 import { Secret, webhookSignatureOf } from '@backpack/protocol'
-import { sendWebhook, type WebhookRequest } from '@backpack/system'
+import { sendWebhook, type WebhookRequest } from '@backpack/store-client'
 import { hash } from 'node:crypto'
 
 export interface EventTarget {
@@ -21,7 +21,7 @@ export async function readEventTarget(tree: ClusterTree, bucket: string): Promis
 }
 
 /** Throws like sendWebhook(). */
-export function sendEvent(
+export async function sendEvent(
   { url, secret }: EventTarget,
   body: string,
   options: Pick<WebhookRequest, 'signal' | 'connections'>,
@@ -33,5 +33,5 @@ export function sendEvent(
     'webhook-timestamp': timestamp,
     'webhook-signature': webhookSignatureOf(secret.reveal(), { id, timestamp, body }),
   }
-  return sendWebhook(url, { ...options, json: body, headers })
+  await sendWebhook(url, { ...options, json: body, headers })
 }

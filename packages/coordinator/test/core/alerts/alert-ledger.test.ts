@@ -41,14 +41,16 @@ test('what an earlier sender has sent is not repeated, and ends only after a whi
   expect(ledger.due(30_000)).toEqual({ begun: [], ended: [down('2')] })
 })
 
-test('an alert fits into a message of ntfy, and has the worst alarm first', () => {
+test('an alert fits into a message of ntfy and of Discord, and has the worst alarm first', () => {
   const begun = [
     ...Array.from({ length: 200 }, (_, at) => down(String(at))),
     alarmOf('SHARD_AWAY', `A line\nand ${'€'.repeat(5_000)}`),
   ]
   const body = alertBodyOf({ begun, ended: [] }, 'one')
   expect(Buffer.byteLength(body.text)).toBeLessThan(4_096)
-  expect(body.text.split('\n')).toHaveLength(body.begun.length + 1)
+  expect(body.text.length).toBeLessThanOrEqual(2_000)
+  expect(body.text).toMatch(/^Backpack on one: CRITICAL/)
+  expect(body.text).toContain(`\n${202 - body.text.split('\n').length} more alarms`)
   expect(body.begun[0]?.code).toBe('SHARD_AWAY')
   expect(body.begun.length + body.omitted).toBe(201)
 })

@@ -101,3 +101,12 @@ test('a receiver that hangs delays neither requests nor the shutdown', async () 
   await cluster.coordinator.close()
   expect(() => cluster.coordinator.notify({})).toThrow('closed')
 })
+
+test('a refused alert arrives in brief, and a heartbeat that the monitor does not know fails', async () => {
+  const { cluster, receiver, logged } = await setUp()
+  Object.assign(receiver, { bodyLengthMax: 400, response: 'OK (not found)' })
+  cluster.coordinator.notify(receiver)
+  await expect.poll(() => inspect(logged, { depth: 5 })).toContain('does not know this check')
+  await cluster.node('12').stop()
+  await receiver.untilLine(/WARNING: NODE_DOWN.*The full alert was refused/)
+})

@@ -17,8 +17,8 @@ import { coordinatorUrls } from '../coordinator-urls.js'
 import { requestJson } from '../request-json.js'
 import { readConfiguration, withServer } from '../with-server.js'
 
-/** The coordinator waits 10 s for the receiver. */
-const testMsMax = 15_000
+/** The coordinator waits 30 s for the receiver. */
+const testMsMax = 35_000
 
 const testSchema = z.object({ json: z.boolean(), ...clusterShape })
 const resultSchema = z.object({

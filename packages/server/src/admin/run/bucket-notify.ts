@@ -19,8 +19,8 @@ import {
 } from '@backpack/command-line'
 import { readEventTarget, sendEvent, testMessageOf } from '@backpack/coordinator/core'
 import { eventKinds, generateWebhookSecret } from '@backpack/protocol'
-import { HttpNodeClient, queryStoreFeatures } from '@backpack/store-client'
-import { isWebhookUrl, WebhookError, webhookUrlRule } from '@backpack/system'
+import { HttpNodeClient, queryStoreFeatures, WebhookError } from '@backpack/store-client'
+import { isWebhookUrl, webhookUrlRule } from '@backpack/system'
 import { randomBytes } from 'node:crypto'
 import * as z from 'zod'
 import { clusterSecretOf } from '../cluster-options.js'
@@ -50,21 +50,21 @@ type Arguments = z.output<typeof schema>
 export async function runBucketNotify(given: unknown, signal: AbortSignal): Promise<void> {
   const args = parseArguments(schema, given)
   const { url, test, off } = args
-  if ([url !== undefined, test, off].filter(Boolean).length !== 1)
-    throw usageError('Give one of these: a URL, --test or --off.')
+  if ([url !== undefined || args.newSecret, test, off].filter(Boolean).length !== 1)
+    throw usageError('Give one of these: a URL, --new-secret, --test or --off.')
   if (args.force && !off) throw usageError('force: only with --off')
-  if (url !== undefined) return runEdits(args, signal, [await editToSet(url, args)])
-  if (args.newSecret || (args.prefix ?? args.suffix ?? args.kind ?? args.format) !== undefined)
-    throw usageError('prefix, suffix, kind, format, new-secret: only with a URL')
+  if (url === undefined && (args.prefix ?? args.suffix ?? args.kind ?? args.format) !== undefined)
+    throw usageError('prefix, suffix, kind, format: only with a URL')
+  if (!test && !off) return runEdits(args, signal, [await editToSet(url, args)])
   if (off) return runEdits(args, signal, [(tree, options) => switchOff(tree, args, { ...options, signal })])
   if (args.dryRun) throw usageError('dry-run: not with --test, which changes nothing')
   return withServer(args, ({ tree }) => sendTest(tree, args, signal))
 }
 
-async function editToSet(url: string, args: Arguments) {
+async function editToSet(url: string | undefined, args: Arguments) {
   const { name, prefix = '', suffix = '', kind, format = 's3' } = args
-  const { username, password } = new URL(url)
-  if (username !== '' || password !== '')
+  const parsed = url === undefined ? undefined : new URL(url)
+  if (parsed !== undefined && parsed.username + parsed.password !== '')
     throw usageError(
       'url: leave out the user and the password; the receiver verifies the signature of each request',
     )
@@ -72,7 +72,7 @@ async function editToSet(url: string, args: Arguments) {
   const request = {
     name,
     url,
-    settings: { prefix, suffix, format, kinds: kind === undefined ? eventKinds : [kind] },
+    settings: parsed && { prefix, suffix, format, kinds: kind === undefined ? eventKinds : [kind] },
     newId: randomBytes(8).toString('hex'),
     newSecret: generateWebhookSecret(),
     replacesSecret: args.newSecret,

@@ -155,11 +155,20 @@ function renderEvents(buckets: readonly NamedBucket[]): string[] {
   const rows = buckets.flatMap(({ name, events }) =>
     events === undefined
       ? []
-      : [[name, events.receiver, events.kinds.join(', '), showName(events.prefix), showName(events.suffix)]],
+      : [
+          [
+            name,
+            events.receiver,
+            events.kinds.join(', '),
+            showName(events.prefix),
+            showName(events.suffix),
+            events.format,
+          ],
+        ],
   )
   return rows.length === 0
     ? []
-    : [...formatTable(['bucket', 'sends events to', 'kinds', 'prefix', 'suffix'], rows), '']
+    : [...formatTable(['bucket', 'sends events to', 'kinds', 'prefix', 'suffix', 'format'], rows), '']
 }
 
 /** A row for each user. The first one also has the cells of the bucket. */

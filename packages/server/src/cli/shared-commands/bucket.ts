@@ -272,7 +272,11 @@ const notifyCommand: SharedCommand = {
       type: 'string',
       describe: '`s3` (the default) names events as Amazon does, and `minio` as MinIO does',
     },
-    'new-secret': { type: 'boolean', default: false, describe: 'Replace the secret that signs the requests' },
+    'new-secret': {
+      type: 'boolean',
+      default: false,
+      describe: 'Replace the secret that signs the requests; without a URL, change nothing else',
+    },
     test: { type: 'boolean', default: false, describe: 'Send a test event from this machine' },
     off: { type: 'boolean', default: false, describe: 'Send no more events' },
     force: { type: 'boolean', default: false, describe: 'With --off, discard undelivered events' },
