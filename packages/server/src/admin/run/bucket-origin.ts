@@ -152,7 +152,7 @@ async function examine({ server, args, options: { signal } }: Run): Promise<numb
   const report = await compareOrigin(server, {
     ...args,
     setting,
-    replaces: !replacesConflicts ? [] : args.force ? ['conflict', 'bucket-newer'] : ['conflict'],
+    replaces: !replacesConflicts ? [] : args.force ? ['conflict', 'bucket-changed'] : ['conflict'],
     onReplaced: json ? undefined : (each) => printLine(`replaced      ${showName(each)}`),
     printed: list ? listed : [],
     signal,
@@ -164,7 +164,7 @@ async function examine({ server, args, options: { signal } }: Run): Promise<numb
   else printLine(text)
   for (const warning of report.warnings) printNote(`Warning: ${warning}.`)
   const hasConflicts =
-    report.unreplacedCount > 0 || report.leftBehind.some(({ cause }) => cause === 'bucket-newer')
+    report.unreplacedCount > 0 || report.leftBehind.some(({ cause }) => cause === 'bucket-changed')
   return replacesConflicts && hasConflicts ? exitCodes.failed : exitCodes.done
 }
 

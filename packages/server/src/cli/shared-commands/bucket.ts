@@ -237,7 +237,7 @@ const originCommand: SharedCommand = {
       type: 'boolean',
       default: false,
       describe:
-        'With --off, give up what is only in the origin; with --replace-conflicts, replace newer versions too; otherwise, accept that the origin has moved',
+        'With --off, give up what is only in the origin; with --replace-conflicts, also undo uploads and deletes; otherwise, accept that the origin has moved',
     },
     ...clusterSecretOption,
     ...redisAccessOptions,

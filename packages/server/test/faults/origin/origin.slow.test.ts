@@ -191,8 +191,9 @@ test('--off refuses after a trial import and late changes, until the remedies ar
   for (const name of ['edited', 'late']) rewrite(name)
   expect(await leftBehind()).toEqual([
     'conflict edited',
-    'bucket-newer emptied',
+    'bucket-changed emptied',
     'not-copied late',
+    'bucket-changed replaced',
     'conflict stale',
   ])
   expect(await origin('--off')).toMatchObject({
@@ -204,6 +205,8 @@ test('--off refuses after a trial import and late changes, until the remedies ar
     code: 1,
     stdout: expect.stringContaining('Replaced 2') as string,
   })
+  expect(await read('replaced')).toBe('own')
+  await send('replaced', { method: 'PUT', body: 'own' })
   expect(await origin('--replace-conflicts', '--force')).toMatchObject({
     code: 0,
     stdout: expect.stringMatching(/^replaced +emptied/) as string,

@@ -138,8 +138,10 @@ export class EntryJudge {
       return leftBehind('conflict', 'It has changed in the origin since it was copied')
     const ofBucket = `${photo === undefined ? 'a deletion' : formatBytes(photo.sizeBytes)} from ${formatTime(dateOfWrite(write))}`
     const ofOrigin = `${formatBytes(item.sizeBytes)} from ${formatTime(item.modifiedAtMs ?? 0)}`
+    // A copy of the origin to another disk can make every file seem newer than the work of the application.
+    const mayBeWanted = isLater(write, item) || dateOfWrite(write) >= originSetAtMs(this.#comparison.setting)
     return leftBehind(
-      isLater(write, item) ? 'bucket-newer' : 'conflict',
+      mayBeWanted ? 'bucket-changed' : 'conflict',
       `The bucket has ${ofBucket}, and the origin has ${ofOrigin}`,
     )
   }
@@ -150,10 +152,10 @@ function dateOfWrite({ version, photo }: Write): number {
   return Math.min(msOfVersion(version), photo?.attributes?.modifiedAtMs ?? Infinity)
 }
 
-/** The change time of a file does not count, because `chmod` advances it. It only reveals a date that a wrong clock has put into the future. */
+/** `chmod` advances the change time of a file, so that counts only in place of a modification time in the future. */
 function isLater(write: Write, { modifiedAtMs = 0, changedAtMs = modifiedAtMs }: SourceEntry): boolean {
   const isCopy = Math.abs((write.photo?.attributes?.modifiedAtMs ?? Infinity) - modifiedAtMs) <= 1
-  return !isCopy && (modifiedAtMs > changedAtMs + timeStepMs || dateOfWrite(write) >= modifiedAtMs)
+  return !isCopy && dateOfWrite(write) >= Math.min(modifiedAtMs, changedAtMs)
 }
 
 /** For an error that concerns one entry. Throws any other. */

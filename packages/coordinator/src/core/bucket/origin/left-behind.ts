@@ -5,7 +5,7 @@ import { formatCount, shellWord } from '@backpack/command-line'
 export const leftBehindCauses = [
   'not-copied',
   'conflict',
-  'bucket-newer',
+  'bucket-changed',
   'not-accepted',
   'invalid-name',
   'too-large',
@@ -44,7 +44,7 @@ export interface Move {
 const titles: Record<LeftBehindCause, string> = {
   'not-copied': 'Not copied yet',
   conflict: 'Outdated or damaged in the bucket',
-  'bucket-newer': 'Conflicts with a newer version or deletion from before the move',
+  'bucket-changed': 'Conflicts with an upload or delete in the bucket',
   'not-accepted': 'Not accepted by the bucket',
   'invalid-name': 'Names that cannot be used',
   'too-large': 'Too large to be fetched',
@@ -100,7 +100,7 @@ export function remediesOf(move: Move): Record<LeftBehindCause, string> {
         ? 'Wait until the copy has finished'
         : `Stop whatever still writes to the origin. If a shard was lost, first restore it from a backup, which has its deletions. Then ${repeat}`,
     conflict: resolve('--replace-conflicts'),
-    'bucket-newer': `If these changes were real and no trial, keep them with \`${program} bucket origin ${bucket} --off --force\` when nothing else is left behind. ${resolve('--replace-conflicts --force')}`,
+    'bucket-changed': `If the bucket is right in all of them, end the move with \`${program} bucket origin ${bucket} --off --force\` when nothing else is left behind. ${resolve('--replace-conflicts --force')}`,
     'not-accepted': `Let the bucket take them with \`${program} bucket accept ${bucket} --anything\`, ${orMoveOut}`,
     'invalid-name': `Rename them, ${orMoveOut}`,
     'too-large': `Upload them with an S3 client, ${orMoveOut}`,
