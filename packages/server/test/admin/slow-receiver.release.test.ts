@@ -28,3 +28,15 @@ test.each([
     expect(receiver.attempts).toBe(count)
   },
 )
+
+test('events that never get a response do not hold up new ones', async () => {
+  const directory = temporaryDirectory()
+  const [server, receiver] = [await started({ directory }), await EventReceiver.start()]
+  await receiver.subscribe((...words) => runHosted('backpack', [...words, '--file', directory]))
+  const put = (name: string) => fetch(`${server.url}/photos/${name}`, { method: 'PUT', body: 'photo' })
+  receiver.statusOf = (body) => (body.includes('hangs') ? undefined : 204)
+  for (const name of ['hangs-1', 'hangs-2', 'hangs-3']) await put(name)
+  await expect.poll(() => receiver.attempts, { timeout: 90_000 }).toBeGreaterThan(3)
+  await put('cat')
+  await expect.poll(() => receiver.changes, { timeout: 15_000 }).toEqual(['Put cat'])
+})

@@ -139,7 +139,9 @@ function secretsOf({ hostname, username, password, pathname, search }: URL): str
     .slice(1)
     .split('&')
     .map((pair) => pair.slice(pair.indexOf('=') + 1))
-  return [hostname, username, password, pathname, ...segments, ...values].flatMap((text) => [
+  // A receiver may escape the signs of a token in its own way.
+  const pieces = [password, ...values].flatMap((text) => unescape(text).split(/[+/=]/))
+  return [hostname, ...pieces, username, password, pathname, ...segments, ...values].flatMap((text) => [
     text,
     unescape(text),
     encodeURIComponent(text),

@@ -1,5 +1,6 @@
 // The connections to the receivers of events, alerts and the heartbeat: through the proxy of the environment, unless they are private.
 import dns from 'node:dns/promises'
+import { setMaxListeners } from 'node:events'
 import { BlockList } from 'node:net'
 import type { Dispatcher } from 'undici'
 import Pool from 'undici/lib/dispatcher/pool.js'
@@ -38,13 +39,15 @@ interface Route {
 export class WebhookConnections {
   /** By origin, on the clock of performance.now(). */
   readonly #routes = new Map<string, { readonly opening: Promise<Route>; readonly untilMs: number }>()
+  /** Closing a pool does not end a handshake. */
+  readonly #closed = new AbortController()
 
   /** Throws WebhookError if the proxy variable is malformed. */
   routeTo(url: URL): Promise<Route> {
     const present = this.#routes.get(url.origin)
     if (present !== undefined && performance.now() < present.untilMs) return present.opening
     present?.opening.then(({ dispatcher }) => dispatcher.close()).catch(() => undefined)
-    const opening = openRoute(url)
+    const opening = openRoute(url, this.#closed.signal)
     this.#routes.set(url.origin, { opening, untilMs: performance.now() + routeMs })
     return opening
   }
@@ -52,14 +55,18 @@ export class WebhookConnections {
   close(): void {
     for (const { opening } of this.#routes.values())
       opening.then(({ dispatcher }) => dispatcher.destroy()).catch(() => undefined)
-    this.#routes.clear()
+    this.#closed.abort()
   }
 }
 
-async function openRoute(url: URL): Promise<Route> {
+async function openRoute(url: URL, signal: AbortSignal): Promise<Route> {
+  setMaxListeners(0, signal)
   const options = {
     keepAliveTimeout: idleMsMax,
     keepAliveMaxTimeout: idleMsMax,
+    connect: { signal },
+    proxyTls: { signal },
+    requestTls: { signal },
     connectTimeout: connectMs,
     autoSelectFamily: true,
     autoSelectFamilyAttemptTimeout: addressMs,

@@ -1,6 +1,6 @@
 import { Secret } from '@backpack/protocol'
 import { once } from 'node:events'
-import { type AddressInfo, createServer } from 'node:net'
+import { type AddressInfo, createServer, type Socket } from 'node:net'
 import dns from 'node:dns/promises'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { sendWebhook } from '../../src/webhooks/send-webhook.js'
@@ -83,4 +83,19 @@ test('the proxy gets the requests for public hosts, and none for private ones', 
     'CONNECT chat.invalid:443',
   ])
   expect(await isPrivateHost(new URL('http://app:3000'))).toBe(true)
+})
+
+test('an abort closes a connection whose handshake hangs', async () => {
+  const server = createServer()
+  await once(server.listen(0, '127.0.0.1'), 'listening')
+  onTestFinished(() => void server.close())
+  const abort = new AbortController()
+  const sending = sendWebhook(new Secret(`https://127.0.0.1:${(server.address() as AddressInfo).port}/`), {
+    signal: abort.signal,
+  })
+  const [socket] = (await once(server, 'connection')) as [Socket]
+  socket.on('error', () => undefined).resume()
+  abort.abort(new Error('Stopping'))
+  await expect(sending).rejects.toThrow('Stopping')
+  await expect.poll(() => socket.closed, { timeout: 10_000 }).toBe(true)
 })

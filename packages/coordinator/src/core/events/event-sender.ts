@@ -24,6 +24,8 @@ type Setting = ReturnType<typeof targetsIn>[number]
 
 interface Receiver {
   inFlight: number
+  /** How many of the requests in flight are for events that have failed before. */
+  retries: number
   readonly limit: RequestLimit
   /** Claimed, but beyond the limit. */
   readonly waiting: Claim<QueuedEvent>[]
@@ -95,17 +97,16 @@ export class EventSender {
     this.#stopListening ??= queue.onTask?.(() => void this.#job?.runNow())
     const nowMs = performance.now()
     const exceptTo = [...this.#receivers]
-      .filter(([, { inFlight, limit, restsUntilMs }]) => inFlight >= limit.count || restsUntilMs > nowMs)
+      .filter(([, receiver]) => !wantsClaims(receiver) || receiver.restsUntilMs > nowMs)
       .map(([id]) => id)
     for (const { restsUntilMs } of this.#receivers.values())
       if (restsUntilMs > nowMs) this.#job?.runWithin(restsUntilMs - nowMs)
     const claims = await queue.claim({ limit: claimsMax, leaseMs, exceptTo })
     for (const claim of claims.filter(({ id }) => !this.#held.has(id))) {
-      const receiver = this.#receiverOf(claim.task.to)
       this.#held.add(claim.id)
-      receiver.waiting.push(claim)
-      this.#fill(queue, receiver, signal)
+      this.#receiverOf(claim.task.to).waiting.push(claim)
     }
+    for (const receiver of this.#receivers.values()) this.#fill(queue, receiver, signal)
     if (claims.length === claimsMax) this.#job?.runWithin(0)
     if (nowMs < this.#checksDroppedAtMs) return
     this.#checksDroppedAtMs = nowMs + pollMs
@@ -117,17 +118,24 @@ export class EventSender {
 
   /** Begins the deliveries for which the receiver has room. */
   #fill(queue: EventQueue, receiver: Receiver, signal: AbortSignal): void {
-    if (signal.aborted) return
-    for (const claim of receiver.waiting.splice(0, receiver.limit.count - receiver.inFlight)) {
+    if (signal.aborted || performance.now() < receiver.retriesAtMs) return
+    for (const claim of receiver.waiting.splice(0).sort((one, other) => one.attempts - other.attempts)) {
+      const isRetry = claim.attempts > 0
+      if (!receiver.limit.allows(isRetry, receiver)) {
+        receiver.waiting.push(claim)
+        continue
+      }
       receiver.inFlight++
+      receiver.retries += Number(isRetry)
       const delivery: Promise<void> = this.#attempt(queue, claim, signal)
         // The event is due again when its lease ends.
         .catch(() => undefined)
         .finally(() => {
           this.#deliveries.delete(delivery)
           receiver.inFlight--
+          receiver.retries -= Number(isRetry)
           this.#fill(queue, receiver, signal)
-          if (receiver.inFlight <= receiver.limit.count / 2) void this.#job?.runNow()
+          if (wantsClaims(receiver)) void this.#job?.runNow()
         })
       this.#deliveries.add(delivery)
     }
@@ -138,11 +146,21 @@ export class EventSender {
       await this.#deliver(claim.task, signal).finally(() => this.#held.delete(claim.id))
     } catch (error) {
       if (signal.aborted) return
-      // The waiting events must not follow at once, and another coordinator may be able to reach the receiver.
-      const isPaused = retryAfterMsOf(error) > 0 || webhookCodeOf(error) === 'ETIMEDOUT'
-      const returned = isPaused ? this.#receiverOf(claim.task.to).waiting.splice(0) : []
-      for (const { id } of returned) this.#held.delete(id)
-      await Promise.all([claim, ...returned].map(({ id, attempts }) => queue.fail(id, attempts)))
+      const receiver = this.#receiverOf(claim.task.to)
+      const code = webhookCodeOf(error)
+      // If an event fails again, that may be its own fault.
+      if (
+        code === 'HTTP_429' ||
+        (claim.attempts === 0 && (code === 'ETIMEDOUT' || unavailableCodes.has(code)))
+      )
+        receiver.limit.noteOverload()
+      // Another coordinator may be able to reach the receiver, so the leases of the waiting events end.
+      const returned = code === 'ETIMEDOUT' ? receiver.waiting.splice(0).map(({ id }) => id) : []
+      for (const id of returned) this.#held.delete(id)
+      await Promise.all([
+        queue.fail(claim.id, claim.attempts),
+        returned.length > 0 && queue.renew(returned, 1),
+      ])
       return
     }
     await queue.complete([claim.id])
@@ -181,8 +199,6 @@ export class EventSender {
     const { events, log } = this.#context
     const receiver = this.#receiverOf(id)
     events.noteFailedDelivery(id, messageOf(error))
-    const code = webhookCodeOf(error)
-    if (code === 'ETIMEDOUT' || unavailableCodes.has(code)) receiver.limit.noteOverload()
     receiver.retriesAtMs = Math.max(receiver.retriesAtMs, performance.now() + retryAfterMsOf(error))
     receiver.restsUntilMs = Math.max(receiver.restsUntilMs, receiver.retriesAtMs)
     if (++receiver.failures < failuresBeforeRest) return
@@ -224,6 +240,7 @@ export class EventSender {
   #receiverOf(id: string): Receiver {
     const receiver = this.#receivers.get(id) ?? {
       inFlight: 0,
+      retries: 0,
       limit: new RequestLimit(),
       waiting: [],
       failures: 0,
@@ -233,6 +250,10 @@ export class EventSender {
     this.#receivers.set(id, receiver)
     return receiver
   }
+}
+
+function wantsClaims(receiver: Receiver): boolean {
+  return receiver.waiting.length < claimsMax && receiver.limit.allows(false, receiver)
 }
 
 /** codeOf() knows only the codes of the cluster. */
