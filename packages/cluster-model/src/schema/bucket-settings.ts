@@ -109,6 +109,7 @@ const originSchema = z.object({
   versionMs: z.int().min(0),
   changedAtMs: z.int(),
   bytesPerSecond: z.number().min(1),
+  comparesDates: z.boolean().optional(),
   allowsPartialListings: z.boolean(),
   copiedAtMs: z.int().optional(),
 })

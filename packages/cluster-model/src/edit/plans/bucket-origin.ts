@@ -28,7 +28,11 @@ export function originAfter(
   before: BucketOrigin | undefined,
   origin: SetOriginRequest['origin'],
 ): BucketOrigin {
-  return { ...origin, versionMs: before?.versionMs ?? origin.changedAtMs - versionLeadMs }
+  const { versionMs, comparesDates } = before ?? {
+    versionMs: origin.changedAtMs - versionLeadMs,
+    comparesDates: true,
+  }
+  return { ...origin, versionMs, comparesDates }
 }
 
 /** When the move began. */

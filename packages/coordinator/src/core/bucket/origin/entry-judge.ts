@@ -129,7 +129,11 @@ export class EntryJudge {
   }
 
   #supersedes(write: Write, entry: SourceEntry): boolean {
-    return isLater(write, entry) && dateOfWrite(write) >= originSetAtMs(this.#comparison.setting)
+    const { setting } = this.#comparison
+    return (
+      dateOfWrite(write) >= originSetAtMs(setting) &&
+      (setting.comparesDates !== true || isLater(write, entry))
+    )
   }
 
   #conflictOf(write: Write, item: SourceItem): Verdict {

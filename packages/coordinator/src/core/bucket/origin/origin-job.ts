@@ -199,7 +199,8 @@ export class OriginJob {
     const { name, namespace } = bucket
     const { phase, done, doneBytes, hiddenCount, failed, causes } = progress
     const entries = done - hiddenCount
-    const entriesMax = Math.max(entries, progress.entriesMax)
+    // The copy continues at a position that may have shifted, so its count proves nothing.
+    const entriesMax = Math.max(phase === 'copying' ? 0 : entries, progress.entriesMax)
     const move = { program: programFor(watch.snapshot), bucket: name, origin }
     const problem =
       failed.count > 0 ? describeFailures(failed) : describeShrinkage(move, { entriesMax, entries })
