@@ -134,7 +134,13 @@ export async function compareOrigin(server: Server, request: ComparisonRequest):
     neededBytes,
     availableBytes,
     fits: neededBytes <= availableBytes,
-    expectedMs: expectedCopyMs({ ...setting, entries, count: uncopiedCount, sizeBytes: uncopiedBytes }),
+    expectedMs: expectedCopyMs({
+      ...setting,
+      entries,
+      count: uncopiedCount,
+      sizeBytes: uncopiedBytes,
+      isMeasured: server.measures || model.acceptedImages !== undefined,
+    }),
     leftBehind: leftBehindOf(move, survey.causes).filter(({ cause }) => !isPlanned || cause !== 'not-copied'),
     problem,
     warnings: [

@@ -5,6 +5,7 @@ import { messageOf } from '@backpack/protocol'
 import { anySignal, type PeriodicJob, Throttle } from '@backpack/system'
 import type { SourceEntry, SourceItem } from '@backpack/transfer'
 import { setMaxListeners } from 'node:events'
+import { availableParallelism } from 'node:os'
 import pMap from 'p-map'
 import { bucketOf } from '../../consistency/current-bucket.js'
 import { isMoving } from '../../origin-reader.js'
@@ -25,6 +26,8 @@ const concurrency = 8
 const lookupsPerSecond = 2_000
 /** About what a small machine stores if the files are tiny. */
 const copiesPerSecond = 500
+/** The CPU time for the dimensions and the placeholder. See docs/design/benchmarks.md. */
+const measuring = { photoMs: 17, megabyteMs: 50 }
 
 interface Pass extends Comparison {
   readonly bucket: NamedBucket
@@ -37,11 +40,18 @@ export function expectedCopyMs(work: {
   count: number
   sizeBytes: number
   bytesPerSecond: number
+  isMeasured: boolean
 }): number {
   const { entries, count, sizeBytes, bytesPerSecond } = work
+  const measuringMs = work.isMeasured
+    ? count * measuring.photoMs + (sizeBytes / 1e6) * measuring.megabyteMs
+    : 0
+  const measuringSeconds = measuringMs / 1_000 / Math.min(availableParallelism(), concurrency)
   const passSeconds = entries / lookupsPerSecond
   return Math.ceil(
-    1_000 * (Math.max(sizeBytes / bytesPerSecond, count / copiesPerSecond, passSeconds) + passSeconds),
+    1_000 *
+      (Math.max(sizeBytes / bytesPerSecond, count / copiesPerSecond + measuringSeconds, passSeconds) +
+        passSeconds),
   )
 }
 
