@@ -44,7 +44,7 @@ test('an import, a rewind and an undelete leave no change without its event whil
   proxy.accept()
 
   // Redis fails during a write that must not replace an object. Its repetition meets the object of the first attempt.
-  const options = { smallInFlightMax: 1, waitMs: 60_000, program: 'backpack', signal }
+  const options = { smallInFlightMax: 1, waitMs: 60_000, measures: false, program: 'backpack', signal }
   const photos = new BucketPhotos((coordinator.core as Core).bucket('photos'), options)
   let reads = 0
   async function* open() {
