@@ -1,14 +1,16 @@
 // The options that the commands share. They are apart from their schemas, so that the help loads nothing more.
 
-/** For commands that read a directory tree. They have no defaults here, because `bucket origin` keeps an option that is not given. */
+/** For commands that read a directory tree. */
 export const treeOptions = {
   prefix: { type: 'string', describe: 'Prepend this prefix to every name, such as photos/' },
   'follow-links': {
     type: 'boolean',
+    default: false,
     describe: 'Follow symbolic links, even those that point outside the source directory',
   },
   'exclude-hidden': {
     type: 'boolean',
+    default: false,
     describe: 'Leave out hidden and system files, such as .htaccess, .DS_Store, .git/ and Thumbs.db',
   },
   'hidden-images': {
@@ -28,7 +30,11 @@ export const treeOptions = {
 /** For commands that read a directory tree or an S3 bucket. */
 export const sourceOptions = {
   ...treeOptions,
-  'ignore-etags': { type: 'boolean', describe: 'Do not treat the ETags of an s3:// source as MD5 checksums' },
+  'ignore-etags': {
+    type: 'boolean',
+    default: false,
+    describe: 'Do not treat the ETags of an s3:// source as MD5 checksums',
+  },
 } as const
 
 /** For commands that store photos. */

@@ -207,8 +207,11 @@ const originCommand: SharedCommand = {
   positionals: { name, source: { type: 'string', describe: 'A directory, or s3://bucket/folder' } },
   options: {
     ...sourceOptions,
+    // These three have no default here, because an origin keeps an option that is not given.
+    'follow-links': { type: 'boolean', describe: sourceOptions['follow-links'].describe },
+    'ignore-etags': { type: 'boolean', describe: sourceOptions['ignore-etags'].describe },
     'exclude-hidden': {
-      ...sourceOptions['exclude-hidden'],
+      type: 'boolean',
       describe: 'Leave out the hidden and system files of a directory; this is the default',
     },
     ...s3Options,
@@ -237,7 +240,7 @@ const originCommand: SharedCommand = {
       type: 'boolean',
       default: false,
       describe:
-        'With --off, give up what is only in the origin; with --replace-conflicts, also undo uploads and deletes; otherwise, accept that the origin has moved',
+        'With --off, give up what is only in the origin; when replacing conflicts, also undo uploads and deletes; otherwise, accept that the origin has moved',
     },
     ...clusterSecretOption,
     ...redisAccessOptions,
