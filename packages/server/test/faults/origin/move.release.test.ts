@@ -2,7 +2,7 @@
 // @module-tag minio
 import { Replicator } from '@backpack/replicator'
 import { faultCount } from '@backpack/test-cluster/fault-count'
-import { runCommand, startCommand } from '@backpack/test-cluster/run-command'
+import { startCommand } from '@backpack/test-cluster/run-command'
 import { printedRandom } from '@backpack/test-cluster/seeded-random'
 import { freePort } from '@backpack/test-cluster/servers/free-port'
 import { TcpProxy } from '@backpack/test-cluster/tcp-proxy'
@@ -91,8 +91,11 @@ async function startServer() {
   command = await start()
 
   const run = async (...args: string[]) => {
-    const result = await runCommand('backpack', [...args, '--file', directory], { env: credentials })
-    expect(result.code, result.stderr).toBe(0)
+    // With the full count, a compaction or a comparison can outlast the deadline of runCommand().
+    const result = await startCommand('backpack', [...args, '--file', directory], {
+      env: credentials,
+    }).ended()
+    expect(result.code, `${args.join(' ')}: ${result.stderr}`).toBe(0)
     return result.stdout
   }
   const restart = async () => {

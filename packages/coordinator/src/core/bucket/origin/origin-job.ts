@@ -149,7 +149,7 @@ export class OriginJob {
       const last = entries[finished - 1]
       // The copy can go on after entries have shifted, because the verification finds what it has missed.
       if (last !== undefined && last.origin !== progress.lastPath && progress.phase !== 'copying')
-        return this.#restart(bucket, progress)
+        return this.#restart(pass, progress)
       const batch = entries.slice(finished)
       await this.#handleBatch(pass, batch, progress)
       if (batch.length > 0) this.#job.noteSuccess()
@@ -160,11 +160,13 @@ export class OriginJob {
       progress.endsAtMs = share > 0 ? Math.round(Date.now() + (savedAtMs - begun.atMs) / share) : undefined
       await saveProgress(tree, bucket, progress)
     }
-    return listed === progress.done || this.#restart(bucket, progress)
+    return listed === progress.done || this.#restart(pass, progress)
   }
 
   /** The origin has changed since the pass was interrupted, so the saved position is wrong. */
-  async #restart(bucket: NamedBucket, progress: OriginProgress): Promise<false> {
+  async #restart({ bucket, origin, signal }: Pass, progress: OriginProgress): Promise<false> {
+    // If it was only unmounted, the position is still right.
+    await origin.requireAvailable(signal)
     await saveProgress(this.#context.tree, bucket, beginPass(progress, progress.phase))
     this.#hasMore = true
     return false
