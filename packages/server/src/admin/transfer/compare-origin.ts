@@ -71,7 +71,7 @@ export async function compareOrigin(server: Server, request: ComparisonRequest):
   const model = { ...bucket.model(), origin: setting }
   const saved = await readProgress(server.tree, model)
   const remedies = remediesOf(move)
-  // What the background copy will store is not left behind by a move that is planned or under way.
+  // What the background copy will store is not left behind by a move that is planned or in progress.
   const isCopying = setting.copiedAtMs === undefined
   const lineOf = (entry: SurveyedEntry) => {
     if (!('cause' in entry) || !printed.includes(entry.state) || (isCopying && entry.cause === 'not-copied'))

@@ -53,7 +53,7 @@ function reportOf(progress: OriginProgress, move: Move): OriginReport {
     progress
   const { bucket, origin } = move
   const isUnaccounted = progress.changedAtMs === undefined && skipped.count + refused.count > 0
-  const unaccounted = `An earlier release has skipped or refused ${countOf(skipped.count + refused.count, 'file')}. \`${move.program} bucket origin ${bucket} --list\` shows whether any is a photo`
+  const unaccounted = `Version 1.4.0 has skipped or refused ${countOf(skipped.count + refused.count, 'file')}. \`${move.program} bucket origin ${bucket} --list\` shows whether any is a photo`
   return {
     bucket,
     source: origin.source,
@@ -74,7 +74,7 @@ function reportOf(progress: OriginProgress, move: Move): OriginReport {
   }
 }
 
-/** A pass that is under way has not reached everything that the pass before has found. */
+/** A pass that is in progress has not reached everything that the pass before has found. */
 export function leftBehindOf(move: Move, causes: TalliesByCause, before: TalliesByCause = {}): LeftBehind[] {
   const remedies = remediesOf(move)
   return leftBehindCauses.flatMap((cause) => {
