@@ -117,7 +117,10 @@ async function set({ server, args, options }: Run, source: string): Promise<void
   const setting = originAfter(bucket?.origin, origin)
   const printed = list ? listed : json ? [] : (['left-behind'] as const)
   const comparison = await compareOrigin(server, { ...args, setting, planned: { key }, printed, signal })
-  if (json && list) return
+  if (json && list) {
+    for (const warning of [...report.warnings, ...comparison.warnings]) printNote(`Warning: ${warning}.`)
+    return
+  }
   if (!json)
     printLine([...describeComparison(comparison), ...describeForecast(comparison, setting)].join('\n'))
   printReport(withComparison(report, comparison), args)
