@@ -3,6 +3,7 @@
 import { silentLog } from '@backpack/system'
 import { runHosted } from '@backpack/test-cluster/command-host'
 import { runCommand } from '@backpack/test-cluster/run-command'
+import { TcpProxy } from '@backpack/test-cluster/tcp-proxy'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import {
   chmodSync,
@@ -267,6 +268,35 @@ test('the log names an object whose metadata cannot be stored', async () => {
       'an object from the origin was stored without some of its metadata',
     ],
   ])
+})
+
+test('repeating the command does not break off a fetch', async () => {
+  const source = await started({ accessKey: key.accessKeyId, secretKey: key.secretAccessKey })
+  for (const [name, text] of Object.entries({ ...first, cat: 'cat', dog: 'dog' }))
+    await source.request('PUT', `/photos/${name}`, text)
+  let resume: (() => void) | undefined
+  const proxy = await TcpProxy.start(
+    () => Number(new URL(source.url).port),
+    (client, server) => {
+      server.pipe(client)
+      client.on('data', (chunk: Buffer) => {
+        if (chunk.includes('GET /photos/cat ')) resume = () => server.write(chunk)
+        else server.write(chunk)
+      })
+    },
+  )
+  const { directory, read } = await site({})
+  const words = ['bucket', 'origin', 'photos', 's3://photos', '--s3-endpoint', proxy.url, ...held]
+  const env = { AWS_ACCESS_KEY_ID: key.accessKeyId, AWS_SECRET_ACCESS_KEY: key.secretAccessKey }
+  const setOrigin = () => runHosted('backpack', [...words, '--file', directory], { env })
+  expect(await setOrigin()).toMatchObject({ code: 0 })
+
+  const reading = read('cat')
+  await expect.poll(() => resume).toBeDefined()
+  expect(await setOrigin()).toMatchObject({ code: 0 })
+  expect(await read('dog')).toBe('dog')
+  resume?.()
+  expect(await reading).toBe('cat')
 })
 
 test('an S3 origin keeps metadata, its key stays secret, and the last release refuses the bucket', async () => {

@@ -164,7 +164,9 @@ export class Origins implements OriginReader {
     const { changedAtMs } = settingOf(bucket)
     const present = this.#connections.get(namespace)
     if (present?.changedAtMs === changedAtMs) return present
-    if (present !== undefined) void closeConnection(present)
+    // Clients are waiting for the fetches that have begun, and each of these has a deadline.
+    if (present !== undefined)
+      void Promise.allSettled(this.#inFlight.values()).then(() => closeConnection(present))
     const opening = this.connect(bucket).catch((error: unknown) => {
       if (this.#connections.get(namespace)?.opening === opening) this.#connections.delete(namespace)
       throw originAway(error)
