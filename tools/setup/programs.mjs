@@ -123,6 +123,7 @@ export const catalogue = {
   ipx: fromNpm(ipxFolder),
   minio: fromCondaForge('minio', 'minio-server'),
   mc: fromCondaForge('mc', 'minio-client'),
+  ntfy: fromCondaForge('ntfy', 'ntfy'),
   seaweedfs: fromCondaForge('weed', 'seaweedfs'),
   garage: fromCondaForge('garage', 'garage'),
   'last-release': fromHistory(lastRelease),

@@ -197,8 +197,10 @@ export interface BucketEvents {
   readonly suffix: string
   readonly kinds: readonly EventKind[]
   readonly format: 's3' | 'minio'
-  /** Grows with each change of the URL or the secret. */
+  /** Grows with each change of the URL, the secret or the header `Authorization`. */
   readonly revision: number
+  /** Whether the requests have the header `Authorization`. */
+  readonly hasAuthorization?: true
 }
 
 /** What the manager of a bucket can set. schema/bucket-settings.ts has the limits. */

@@ -133,7 +133,8 @@ export {
 } from './edit/saved-model.js'
 export { type ShardStore, writeModelForStores } from './edit/model-for-stores.js'
 export { copyQueue } from './queue/copy-queue.js'
-export { LocalQueue } from './queue/local/local-queue.js'
+export { damagedMark } from './queue/event-codec.js'
+export { LocalQueue, readLoggedEvents } from './queue/local/local-queue.js'
 export { inspectRedis, type RedisInspection } from './queue/redis/inspect-redis.js'
 export { openQueue } from './queue/open-queue.js'
 export { RedisQueue } from './queue/redis/redis-queue.js'
@@ -188,6 +189,7 @@ export {
   massDeletionCodec,
   readIfValid,
   repairRequestCodec,
+  jsonCodec,
   repairStateCodec,
   shardSizeCodec,
   versionClockCodec,

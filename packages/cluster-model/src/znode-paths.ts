@@ -20,6 +20,10 @@ export const treePaths = {
   lifecycleProgress: '/lifecycle-progress',
   /** One child per bucket with an origin, by its namespace: how far its copy has come. */
   originProgress: '/origin-progress',
+  /** One child for each command or expiry whose changes may lack their events. */
+  pendingEvents: '/pending-events',
+  /** The targets that have used the queue of events. */
+  eventTargets: '/event-targets',
   /** The objects and bytes of each bucket, as last counted. */
   bucketUsage: '/bucket-usage',
   /** Exists while somebody waits for the leading coordinator to update those counts. */

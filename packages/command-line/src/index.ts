@@ -100,4 +100,10 @@ export {
   untilTimeArgument,
 } from './time-argument.js'
 export { workerCountOf, workersArgument } from './workers-argument.js'
-export { alertArguments, type AlertUrls, readAlertUrls } from './alert-arguments.js'
+export {
+  alertArguments,
+  type AlertUrls,
+  notifyOptionsOf,
+  readAlertUrls,
+  readAuthorization,
+} from './alert-arguments.js'

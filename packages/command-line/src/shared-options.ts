@@ -116,6 +116,15 @@ export const alertOptions = {
     describe: `POST an alert to this URL when an alarm begins or ends; other users of the machine can see arguments, so prefer the file or ${alertVariables.alert}`,
   },
   'alert-url-file': { type: 'string', describe: 'A file that contains the URL for alerts' },
+  'alert-format': {
+    type: 'string',
+    describe:
+      'The body of an alert: `json` (the default, also for ntfy, Slack and Discord), `gotify` or `google-chat`',
+  },
+  'alert-authorization-file': {
+    type: 'string',
+    describe: 'A file that contains the Authorization header of alerts, such as `Bearer TOKEN`',
+  },
   'heartbeat-url': {
     type: 'string',
     describe: `Request this URL every minute, unless a disk is missing or an alarm is critical; prefer the file or ${alertVariables.heartbeat}`,

@@ -1,5 +1,14 @@
 // The library class: a coordinator from open to close. Like the listeners that it starts, it calls the core (core/core.ts).
-import { anySignal, isWebhookUrl, lazily, webhookUrlRule, within } from '@backpack/system'
+import {
+  anySignal,
+  alertFormats,
+  authorizationRule,
+  isAuthorization,
+  isWebhookUrl,
+  lazily,
+  webhookUrlRule,
+  within,
+} from '@backpack/system'
 import {
   closeAll,
   type Closer,
@@ -52,6 +61,10 @@ export interface PutBlobOptions {
 export interface NotifyOptions {
   /** Gets a POST when an alarm begins or ends. Of the coordinators of a cluster that have one, only one sends. */
   readonly alertUrl?: string | undefined
+  /** The body of an alert. Default: `json`. */
+  readonly alertFormat?: 'json' | 'gotify' | 'google-chat' | undefined
+  /** The header `Authorization` of alerts, such as `Bearer TOKEN`. It is never logged. Default: none. */
+  readonly alertAuthorization?: string | undefined
   /** Gets a GET every minute while the coordinator is ready, every store is reachable, and no alarm is critical. */
   readonly heartbeatUrl?: string | undefined
 }
@@ -146,19 +159,25 @@ export class Coordinator implements AsyncDisposable {
    * Sends alerts and the heartbeat until the coordinator closes. Call it when the ports are open. The URLs are never logged. Throws
    * INVALID_OPTIONS and COORDINATOR_CLOSED.
    */
-  notify({ alertUrl, heartbeatUrl }: NotifyOptions): void {
+  notify({ alertUrl, alertFormat: format = 'json', alertAuthorization, heartbeatUrl }: NotifyOptions): void {
     this.#assertOpen()
     const secretOf = (name: string, url: string | undefined) => {
       if (url === undefined) return undefined
       if (isWebhookUrl(url)) return new Secret(url)
       throw new ClusterError('INVALID_OPTIONS', `${name}: must be ${webhookUrlRule}`)
     }
-    const urls = {
-      alertUrl: secretOf('alertUrl', alertUrl),
-      heartbeatUrl: secretOf('heartbeatUrl', heartbeatUrl),
-    }
+    if (!alertFormats.includes(format))
+      throw new ClusterError('INVALID_OPTIONS', `alertFormat: must be one of ${alertFormats.join(', ')}`)
+    if (alertAuthorization !== undefined && !isAuthorization(alertAuthorization))
+      throw new ClusterError('INVALID_OPTIONS', `alertAuthorization: must be ${authorizationRule}`)
+    const url = secretOf('alertUrl', alertUrl)
+    const authorization = alertAuthorization === undefined ? undefined : new Secret(alertAuthorization)
+    const drain = this.#core.status.notify(
+      url && { url, format, authorization },
+      secretOf('heartbeatUrl', heartbeatUrl),
+    )
     // It ends with the listeners, so that the shutdown raises no alert.
-    this.#listening.add({ drain: this.#core.status.notify(urls) })
+    this.#listening.add({ drain })
   }
 
   /** The photos of a bucket, by their names alone. */

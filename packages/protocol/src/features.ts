@@ -16,6 +16,7 @@ export const supportedFeatures = [
   'bucket-events',
   'current-copies',
   'origin-options',
+  'event-authorization',
 ] as const
 
 export type Feature = (typeof supportedFeatures)[number]

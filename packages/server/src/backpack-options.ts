@@ -55,6 +55,10 @@ export interface BackpackOptions {
   readonly requestLog?: string | undefined
   /** A URL that gets a POST when an alarm begins or ends. It is never logged. Default: none. */
   readonly alertUrl?: string | undefined
+  /** The body of an alert. Default: `json`. */
+  readonly alertFormat?: 'json' | 'gotify' | 'google-chat' | undefined
+  /** The header `Authorization` of alerts, such as `Bearer TOKEN`. It is never logged. Default: none. */
+  readonly alertAuthorization?: string | undefined
   /** A URL that is requested every minute while the server is ready, has all its disks and has no critical alarm. Default: none. */
   readonly heartbeatUrl?: string | undefined
   /** A logger with `info`, `warn` and `error`, such as pino. Default: no logging. */

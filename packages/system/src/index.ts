@@ -82,6 +82,10 @@ export {
   within,
 } from './waiting.js'
 export {
+  type AlertFormat,
+  alertFormats,
+  authorizationRule,
+  isAuthorization,
   isWebhookUrl,
   webhookUrlRule,
-} from './webhook-url.js'
+} from './webhook-settings.js'

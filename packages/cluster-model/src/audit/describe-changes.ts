@@ -31,6 +31,7 @@ const layoutPaths: readonly string[] = [
 const unloggedFields: ReadonlySet<string> = new Set([
   'originKey',
   'eventTarget',
+  'eventAuthorization',
   'acl',
   'closingId',
   'createdAtMs',

@@ -7,6 +7,9 @@ import type { TaskCodec } from './task-codec.js'
 const bodyCharactersMax = 128 * 1024
 const headPattern = /^([0-9a-f]{16}) (\d{1,15}) (?=\{)/
 
+/** A repair mark that belongs to no target. It says that the log of events was found damaged. */
+export const damagedMark = 'damaged'
+
 export const eventCodec: TaskCodec<QueuedEvent> = {
   encode({ to, modelVersion, body }) {
     const member = `${to} ${modelVersion} ${body}`

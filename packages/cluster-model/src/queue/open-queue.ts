@@ -142,6 +142,14 @@ class FollowingQueue<Item extends Addressed = Task> implements ReplicationQueue<
     return this.#use((queue) => queue.retry(ids))
   }
 
+  requireRepair(to: string, sinceMs: number): Promise<void> {
+    return this.#use((queue) => queue.requireRepair(to, sinceMs))
+  }
+
+  purge(): Promise<void> {
+    return this.#use((queue) => queue.purge())
+  }
+
   beginRepair(to: string): Promise<number | undefined> {
     return this.#use((queue) => queue.beginRepair(to))
   }

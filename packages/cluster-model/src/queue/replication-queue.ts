@@ -137,6 +137,12 @@ export interface ReplicationQueue<Item = Task> extends AsyncDisposable {
   /** Makes parked tasks due now and forgets their attempts. Undefined: all of them. Returns how many. */
   retry(ids?: readonly string[]): Promise<number>
 
+  /** Records that a node needs a repair since `sinceMs`, unless an earlier need is recorded already. */
+  requireRepair?(to: string, sinceMs: number): Promise<void>
+
+  /** Removes closed tasks from the files of the queue. Redis does that in the background. Throws QUEUE_AWAY. */
+  purge?(): Promise<void>
+
   /** Tasks for this node are stored again from now on. Returns since when it needed a repair. Undefined: it needed none. */
   beginRepair(to: string): Promise<number | undefined>
 

@@ -76,6 +76,8 @@ const bucketSchema = z.looseObject({
   originOptions: originOptionsSchema.optional(),
   /** Where its events go. Like `originKey`, it is no setting. */
   eventTarget: z.object({ url: z.string(), secret: z.string() }).optional(),
+  /** The header `Authorization` of its events. It is outside of `eventTarget` for the same reason as `originOptions`. */
+  eventAuthorization: z.string().optional(),
   createdAtMs: z.number(),
   /** The keys that starts of a one-process server have made writers. They do so only once. */
   provisionedKeys: z.array(z.string()).optional(),

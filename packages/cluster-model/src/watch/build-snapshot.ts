@@ -160,6 +160,10 @@ function bucketOf(name: string, entry: BucketEntry, shards: ReadonlyMap<string, 
     access: accessOf({ acl: entry.acl }, entry.publicVariants === undefined ? 'open' : 'closed'),
     ...settingsOf(entry),
     ...(entry.origin && entry.originOptions && { origin: { ...entry.origin, options: entry.originOptions } }),
+    ...(entry.events &&
+      entry.eventAuthorization !== undefined && {
+        events: { ...entry.events, hasAuthorization: true as const },
+      }),
     grants: grantsOf(entry),
     createdAtMs: entry.createdAtMs,
   })

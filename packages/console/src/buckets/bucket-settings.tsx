@@ -4,6 +4,7 @@ import { ask } from '../components/dialog.js'
 import { Choices, Field, Form, listIn, optionsOf, textIn } from '../components/form.js'
 import { Button, Empty, Heading, Link } from '../components/layout.js'
 import { notify } from '../components/notices.js'
+import { BucketEvents } from '../health/events-card.js'
 import { BucketKeys } from '../keys/bucket-keys.js'
 import { SetupCodeField } from '../keys/setup-code-field.js'
 import { navigate } from '../route.js'
@@ -49,7 +50,7 @@ export function BucketSettings({ bucket }: { bucket: BucketView }): VNode {
 }
 
 function Forms({ bucket }: { bucket: BucketView }): VNode {
-  const { mayManageKeys, hasKeys } = currentSession()
+  const { mayManageKeys, maySeeHealth, hasKeys } = currentSession()
   function formOf(describe: (bucket: BucketView) => Setting): VNode {
     const { command, title, fields, read } = describe(bucket)
     const query = { bucket: bucket.name, name: command }
@@ -78,6 +79,7 @@ function Forms({ bucket }: { bucket: BucketView }): VNode {
       {!bucket.isOpen && formOf(publicAccess)}
       {mayManageKeys && !bucket.isOpen && bucket.mayList && formOf(imageVariants)}
       {mayManageKeys && hasKeys && <BucketKeys bucket={bucket} />}
+      {maySeeHealth && <BucketEvents bucket={bucket.name} />}
       {formOf(crossOrigin)}
       {mayManageKeys && [acceptedFiles, etagForm].map(formOf)}
       {mayManageKeys && Boolean(bucket.shards?.unused.length) && formOf(moreShards)}

@@ -7,6 +7,7 @@ import { useLoad } from '../hooks.js'
 import { getJson } from '../server/requests.js'
 import type { Alarm, Health, Job, Safety, Sample, ShardHealth } from '../server/responses.js'
 import { Chart, type Point } from './chart.js'
+import { EventsCard } from './events-card.js'
 import { countRisks, SafetyCards } from './safety.js'
 import { verdictOf } from './verdict.js'
 
@@ -94,6 +95,13 @@ function Report({ health, safety, isStale }: ReportProps): VNode {
       )}
       {failing.length > 0 && [<h2>Failing jobs</h2>, jobsTable('Failing jobs', failing)]}
       {safety && <SafetyCards safety={safety} />}
+      {health.events.length > 0 && (
+        <div class="cards safety">
+          {health.events.map((events) => (
+            <EventsCard key={events.bucket} events={events} />
+          ))}
+        </div>
+      )}
       <h2>Traffic</h2>
       <Traffic health={health} />
       {servers.length > 1 && (

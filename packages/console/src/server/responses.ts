@@ -136,6 +136,16 @@ export interface Job {
     | undefined
 }
 
+/** A bucket that has a target for events. */
+export interface EventsView {
+  readonly bucket: string
+  readonly receiver: string
+  readonly waiting: number | null
+  readonly droppedSinceMs?: number | undefined
+  readonly error?: string | undefined
+  readonly listCommand: string
+}
+
 /** What the console uses of `GET /-/cluster`, and the recent history. */
 export interface Health {
   readonly atMs: number
@@ -154,6 +164,7 @@ export interface Health {
     readonly packageVersion: string
   }[]
   readonly jobs: readonly Job[]
+  readonly events: readonly EventsView[]
   /** The oldest first. The last one is of this moment. */
   readonly history: readonly Sample[]
 }

@@ -12,6 +12,7 @@ import {
   untilCluster,
   uploadLimitsOf,
   workerCountOf,
+  notifyOptionsOf,
 } from '@backpack/command-line'
 import { isReachable, codeOf, type Secret } from '@backpack/protocol'
 import type { RedisAccess } from '@backpack/system'
@@ -92,7 +93,7 @@ export async function serveCoordinator(settings: DaemonSettings, signal: AbortSi
       const { url } = await listen({ host, port }, (address) => coordinator.listen(address))
       await untilCluster(coordinator, settings, signal)
       if (signal.aborted) return
-      coordinator.notify({ alertUrl: settings.urls?.alert?.url, heartbeatUrl: settings.urls?.heartbeat?.url })
+      coordinator.notify(notifyOptionsOf(settings.urls))
       for (const problem of coordinator.snapshot.problems) printNote(`The model: ${problem}`)
       // Whoever waits for these lines may send requests at once, so nothing can fail after them. They are printed in one
       // write, because log lines go to the same output and could come between them.

@@ -36,7 +36,7 @@ import type { BucketUsage } from './bucket/usage/saved-usage.js'
 import type { BucketBody } from './bucket/objects/upload-to-bucket.js'
 import { deleteObject } from './bucket/objects/delete-object.js'
 import { metadataOfPhoto, type LinePage } from './bucket/objects/photo-of.js'
-import { requireEventQueue } from './bucket/objects/report-change.js'
+import { EventGuard } from './bucket/objects/event-guard.js'
 import { writeObject } from './bucket/objects/write-object.js'
 import type { VersionTimes } from './clock/version-times.js'
 import type { CoreContext, ImageInspector, UploadWatcher } from './core-context.js'
@@ -143,8 +143,8 @@ export interface CoreBucket extends Omit<Bucket<BucketBody, InternalOptions>, 'g
   deletedVersions(name: string): Promise<DeletedVersionsReport>
   /** Replaces the tags of a photo, and keeps its date, expiry and ETag for S3. Returns whether there is such a photo. Throws like a conditional put(). */
   setTags(name: string, tags: Tags | undefined, options?: Pick<BodyOptions, 'client'>): Promise<boolean>
-  /** Throws QUEUE_AWAY if the bucket has a target, and its events cannot be queued now. */
-  requireEventQueue(): Promise<void>
+  /** For a command that writes many objects. Sends no request. */
+  guardEvents(): EventGuard
   /** When lifecycle rules will expire the photo. Sends no request. */
   expirationOf(photo: ListedPhoto): Expiration | undefined
   /** The id of the lifecycle rule that aborts uploads of this name. Sends no request. */
@@ -349,8 +349,8 @@ class BucketPhotos implements CoreBucket {
     return headPhoto(this.#scope, name)
   }
 
-  requireEventQueue() {
-    return requireEventQueue(this.#scope)
+  guardEvents() {
+    return new EventGuard(this.#scope)
   }
 
   layout(name: string) {

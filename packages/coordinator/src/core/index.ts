@@ -85,6 +85,8 @@ export { UploadMoved } from './receive/upload-counters.js'
 
 // Alarms. `backpack-cluster status` evaluates them itself if no coordinator responds.
 export { type Alarm, type AlarmCode, alarmKinds, type Severity, sortAlarms } from './alarms/alarm.js'
+export { type FailedEvent, failedEventsMax } from './events/failed-events.js'
+export { postAlert } from './alerts/post-alert.js'
 export { stopAlertBodyOf } from './alerts/alert-body.js'
 export type { AlarmNews } from './alarms/alarm-changes.js'
 export { alarmSchema } from './alarms/alarm-schema.js'
@@ -143,4 +145,4 @@ export { mayOmitObjects, unlistedCaveat } from './bucket/objects/unlisted-object
 export { storableMetadata } from './bucket/origin/storable-metadata.js'
 export type { EventBacklog, EventSink } from './events/event-link.js'
 export { testMessageOf } from './events/event-messages.js'
-export { readEventTarget, sendEvent } from './events/send-event.js'
+export { type EventTarget, readEventTarget, sendEvent } from './events/send-event.js'

@@ -51,7 +51,7 @@ import { OriginJob } from './bucket/origin/origin-job.js'
 import { readMoveProblems } from './bucket/origin/origin-report.js'
 import { Origins } from './bucket/origin/origins.js'
 import { EventLink } from './events/event-link.js'
-import { EventSender } from './events/event-sender.js'
+import { EventSender } from './event-delivery/event-sender.js'
 import { CurrentCopies } from './consistency/current-copies.js'
 
 /**

@@ -16,6 +16,8 @@ export interface JsonRequest {
   readonly body?: object | undefined
   /** The configuration whose admin list signs the request. Undefined for stores and replicators, which know no users. */
   readonly signWith: ClusterSnapshot | undefined
+  /** A writer of this bucket signs if there is no admin list. */
+  readonly bucket?: string
   /** For the whole request, including the body of the response. */
   readonly timeoutMs: number
   readonly signal?: AbortSignal
@@ -27,12 +29,14 @@ export interface JsonRequest {
  */
 export async function requestJson<Schema extends z.ZodType>(
   schema: Schema,
-  { url, path, body, signWith, timeoutMs, signal }: JsonRequest,
+  { url, path, body, signWith, bucket = '', timeoutMs, signal }: JsonRequest,
 ): Promise<z.output<Schema>> {
   const method = body === undefined ? 'GET' : 'POST'
   // Only a server that requires keys restricts reads.
   const isSigned = signWith !== undefined && (method === 'POST' || signWith.requiresKeys)
-  const headers = isSigned ? signedFromModel(signWith.adminAccess, aclFlags.admin, { method, path }) : {}
+  const writers = signWith?.adminAccess === 'open' ? signWith.buckets.get(bucket)?.access : undefined
+  const flag = writers === undefined ? aclFlags.admin : aclFlags.write
+  const headers = isSigned ? signedFromModel(writers ?? signWith.adminAccess, flag, { method, path }) : {}
   if (body !== undefined) headers['content-type'] = 'application/json'
   const timeout = AbortSignal.timeout(timeoutMs)
   const response = await fetch(url.replace(/\/$/, '') + path, {

@@ -36,7 +36,14 @@ const unrecorded = new Set([
 ])
 
 /** The options that name a file which the server reads. */
-export const fileOptions = ['tls-cert', 'tls-key', 'backup-key-file', 'alert-url-file', 'heartbeat-url-file']
+export const fileOptions = [
+  'tls-cert',
+  'tls-key',
+  'backup-key-file',
+  'alert-url-file',
+  'alert-authorization-file',
+  'heartbeat-url-file',
+]
 
 const pathOptions = new Set([...fileOptions, 'images-config', 'request-log', 'backup-to'])
 

@@ -26,12 +26,13 @@ import {
   usageError,
   workerCountOf,
   workersArgument,
+  type AlertUrls,
+  notifyOptionsOf,
 } from '@backpack/command-line'
 import { bucketNameRule, describeRetention, isBucketName, Secret } from '@backpack/protocol'
-import { sendWebhook } from '@backpack/store-client'
 import { anySignal, within } from '@backpack/system'
 import { allowListWarning, describeCopies, describeSetupCode, layoutOf } from '@backpack/coordinator/internal'
-import { type Core, stopAlertBodyOf } from '@backpack/coordinator/core'
+import { type Core, postAlert, stopAlertBodyOf } from '@backpack/coordinator/core'
 import { hostname } from 'node:os'
 import { pino } from 'pino'
 import * as z from 'zod'
@@ -118,15 +119,14 @@ export async function runStart(given: unknown, signal: AbortSignal): Promise<num
     access,
     backups: await schedulesOf(given, directory, signal),
     clusterSecret: await readClusterSecret(options.clusterSecretFile),
-    alertUrl: urls.alert?.url,
-    heartbeatUrl: urls.heartbeat?.url,
+    ...notifyOptionsOf(urls),
     startOptions: await describeStart(given, { urls, s3Domains: options.s3Domain, bucket: access.bucket }),
     onNote: printNote,
     signal,
     onFatal: (error: Error) => {
       log.fatal({ err: error }, 'the server cannot continue')
       printNote(`The server is stopping after a fatal error: ${error.message}`)
-      void exitAfterAlert(error, urls.alert?.url)
+      void exitAfterAlert(error, urls)
     },
   }
   const open = () =>
@@ -177,11 +177,14 @@ export async function runStart(given: unknown, signal: AbortSignal): Promise<num
 
 let isExiting = false
 
-async function exitAfterAlert(error: Error, alertUrl: string | undefined): Promise<void> {
+async function exitAfterAlert(error: Error, { alert }: AlertUrls): Promise<void> {
   if (isExiting) return
   isExiting = true
-  if (alertUrl !== undefined) {
-    const sending = sendWebhook(new Secret(alertUrl), { json: stopAlertBodyOf(error.message, hostname()) })
+  if (alert !== undefined) {
+    const sending = postAlert(
+      { ...alert, url: new Secret(alert.url) },
+      stopAlertBodyOf(error.message, hostname()),
+    )
     await within(lastAlertMsMax, sending).catch(() => undefined)
   }
   process.exit(exitCodes.internal)

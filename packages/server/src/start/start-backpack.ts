@@ -1,6 +1,15 @@
 import { clusterSecretSchema, type ShapeOf } from '@backpack/cluster-model'
 import { ClusterError, isNetwork, isS3Domain, networkRule, s3DomainRule, Secret } from '@backpack/protocol'
-import { type DaemonLog, isWebhookUrl, parseOptions, silentLog, webhookUrlRule } from '@backpack/system'
+import {
+  type DaemonLog,
+  alertFormats,
+  authorizationRule,
+  isAuthorization,
+  isWebhookUrl,
+  parseOptions,
+  silentLog,
+  webhookUrlRule,
+} from '@backpack/system'
 import type { ImageOptions } from '@backpack/coordinator/core'
 import { rmSync } from 'node:fs'
 import { mkdtemp, rm } from 'node:fs/promises'
@@ -45,6 +54,8 @@ const optionsSchema = z
     images: z.custom<ImageOptions>(isObject).optional(),
     requestLog: text.optional(),
     alertUrl: webhookUrl.optional(),
+    alertFormat: z.enum(alertFormats).optional(),
+    alertAuthorization: z.string().refine(isAuthorization, `must be ${authorizationRule}`).optional(),
     heartbeatUrl: webhookUrl.optional(),
     log: z.custom<DaemonLog>(isObject, 'must have info, warn and error').default(silentLog),
   } satisfies ShapeOf<BackpackOptions>)

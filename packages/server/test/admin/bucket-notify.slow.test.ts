@@ -1,56 +1,15 @@
 // The events of a server's bucket.
 // @module-tag release-1-3-0
+// @module-tag release-1-4-0
 import { FileTree, setBucketSettings } from '@backpack/cluster-model'
-import { silentLog } from '@backpack/system'
 import { runHosted } from '@backpack/test-cluster/command-host'
 import { runCommand } from '@backpack/test-cluster/run-command'
-import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import sharp from 'sharp'
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, test } from 'vitest'
 import { releaseFolder } from '../../../../tools/setup/releases.mjs'
-import { type OnePortOptions, serveOnePort } from '../../src/start/serve-one-port.js'
-import { EventReceiver } from './event-receiver.js'
-
-async function site(options: Partial<OnePortOptions> = {}) {
-  const root = temporaryDirectory()
-  const directory = join(root, 'data')
-  const start = async (place = directory) => {
-    const server = await serveOnePort({
-      ...{
-        directory: place,
-        host: '127.0.0.1',
-        port: 0,
-        log: silentLog,
-        retention: {},
-        access: { publicRead: false },
-      },
-      onFatal: (error) => expect.fail(error.message),
-      ...options,
-    })
-    onTestFinished(server.close)
-    await server.coordinator.whenReady()
-    return server
-  }
-  let server = await start()
-  const run = (...words: string[]) => runHosted('backpack', [...words, '--file', directory])
-  const send = (method: string, name: string, init?: RequestInit) =>
-    fetch(`${server.url}/photos/${name}`, { method, ...init })
-  return {
-    ...{ root, directory, run, send },
-    url: () => server.url,
-    receiver: await EventReceiver.start(),
-    put: async (name: string) => (await send('PUT', name, { body: name })).status,
-    start: async (place?: string) => void (server = await start(place)),
-    stop: () => server.close(),
-    status: async () =>
-      JSON.parse((await run('status', '--json')).stdout) as {
-        events: [{ waiting: number }]
-        alarms: { code: string }[]
-      },
-  }
-}
+import { site } from './event-site.js'
 
 test('every kind of change has an event, but a fetch from an origin has none', async () => {
   const { root, directory, url, run, send, put, receiver } = await site({
@@ -285,4 +244,56 @@ test('a receiver gets no request before its Retry-After has passed', async () =>
   await put('cat')
   await expect.poll(() => receiver.changes).toEqual(['Put cat'])
   expect(timesMs[1]! - timesMs[0]!).toBeGreaterThan(4_000)
+})
+
+test('the header Authorization stays secret, follows to no other URL, and 1.4.0 refuses its bucket', async () => {
+  const { root, directory, run, put, receiver, start, stop } = await site()
+  const file = join(root, 'token')
+  writeFileSync(file, 'Authorization: Bearer hidden-token')
+  expect(await run('bucket', 'notify', 'photos', receiver.url, '--authorization-file', file)).toMatchObject({
+    code: 2,
+  })
+  writeFileSync(file, '\ufeffBearer hidden-token\r\n')
+  await receiver.subscribe(run, '--authorization-file', file)
+  await put('u/7/a b')
+  await expect.poll(() => receiver.last?.headers.authorization).toBe('Bearer hidden-token')
+  for (const words of [['audit'], ['status', '--json'], ['bucket', 'show', 'photos', '--json']])
+    expect((await run(...words)).stdout).not.toContain('hidden-token')
+  const client = join(releaseFolder('1.4.0'), 'packages/coordinator/dist/client.js')
+  const { parseEvent } = (await import(client)) as { parseEvent: (...args: unknown[]) => unknown }
+  const { body, headers } = receiver.last!
+  expect(parseEvent(body, headers, { secret: receiver.secret })).toMatchObject({ key: 'u/7/a b' })
+
+  await stop()
+  const program = join(releaseFolder('1.4.0'), 'packages/store/bin/backpack.cjs')
+  const released = () => runCommand(program, ['trash', 'list', 'photos', '--file', directory])
+  expect((await released()).stderr).toContain('event-authorization')
+  expect((await run('bucket', 'notify', 'photos', receiver.url)).stdout).toContain('no longer sent')
+  expect(await released()).toMatchObject({ code: 0 })
+  await start()
+  await put('dog')
+  await expect.poll(() => receiver.changes.at(-1)).toBe('Put dog')
+  expect(receiver.last?.headers.authorization).toBeUndefined()
+})
+
+test('the owner sees the events that are refused, and drops one of them', async () => {
+  const { run, put, receiver, status } = await site()
+  const notify = (...words: string[]) => run('bucket', 'notify', 'photos', ...words)
+  const failed = async () =>
+    (JSON.parse((await notify('--failed', '--json')).stdout) as { events: { id: string; key: string }[] })
+      .events
+  await receiver.subscribe(run)
+  receiver.statusOf = (body) => (body.includes('photos/odd') ? 422 : 204)
+  for (const name of ['odd-1', 'odd-2', 'cat']) await put(name)
+  await expect.poll(failed).toHaveLength(2)
+  expect((await notify('--failed')).stdout).toMatch(/photos\/odd-1 .*status 422/)
+  const { id } = (await failed()).find(({ key }) => key === 'photos/odd-1')!
+  expect(await notify('--drop', id, '--dry-run')).toMatchObject({ code: 0 })
+  expect(await notify('--drop', id)).toMatchObject({ code: 0 })
+  expect(await notify('--drop', id)).toMatchObject({ code: 1 })
+  await expect.poll(() => receiver.notices).toEqual(['backpack:EventsDropped'])
+  receiver.statusOf = () => 204
+  await expect.poll(async () => (await status()).events[0].waiting).toBe(0)
+  expect([receiver.changes, await failed()]).toEqual([['Put odd-2', 'Put cat'], []])
+  expect((await run('audit')).stdout).toContain('event-dropped')
 })

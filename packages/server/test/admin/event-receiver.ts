@@ -1,7 +1,7 @@
 // An application that receives events. It checks every signature as the Standard Webhooks specification describes it.
 import { once } from 'node:events'
 import { createHmac } from 'node:crypto'
-import { createServer } from 'node:http'
+import { createServer, type IncomingHttpHeaders } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { text } from 'node:stream/consumers'
 import type { ChangeMessage, NoticeMessage } from '@backpack/protocol'
@@ -12,6 +12,8 @@ type Run = (...words: string[]) => Promise<{ code: number | null; stdout: string
 export class EventReceiver {
   /** Those that it has accepted, with repetitions. */
   readonly messages: (ChangeMessage | NoticeMessage)[] = []
+  /** The latest request. */
+  last: { body: string; headers: IncomingHttpHeaders } | undefined
   secret = ''
   url = ''
   attempts = 0
@@ -26,6 +28,7 @@ export class EventReceiver {
     const server = createServer((request, response) => {
       const respond = async (body: string) => {
         receiver.attempts++
+        receiver.last = { body, headers: request.headers }
         await receiver.work()
         const {
           'webhook-id': id,

@@ -54,6 +54,7 @@ test('an import, a rewind and an undelete leave no change without its event whil
   }
   const unset = { expiry: undefined, contentType: undefined, version: undefined, headers: {} }
   await photos.put({ ...unset, name: 'owl', sizeBytes: 3, onlyNew: true, open, signal })
+  await photos.close()
   expect(reads).toBeGreaterThan(1)
   await expect.poll(() => receiver.changes.at(-1)).toBe('Put owl')
   expect(receiver.notices).toEqual([])

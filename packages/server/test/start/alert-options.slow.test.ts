@@ -10,6 +10,7 @@ test.for([
   [['--alert-url', 'ntfy.example/secret-topic'], 'must be a URL'],
   [['--heartbeat-url', 'ftp://example/secret-topic'], 'must be a URL'],
   [['--alert-url', 'http://127.0.0.1/secret-topic', '--alert-url-file', 'file'], 'not both'],
+  [['--alert-format', 'gotify'], 'only with a URL'],
 ] as const)('%j is refused without quoting the URL', async ([args, text]) => {
   const directory = join(temporaryDirectory(), 'data')
   const { code, stderr } = await runHosted('backpack', ['start', directory, ...args])

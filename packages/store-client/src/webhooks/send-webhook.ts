@@ -20,6 +20,8 @@ export interface WebhookRequest {
   /** Makes the request a POST. Text is sent as it is. */
   readonly json?: object | string | undefined
   readonly headers?: Readonly<Record<string, string>> | undefined
+  /** The value of the header. It takes the place of a user and password in the URL. */
+  readonly authorization?: Secret | undefined
   /** Default: a connection for this request alone. */
   readonly connections?: WebhookConnections | undefined
   readonly signal?: AbortSignal | undefined
@@ -43,10 +45,11 @@ export async function sendWebhook(secret: Secret, request: WebhookRequest = {}):
   const body = typeof json === 'object' ? JSON.stringify(json) : json
   const credentials =
     url.username + url.password && Buffer.from(unescape(`${url.username}:${url.password}`)).toString('base64')
+  const authorization = request.authorization?.reveal() ?? (credentials && `Basic ${credentials}`)
   const headers = {
     'User-Agent': 'Backpack',
     ...(body !== undefined && { 'Content-Type': 'application/json' }),
-    ...(credentials !== '' && { Authorization: `Basic ${credentials}` }),
+    ...(authorization !== '' && { Authorization: authorization }),
     ...request.headers,
   }
   const options = {
@@ -63,7 +66,7 @@ export async function sendWebhook(secret: Secret, request: WebhookRequest = {}):
   const text = Buffer.concat(response.chunks).toString()
   if (status >= 200 && status < 300) return text
   const redirect = status >= 300 && status < 400 ? ', and redirects are not followed' : ''
-  const quote = quoteOf(text, [...secretsOf(url), credentials, ...Object.values(request.headers ?? {})])
+  const quote = quoteOf(text, [...secretsOf(url, authorization), ...Object.values(request.headers ?? {})])
   const message = `The receiver responded with status ${status}${redirect}${quote && `: "${quote}"`}`
   throw new WebhookError(`HTTP_${status}`, message, retryAfterMsIn(response))
 }
@@ -133,12 +136,13 @@ function unreachable(
 }
 
 /** Error pages often repeat the request. */
-function secretsOf({ hostname, username, password, pathname, search }: URL): string[] {
+function secretsOf({ hostname, username, password, pathname, search }: URL, authorization: string): string[] {
   const segments = pathname.split('/').filter(({ length }) => length >= secretSegmentLengthMin)
   const values = search
     .slice(1)
     .split('&')
     .map((pair) => pair.slice(pair.indexOf('=') + 1))
+    .concat(authorization.slice(authorization.indexOf(' ') + 1))
   // A receiver may escape the signs of a token in its own way.
   const pieces = [password, ...values].flatMap((text) => unescape(text).split(/[+/=]/))
   return [hostname, ...pieces, username, password, pathname, ...segments, ...values].flatMap((text) => [

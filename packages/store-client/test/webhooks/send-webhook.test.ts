@@ -48,6 +48,15 @@ test('a refusal quotes the response as text, without the secrets of the URL', as
   expect(requests[0]).toContain(`Basic ${btoa('me:50%off')}`)
 })
 
+test('a refusal does not quote the token of the header Authorization', async () => {
+  const { host, requests } = await receiverOf(responseOf('401 Unauthorized', 'Unknown token tk_abc123'))
+  const sending = sendWebhook(new Secret(`http://${host}/`), {
+    authorization: new Secret('Bearer tk_abc123'),
+  })
+  await expect(sending).rejects.toThrow('"Unknown token …"')
+  expect(requests[0]).toContain('Authorization: Bearer tk_abc123')
+})
+
 test.each([
   ['7', 7_000],
   ['Thu, 01 Jan 2015 00:00:09 GMT\r\nDate: Thu, 01 Jan 2015 00:00:00 GMT', 9_000],

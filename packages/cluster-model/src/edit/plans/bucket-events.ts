@@ -6,6 +6,7 @@ import { requireBucket, writeBuckets } from './buckets.js'
 import { type EditPlan, refuse } from './edit-plan.js'
 
 const feature = 'bucket-events'
+const authorizationFeature = 'event-authorization'
 
 type Settings = Pick<BucketEvents, 'prefix' | 'suffix' | 'kinds' | 'format'>
 
@@ -14,6 +15,8 @@ export interface SetEventsRequest extends GatedRequest {
   /** Without these two, the present ones stay. */
   readonly url?: string | undefined
   readonly settings?: Settings | undefined
+  /** The value of the header. Without it, the present one stays unless there is a URL. */
+  readonly authorization?: string | undefined
   /** For a bucket that has no target yet. */
   readonly newId: string
   readonly newSecret: string
@@ -29,7 +32,9 @@ export function planSetEvents(model: ClusterModel, request: SetEventsRequest): E
   if (url === undefined || settings === undefined)
     refuse(`Bucket ${name} has no target for events. Give its URL`)
   const secret = before === undefined || replacesSecret ? newSecret : before.secret
-  const isSame = before?.url === url && before.secret === secret
+  const { authorization = request.url === undefined ? present.eventAuthorization : undefined } = request
+  const keepsHeader = authorization === present.eventAuthorization
+  const isSame = before?.url === url && before.secret === secret && keepsHeader
   const { origin: receiver, protocol, hostname } = new URL(url)
   const revision = (present.events?.revision ?? 0) + (isSame ? 0 : 1)
   const events = {
@@ -39,7 +44,13 @@ export function planSetEvents(model: ClusterModel, request: SetEventsRequest): E
     receiver,
     revision,
   }
-  const changed = { ...present, events, eventTarget: { url, secret } }
+  const requires = present.requires?.filter((each) => each !== authorizationFeature)
+  const changed = requireFeature(
+    model,
+    { ...present, requires, events, eventTarget: { url, secret }, eventAuthorization: authorization },
+    { feature, action: 'A target for events' },
+  )
+  const gate = { feature: authorizationFeature, action: 'The header Authorization' } as const
   const isLoopback = /^(localhost|127(\.\d+){3}|\[::1\])$/.test(hostname)
   const { prefix, suffix, kinds } = settings
   const names = [
@@ -49,12 +60,15 @@ export function planSetEvents(model: ClusterModel, request: SetEventsRequest): E
   const filter = names.length === 0 ? '' : `, if its name${names.join(' and')}`
   return {
     writes: writeBuckets(model, [
-      [name, requireFeature(model, changed, { feature, action: 'A target for events' })],
+      [name, authorization === undefined ? changed : requireFeature(model, changed, gate)],
     ]),
     done: [
       `Bucket ${name} sends an event to ${receiver} for each object that is ${kinds.join(' or ')}${filter}`,
       ...(present.events === undefined ? [] : describeChanges(present.events, settings)),
       ...(before === undefined || before.url === url ? [] : ['The URL has changed']),
+      ...(keepsHeader
+        ? []
+        : [`The header Authorization is ${authorization === undefined ? 'no longer sent' : 'set'}`]),
     ],
     warnings: [
       ...(protocol === 'https:' || isLoopback
@@ -89,8 +103,8 @@ function warnOfFilters(bucket: string, { prefix, suffix }: Settings): string[] {
 
 export function planRemoveEvents(model: ClusterModel, { name }: { readonly name: string }): EditPlan {
   const { events, ...present } = requireBucket(model, name)
-  const requires = present.requires?.filter((each) => each !== feature)
-  const entry = { ...present, requires, eventTarget: undefined }
+  const requires = present.requires?.filter((each) => each !== feature && each !== authorizationFeature)
+  const entry = { ...present, requires, eventTarget: undefined, eventAuthorization: undefined }
   return {
     writes: events === undefined ? [] : writeBuckets(model, [[name, entry]]),
     done: [`Bucket ${name} sends no events`],

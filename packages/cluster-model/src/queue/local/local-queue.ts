@@ -17,10 +17,10 @@ import type {
   ReplicationQueue,
   Task,
 } from '../replication-queue.js'
-import { eventCodec } from '../event-codec.js'
+import { damagedMark, eventCodec } from '../event-codec.js'
 import { cutReason, isTask, type TaskCodec, taskCodec } from '../task-codec.js'
 import { Listeners } from '../../listeners.js'
-import { TaskLog } from './task-log.js'
+import { readRecordsIn, TaskLog } from './task-log.js'
 import type { LogRecord } from './task-log-format.js'
 
 const rewriteRecordsMin = 20_000
@@ -71,12 +71,18 @@ export class LocalQueue<Item extends Addressed = Task> implements ReplicationQue
 
   openEvents(limits?: QueueLimitOptions): Promise<LocalQueue<QueuedEvent>> {
     const directory = join(this.#options.directory, eventsFolder)
-    return LocalQueue.#open({ ...this.#options, directory, limits }, eventCodec)
+    return LocalQueue.#open({ ...this.#options, directory, limits }, eventCodec, [
+      'repair',
+      damagedMark,
+      1,
+      0,
+    ])
   }
 
   static async #open<Item extends Addressed>(
     options: LocalQueueOptions,
     codec: TaskCodec<Item>,
+    afterDamage?: LogRecord,
   ): Promise<LocalQueue<Item>> {
     const { directory, log = silentLog, limits, ballast } = options
     const resolved = resolveLimits(limits)
@@ -91,6 +97,7 @@ export class LocalQueue<Item extends Addressed = Task> implements ReplicationQue
         records: () => state.records(),
         liveRecords: () => state.size,
         rewriteRecordsMin,
+        afterDamage,
         ballast,
         log,
       })
@@ -188,7 +195,11 @@ export class LocalQueue<Item extends Addressed = Task> implements ReplicationQue
     return numbers.size
   }
 
-  /** Records that a node needs a repair since `sinceMs`, unless that is recorded already. */
+  async purge(): Promise<void> {
+    this.#assertOpen()
+    await this.#log.purge()
+  }
+
   async requireRepair(to: string, sinceMs: number): Promise<void> {
     this.#assertOpen()
     await this.#change([this.#state.needRepair(to, sinceMs)], { durable: true })
@@ -273,6 +284,14 @@ export class LocalQueue<Item extends Addressed = Task> implements ReplicationQue
   #assertOpen(): void {
     if (this.#closing !== undefined) throw new ClusterError('QUEUE_CLOSED', 'The queue is closed')
   }
+}
+
+/** Passes on the body of each event in the log of this queue, delivered or not. The queue may be open. */
+export function readLoggedEvents(directory: string, onBody: (body: string) => void): Promise<void> {
+  return readRecordsIn(join(directory, eventsFolder), (record) => {
+    const event = record[0] === 'add' ? eventCodec.decode(record[3]) : undefined
+    if (event !== undefined && isTask(event)) onBody(event.body)
+  })
 }
 
 /** Milliseconds since 1970. The clock never goes back, because a task must not wait when somebody changes the system time. */

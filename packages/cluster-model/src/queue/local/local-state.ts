@@ -40,7 +40,7 @@ export class LocalState<Item extends Addressed> {
 
   /** The record that a node needs a repair. Tasks for it are no longer stored. */
   needRepair(to: string, nowMs: number): LogRecord {
-    return this.#repairOf(to, { needsRepairMs: this.needsRepair.get(to) ?? nowMs })
+    return this.#repairOf(to, { needsRepairMs: Math.min(this.needsRepair.get(to) ?? nowMs, nowMs) })
   }
 
   /** The record that the repair of a node begins. Tasks for it are stored again. */

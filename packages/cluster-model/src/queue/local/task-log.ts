@@ -26,6 +26,8 @@ export interface TaskLogOptions {
   readonly liveRecords: () => number
   /** A file with fewer records is never rewritten. */
   readonly rewriteRecordsMin: number
+  /** Applied if the file is damaged or cut short, so that the repaired file records that. */
+  readonly afterDamage?: LogRecord | undefined
   readonly log: QueueLog
   readonly ballast?: Ballast | undefined
 }
@@ -56,6 +58,9 @@ export class TaskLog {
   #rewriteAboveRecords: number
   /** Set after a failed write or sync. The content of the file is then unknown, so it is rewritten from memory. */
   #broken = false
+  /** False while the file is known to have no closed task. */
+  #hasClosed = true
+  #isPurgeDue = false
   #pending: Append[] = []
   #pendingBytes = 0
   #running: Promise<void> | undefined
@@ -77,7 +82,7 @@ export class TaskLog {
    * the file system.
    */
   static async open(options: TaskLogOptions): Promise<TaskLog> {
-    const { directory, apply, log } = options
+    const { directory, apply, afterDamage, log } = options
     await fs.rm(newPathIn(directory), { force: true })
     const file = await fs.open(pathIn(directory), 'a+', privateFileMode).then(async (made) => {
       await made.close()
@@ -90,10 +95,13 @@ export class TaskLog {
         log.warn({ damaged: read.damaged }, 'damaged records of the queue were skipped')
       }
       const opened = new TaskLog(options, file, { sizeBytes: read.validBytes, records: read.records })
-      if (read.validBytes < logHeading.length || read.damaged > 0) {
+      const isWhole = read.damaged === 0 && (await file.stat()).size === read.validBytes
+      const isMarked = !isWhole && afterDamage !== undefined
+      if (isMarked) apply(afterDamage)
+      if (read.validBytes < logHeading.length || read.damaged > 0 || isMarked) {
         await opened.#rewrite()
       } else {
-        opened.wasIntact = (await file.stat()).size === read.validBytes
+        opened.wasIntact = isWhole
         await file.truncate(read.validBytes)
         await file.datasync()
       }
@@ -114,6 +122,7 @@ export class TaskLog {
    */
   append(records: readonly LogRecord[], { durable }: { durable: boolean }): Promise<void> {
     const bytes = Buffer.concat(records.map(encodeRecord))
+    this.#hasClosed ||= records.some(([kind]) => kind === 'done')
     if (this.#pendingBytes + bytes.length > pendingBytesMax) {
       // The records are already applied, so now only a rewritten file can contain them.
       this.#broken = true
@@ -124,6 +133,18 @@ export class TaskLog {
       this.#pendingBytes += bytes.length
       this.#running ??= this.#run()
     })
+  }
+
+  /** Rewrites the file if it has closed tasks. Throws like append(). */
+  async purge(): Promise<void> {
+    if (!this.#hasClosed && !this.#isPurgeDue) return
+    this.#hasClosed = false
+    this.#isPurgeDue = true
+    await this.append([], { durable: false })
+    if (!this.#isPurgeDue) return
+    this.#isPurgeDue = false
+    this.#hasClosed = true
+    throw new ClusterError('QUEUE_AWAY', `${pathIn(this.#options.directory)} cannot be rewritten`)
   }
 
   /** Nothing may be appended after this. */
@@ -167,7 +188,9 @@ export class TaskLog {
     if (batch.some(({ durable }) => durable)) await this.#file.datasync()
     this.#sizeBytes += bytes.length
     this.#recordCount += batch.reduce((sum, { records }) => sum + records, 0)
-    if (this.#recordCount > this.#rewriteAboveRecords) await this.#rewriteWhenMostlyDead()
+    const isMostlyDead =
+      this.#recordCount > this.#rewriteAboveRecords && this.#recordCount >= 2 * this.#options.liveRecords()
+    if (isMostlyDead || this.#isPurgeDue) await this.#compact()
   }
 
   #writeAt(file: fs.FileHandle, bytes: Buffer, position: number): Promise<void> {
@@ -175,9 +198,8 @@ export class TaskLog {
     return this.#options.ballast?.retry(write, bytes.length) ?? write()
   }
 
-  async #rewriteWhenMostlyDead(): Promise<void> {
-    const { liveRecords, rewriteRecordsMin, log } = this.#options
-    if (this.#recordCount < 2 * liveRecords()) return
+  async #compact(): Promise<void> {
+    const { rewriteRecordsMin, log } = this.#options
     try {
       await this.#rewrite()
     } catch (error) {
@@ -189,6 +211,7 @@ export class TaskLog {
   /** Replaces the file with one of the current state, and syncs it. The old file stays until the new one is complete. */
   async #rewrite(): Promise<void> {
     const { directory, records } = this.#options
+    const servesPurge = this.#isPurgeDue
     const file = await fs.open(newPathIn(directory), 'w', privateFileMode)
     let sizeBytes = 0
     let count = 0
@@ -224,7 +247,17 @@ export class TaskLog {
     this.#sizeBytes = sizeBytes
     this.#recordCount = count
     this.#broken = false
+    if (servesPurge) this.#isPurgeDue = false
   }
+}
+
+/** Changes nothing. A missing file has no records. */
+export async function readRecordsIn(directory: string, apply: (record: LogRecord) => void): Promise<void> {
+  await using file = await fs.open(pathIn(directory), 'r').catch((error: NodeJS.ErrnoException) => {
+    if (error.code !== 'ENOENT') throw error
+    return undefined
+  })
+  if (file !== undefined) await readTaskLog(file, apply)
 }
 
 function pathIn(directory: string): string {
@@ -252,14 +285,15 @@ async function writeAt(file: fs.FileHandle, bytes: Buffer, position: number): Pr
 async function readTaskLog(file: FileHandle, apply: (record: LogRecord) => void): Promise<ReadTaskLog> {
   const heading = Buffer.alloc(logHeading.length)
   const { bytesRead } = await file.read(heading, 0, heading.length, 0)
-  if (!logHeading.subarray(0, bytesRead).equals(heading.subarray(0, bytesRead))) {
+  const isZeroed = bytesRead > 0 && heading.every((byte) => byte === 0)
+  if (!isZeroed && !logHeading.subarray(0, bytesRead).equals(heading.subarray(0, bytesRead))) {
     throw new ClusterError('INVALID_OPTIONS', 'tasks.log is not a queue log that this version can read')
   }
   if (bytesRead < heading.length) return { validBytes: 0, records: 0, damaged: 0 }
 
   let validBytes = heading.length
   let records = 0
-  let damaged = 0
+  let damaged = Number(isZeroed)
   let damagedSince = 0
   let lineAt = heading.length
   let rest = Buffer.alloc(0)

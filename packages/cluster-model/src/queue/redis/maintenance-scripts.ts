@@ -59,7 +59,11 @@ return 1
 `
 
 /** ARGV: to, since when it needs a repair. */
-export const requireRepair = `return redis.call('HSETNX', needsRepair, ARGV[1], ARGV[2])`
+export const requireRepair = `
+local since = redis.call('HGET', needsRepair, ARGV[1])
+if since and tonumber(since) <= tonumber(ARGV[2]) then return 0 end
+return redis.call('HSET', needsRepair, ARGV[1], ARGV[2])
+`
 
 /** ARGV: to. Returns since when it needs a repair, or nothing. */
 export const beginRepair = `

@@ -184,7 +184,11 @@ export class RedisQueue<Item extends Addressed = Task> implements ReplicationQue
     return retryParked(this.#taskServers, ids, this.#limits)
   }
 
-  /** Records that a node needs a repair since `sinceMs`, unless that is recorded already. */
+  async purge(): Promise<void> {
+    this.#assertOpen()
+    await Promise.all(this.#servers.links.map((link) => link.rewriteLog()))
+  }
+
   async requireRepair(to: string, sinceMs: number): Promise<void> {
     await this.#run('requireRepair', () => [to, sinceMs])
   }

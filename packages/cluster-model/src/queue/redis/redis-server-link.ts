@@ -112,6 +112,16 @@ export class RedisServerLink {
     }
   }
 
+  /** Makes the server replace its append-only file. Throws QUEUE_AWAY, also if its user may not do so. */
+  async rewriteLog(): Promise<void> {
+    if (this.#state === 'opening') await this.#opened
+    await replyWithin(this.#options.commandTimeoutMs, this.#redis.bgrewriteaof()).catch((error: unknown) => {
+      // Redis has no code for this.
+      if (!isReplyError(error) || !error.message.includes('already in progress'))
+        throw this.#unreachableError(error)
+    })
+  }
+
   /** Idempotent. */
   listen(): void {
     const { key, onTask } = this.#options

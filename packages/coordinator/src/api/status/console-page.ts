@@ -2,7 +2,7 @@
 import type { Health } from '@backpack/console'
 import { uncached } from '@backpack/protocol'
 import { findBuiltFile } from '@backpack/system'
-import { nameOfStore } from '@backpack/cluster-model'
+import { nameOfStore, programFor } from '@backpack/cluster-model'
 import { createHash } from 'node:crypto'
 import { readFile } from 'node:fs/promises'
 import { gzipSync } from 'node:zlib'
@@ -47,6 +47,10 @@ export async function describeHealth(core: Core): Promise<Health> {
   return {
     ...described,
     servers: described.servers.map(({ id, up }) => ({ id, up, name: nameOfStore(snapshot, 'Node', id) })),
+    events: (described.events ?? []).map((backlog) => ({
+      ...backlog,
+      listCommand: `${programFor(snapshot)} bucket notify ${backlog.bucket} --failed`,
+    })),
     history: core.status.history(),
   }
 }

@@ -35,6 +35,7 @@ export interface StatusOptions {
 /** More than 1.6 KB for each id. One with the longest usual name has 1.2 KB. */
 const retryBytesMax = 16 * 1024 * 1024
 const retrySchema = z.strictObject({ ids: z.array(z.string().min(1)).max(10_000).optional() })
+const failedSchema = z.strictObject({ bucket: z.string(), drop: z.string().optional() })
 const tasksSchema = z.strictObject({ tasks: z.string(), signature: z.string() })
 
 /** The default size of the upload. */
@@ -137,6 +138,17 @@ function registerRoutes(app: FastifyInstance<Server>, core: Core, { draining }: 
   })
 
   app.post('/-/alerts/test', () => status.sendTestAlert())
+
+  app.post('/-/events/failed', async ({ raw, body }, reply) => {
+    const parsed = failedSchema.safeParse(body)
+    if (!parsed.success)
+      return reply.code(400).send({ error: problemsOf(parsed.error, 'body').join('; '), code: 'BAD_REQUEST' })
+    const { bucket, drop } = parsed.data
+    const { adminAccess, buckets } = core.snapshot()
+    // Events name objects, so a cluster without administrators shows them only to the writers of the bucket.
+    if (adminAccess === 'open') checkPlainAccess(buckets.get(bucket)?.access ?? 'closed', raw, 'write')
+    return { events: await status.events.reviewFailed(bucket, drop) }
+  })
 
   app.post('/-/queue/retry', { bodyLimit: retryBytesMax }, async (request, reply) => {
     const parsed = retrySchema.safeParse(request.body ?? {})

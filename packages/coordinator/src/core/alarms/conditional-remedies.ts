@@ -194,5 +194,5 @@ export function deliverEvents(ofQueue: string): Remedy {
   return ({ alarm: { bucket = 'BUCKET' }, facts, command }) =>
     facts.events?.some((backlog) => backlog.bucket === bucket && backlog.waiting === null)
       ? ofQueue
-      : `Start or repair the receiver. ${command(`bucket notify ${bucket} --test`)} shows how it responds.`
+      : `Start or repair the receiver. ${command(`bucket notify ${bucket} --failed`)} shows which events fail, and why.`
 }

@@ -3,8 +3,7 @@
 // sender sends for itself, because a repeated alert is better than none. See docs/design/formats/alerts.md.
 import { hostname } from 'node:os'
 import { type HeldNode, isOneProcess, keepNode, treePaths, writeNode } from '@backpack/cluster-model'
-import type { Secret } from '@backpack/protocol'
-import { retryAfterMsOf, sendWebhook, WebhookError } from '@backpack/store-client'
+import { retryAfterMsOf, WebhookError } from '@backpack/store-client'
 import { backoffMs, parseJson, type PeriodicJob, within } from '@backpack/system'
 import * as z from 'zod'
 import type { CoreContext } from '../core-context.js'
@@ -13,6 +12,7 @@ import type { AlarmNews } from '../alarms/alarm-changes.js'
 import { alarmsSchema } from '../alarms/alarm-schema.js'
 import { alertBodyOf, briefAlertBodyOf, testAlertBodyOf } from './alert-body.js'
 import { AlertLedger } from './alert-ledger.js'
+import { type AlertTarget, postAlert } from './post-alert.js'
 
 export type AlertContext = Pick<CoreContext, 'tree' | 'watch' | 'alarms' | 'jobs' | 'limits'>
 
@@ -32,7 +32,7 @@ const recordSchema = z.object({ format: z.literal(1), alarms: alarmsSchema })
 
 export class AlertSender {
   readonly #context: AlertContext
-  readonly #url: Secret
+  readonly #target: AlertTarget
   readonly #ledger: AlertLedger
   /** For the alarms that a separate coordinator has about itself. The sender does not hear of them. */
   readonly #ownLedger: AlertLedger
@@ -49,10 +49,10 @@ export class AlertSender {
   #failures = 0
   #retryAfterMs = 0
 
-  constructor(context: AlertContext, url: Secret) {
+  constructor(context: AlertContext, target: AlertTarget) {
     const { tree, watch, alarms, jobs, limits } = context
     this.#context = context
-    this.#url = url
+    this.#target = target
     this.#ledger = new AlertLedger(limits.alertQuietMs)
     this.#ownLedger = new AlertLedger(limits.alertQuietMs)
     if (isOneProcess(watch.snapshot)) this.#sendsFromMs = 0
@@ -87,7 +87,7 @@ export class AlertSender {
   /** Makes one attempt, whether or not this coordinator is the sender. */
   async test(): Promise<TestAlertResult> {
     try {
-      await sendWebhook(this.#url, { json: testAlertBodyOf(hostname()), signal: this.#job.signal })
+      await postAlert(this.#target, testAlertBodyOf(hostname()), this.#job.signal)
       return { outcome: 'sent' }
     } catch (error) {
       if (!(error instanceof WebhookError)) throw error
@@ -138,11 +138,11 @@ export class AlertSender {
   /** Later alarms join an alert that is not delivered. So one whose content is refused goes out in a form that any receiver takes. */
   async #post(news: AlarmNews, signal: AbortSignal): Promise<void> {
     try {
-      await sendWebhook(this.#url, { json: alertBodyOf(news, hostname()), signal })
+      await postAlert(this.#target, alertBodyOf(news, hostname()), signal)
     } catch (error) {
       if (!(error instanceof WebhookError && codesOfRefusal.has(error.code)) || error.retryAfterMs > 0)
         throw error
-      await sendWebhook(this.#url, { json: briefAlertBodyOf(news, hostname()), signal })
+      await postAlert(this.#target, briefAlertBodyOf(news, hostname()), signal)
     }
   }
 

@@ -4,6 +4,8 @@ import { ClusterError } from '@backpack/protocol'
 import { type DaemonLog, within } from '@backpack/system'
 import type { CoordinatorLimits } from '../limits.js'
 import { TaskBatches } from '../queue/task-batches.js'
+import { droppedMessageOf } from './event-messages.js'
+import { type FailedEvent, FailedEvents } from './failed-events.js'
 
 export type EventSink = Pick<EventQueue, 'push'>
 
@@ -40,13 +42,13 @@ const pushMsMax = 10_000
 const retryMsMax = 60_000
 
 export class EventLink {
-  /** By the id of a target: why the last attempt to deliver an event failed. The sender keeps it up to date. */
-  readonly errors = new Map<string, string>()
+  /** The ids of the claims that wait in the sender, or are in flight. */
+  readonly held = new Set<string>()
   readonly #replication: ReplicationQueue
   readonly #options: EventLinkOptions
   readonly #batches: TaskBatches<QueuedEvent>
-  /** By the id of a target: the first and the latest of a series of failed deliveries, on the clock of performance.now(). */
-  readonly #failed = new Map<string, { readonly firstMs: number; readonly lastMs: number }>()
+  /** By the id of a target. */
+  readonly #failed = new Map<string, FailedEvents>()
   #opening: Promise<EventQueue> | undefined
   #isClosed = false
   #isFailing = false
@@ -85,10 +87,40 @@ export class EventLink {
     }
   }
 
-  noteFailedDelivery(id: string, reason: string): void {
-    this.errors.set(id, reason)
-    const lastMs = performance.now()
-    this.#failed.set(id, { firstMs: this.#recentFailures(id)?.firstMs ?? lastMs, lastMs })
+  /** Queues the notice that events from `sinceMs` on are missing, if the bucket has a target. Throws QUEUE_AWAY. */
+  async reportLoss(bucket: string, sinceMs: number): Promise<void> {
+    const { watch, log } = this.#options
+    const { buckets, modelVersion = 0 } = watch.snapshot
+    const to = buckets.get(bucket)?.events?.id
+    if (to === undefined) return
+    const queue = await this.queue()
+    await queue.push([{ to, modelVersion, body: JSON.stringify(droppedMessageOf(bucket, sinceMs)) }])
+    // A full queue has discarded this notice too, so the notice that it sends later must reach as far back.
+    const { needsRepair } = await queue.figures()
+    if ((needsRepair[to] ?? 0) > sinceMs) await queue.requireRepair?.(to, Math.max(1, sinceMs))
+    log.warn({ bucket, sinceMs }, 'events were dropped, and their receiver is told so')
+  }
+
+  /** The sender keeps it up to date. */
+  failedOf(targetId: string): FailedEvents {
+    const failed = this.#failed.get(targetId) ?? new FailedEvents()
+    this.#failed.set(targetId, failed)
+    return failed
+  }
+
+  /** Returns the failed events of a bucket, and then drops the one whose id is `drop`. Throws QUEUE_AWAY. */
+  async reviewFailed(bucket: string, drop?: string): Promise<FailedEvent[]> {
+    await this.backlogs()
+    const failed = this.#failed.get(this.#options.watch.snapshot.buckets.get(bucket)?.events?.id ?? '')
+    const listed = failed?.list() ?? []
+    for (const { claim, shown } of listed.filter((each) => each.shown.id === drop)) {
+      // A receiver that refuses a notice would refuse the next one too.
+      if (shown.key !== undefined) await this.reportLoss(bucket, Math.min(Date.parse(shown.time), Date.now()))
+      await (await this.queue()).complete([claim.id])
+      this.held.delete(claim.id)
+      failed?.forget(claim)
+    }
+    return listed.map(({ shown }) => shown)
   }
 
   /** One entry for each bucket with a target. Never throws. */
@@ -99,11 +131,10 @@ export class EventLink {
     const figures = await this.queue()
       .then((queue) => queue.figures())
       .catch(() => undefined)
-    const isFailing = (id: string) => {
+    for (const id of this.#failed.keys())
       if (figures !== undefined && (figures.byTarget?.[id] ?? 0) === 0) this.#failed.delete(id)
-      const { firstMs = Number.POSITIVE_INFINITY } = this.#recentFailures(id) ?? {}
-      return Math.min(performance.now() - firstMs, figures?.oldestAgeMs ?? 0) >= 1.5 * limits.failingAfterMs
-    }
+    const isFailing = (id: string) =>
+      Math.min(this.failedOf(id).failingForMs, figures?.oldestAgeMs ?? 0) >= 1.5 * limits.failingAfterMs
     return targets.map(({ bucket, id, receiver }) => ({
       bucket,
       receiver,
@@ -111,7 +142,7 @@ export class EventLink {
       waitingMax: limits.eventsPerBucketMax,
       oldestAgeMs: figures?.oldestAgeMs ?? 0,
       droppedSinceMs: figures?.needsRepair[id],
-      error: this.errors.get(id),
+      error: this.failedOf(id).lastError,
       ...(isFailing(id) && { isFailing: true as const }),
     }))
   }
@@ -119,12 +150,6 @@ export class EventLink {
   async close(): Promise<void> {
     this.#isClosed = true
     await (await this.#opening?.catch(() => undefined))?.close()
-  }
-
-  /** In a cluster, another coordinator may have made some of the attempts in between. */
-  #recentFailures(id: string): { readonly firstMs: number; readonly lastMs: number } | undefined {
-    const failed = this.#failed.get(id)
-    return failed && performance.now() - failed.lastMs < 5 * retryMsMax ? failed : undefined
   }
 
   async #open(): Promise<EventQueue> {
@@ -136,7 +161,7 @@ export class EventLink {
 }
 
 export function targetsIn({ snapshot }: Pick<ClusterWatch, 'snapshot'>) {
-  return [...snapshot.buckets.values()].flatMap(({ name, events }) =>
-    events === undefined ? [] : { ...events, bucket: name },
+  return [...snapshot.buckets.values()].flatMap(({ name, events, createdAtMs }) =>
+    events === undefined ? [] : { ...events, bucket: name, createdAtMs },
   )
 }

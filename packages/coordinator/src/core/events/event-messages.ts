@@ -15,10 +15,8 @@ export interface ObjectChange {
   readonly eventName: EventName
   /** The name in the bucket. */
   readonly name: string
-  /** Of the new object or the tombstone, or of the object that is about to be removed. */
+  /** Of the new object or the tombstone. */
   readonly version: string
-  /** Default: the time of the version. */
-  readonly atMs?: number | undefined
   /** Undefined for a removal. */
   readonly created?: CreatedObject | undefined
 }
@@ -47,7 +45,7 @@ export function changeMessageOf(
   { id, format }: BucketEvents,
   change: ObjectChange,
 ): ChangeMessage {
-  const { eventName, name, version, atMs = msOfVersion(version), created } = change
+  const { eventName, name, version, created } = change
   const object = {
     key: format === 'minio' ? formEncode(name) : name.split('/').map(formEncode).join('/'),
     size: created?.sizeBytes,
@@ -65,7 +63,7 @@ export function changeMessageOf(
         eventVersion: '2.1',
         eventSource: format === 'minio' ? 'minio:s3' : 'aws:s3',
         awsRegion: 'us-east-1',
-        eventTime: new Date(atMs).toISOString(),
+        eventTime: new Date(msOfVersion(version)).toISOString(),
         eventName: format === 'minio' ? `s3:${eventName}` : eventName,
         userIdentity: principal,
         // Amazon's parsers require these three.

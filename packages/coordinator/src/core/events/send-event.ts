@@ -9,29 +9,41 @@ export interface EventTarget {
   readonly revision: number
   readonly url: Secret
   readonly secret: Secret
+  readonly authorization: Secret | undefined
 }
 
 /** Undefined if the bucket has no target. Throws the errors of the tree. */
 export async function readEventTarget(tree: ClusterTree, bucket: string): Promise<EventTarget | undefined> {
-  const { events, eventTarget } =
+  const { events, eventTarget, eventAuthorization } =
     (await readIfValid(tree, treePaths.bucketsMap, bucketsMapCodec))?.get(bucket) ?? {}
   if (events === undefined || eventTarget === undefined) return undefined
   const { id, revision } = events
-  return { id, revision, url: new Secret(eventTarget.url), secret: new Secret(eventTarget.secret) }
+  const authorization = eventAuthorization === undefined ? undefined : new Secret(eventAuthorization)
+  return {
+    id,
+    revision,
+    authorization,
+    url: new Secret(eventTarget.url),
+    secret: new Secret(eventTarget.secret),
+  }
 }
 
 /** Throws like sendWebhook(). */
 export async function sendEvent(
-  { url, secret }: EventTarget,
+  { url, secret, authorization }: EventTarget,
   body: string,
   options: Pick<WebhookRequest, 'signal' | 'connections'>,
 ): Promise<void> {
-  const id = `msg_${hash('sha256', body).slice(0, 32)}`
+  const id = webhookIdOf(body)
   const timestamp = String(Math.floor(Date.now() / 1_000))
   const headers = {
     'webhook-id': id,
     'webhook-timestamp': timestamp,
     'webhook-signature': webhookSignatureOf(secret.reveal(), { id, timestamp, body }),
   }
-  await sendWebhook(url, { ...options, json: body, headers })
+  await sendWebhook(url, { ...options, json: body, headers, authorization })
+}
+
+export function webhookIdOf(body: string): string {
+  return `msg_${hash('sha256', body).slice(0, 32)}`
 }

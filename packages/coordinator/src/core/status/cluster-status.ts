@@ -14,6 +14,7 @@ import { SteppingBack, type SteppingContext } from './stepping-back.js'
 import type { MachineReport } from '../alarms/machine-reports.js'
 import type { TrafficSample } from '../traffic-history.js'
 import { type AlertContext, AlertSender, type TestAlertResult } from '../alerts/alert-sender.js'
+import type { AlertTarget } from '../alerts/post-alert.js'
 import { startHeartbeat } from '../alerts/heartbeat.js'
 
 type StatusContext = ReadinessContext &
@@ -54,7 +55,7 @@ export class ClusterStatus {
   /** For its parked tasks. */
   readonly queue: ReplicationQueue
   /** The events of workers are added here. */
-  readonly events: Pick<CoreContext['events'], 'push'>
+  readonly events: Pick<CoreContext['events'], 'push' | 'reviewFailed'>
   /** The counts of workers are added here. */
   readonly uploads: CoreContext['uploads']
   /** Listeners add their checks here. */
@@ -74,11 +75,8 @@ export class ClusterStatus {
   }
 
   /** Sends alerts and the heartbeat until the returned function is called. */
-  notify({
-    alertUrl,
-    heartbeatUrl,
-  }: Partial<Record<'alertUrl' | 'heartbeatUrl', Secret | undefined>>): () => Promise<void> {
-    const alerts = alertUrl && new AlertSender(this.#context, alertUrl)
+  notify(alertTarget: AlertTarget | undefined, heartbeatUrl: Secret | undefined): () => Promise<void> {
+    const alerts = alertTarget && new AlertSender(this.#context, alertTarget)
     const heartbeat =
       heartbeatUrl &&
       startHeartbeat(this.#context, {

@@ -50,7 +50,7 @@ export async function runAlarmTest(given: unknown, signal: AbortSignal): Promise
     })
     if (result?.outcome === 'failed')
       throw new CliError(`The test alert was not delivered. ${showName(result.reason ?? '')}.`, {
-        advice: `Check the URL. After a change of it, restart ${daemon}.`,
+        advice: `Check the URL, the format and the authorization. After a change, restart ${daemon}.`,
       })
     if (result?.outcome === 'sent')
       return json ? printJson({ sent: true }) : printLine('The receiver has accepted the test alert.')

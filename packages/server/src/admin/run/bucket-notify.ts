@@ -14,10 +14,11 @@ import {
   pathArgument,
   printJson,
   printLine,
+  readAuthorization,
   showName,
   usageError,
 } from '@backpack/command-line'
-import { readEventTarget, sendEvent, testMessageOf } from '@backpack/coordinator/core'
+import { type EventTarget, readEventTarget, sendEvent, testMessageOf } from '@backpack/coordinator/core'
 import { eventKinds, generateWebhookSecret } from '@backpack/protocol'
 import { HttpNodeClient, queryStoreFeatures, WebhookError } from '@backpack/store-client'
 import { isWebhookUrl, webhookUrlRule } from '@backpack/system'
@@ -27,6 +28,7 @@ import { clusterSecretOf } from '../cluster-options.js'
 import { editShape, runEdits } from '../run-edit.js'
 import { queryCondition } from '../status/query-condition.js'
 import { withServer } from '../with-server.js'
+import { dropFailedEvent, showFailedEvents } from './failed-events.js'
 
 const filterSchema = z.string().max(1_024).optional()
 
@@ -38,6 +40,9 @@ const schema = z.object({
   kind: z.enum(eventKinds).optional(),
   format: z.enum(['s3', 'minio']).optional(),
   newSecret: z.boolean(),
+  authorizationFile: pathArgument.optional(),
+  failed: z.boolean(),
+  drop: z.string().min(1).optional(),
   test: z.boolean(),
   off: z.boolean(),
   force: z.boolean(),
@@ -49,30 +54,40 @@ type Arguments = z.output<typeof schema>
 
 export async function runBucketNotify(given: unknown, signal: AbortSignal): Promise<void> {
   const args = parseArguments(schema, given)
-  const { url, test, off } = args
-  if ([url !== undefined || args.newSecret, test, off].filter(Boolean).length !== 1)
-    throw usageError('Give one of these: a URL, --new-secret, --test or --off.')
+  const { url, test, off, failed, drop } = args
+  const sets = (url ?? args.authorizationFile) !== undefined || args.newSecret
+  if ([sets, test, off, failed, drop].filter(Boolean).length !== 1)
+    throw usageError(
+      'Give one of these: a URL, --new-secret, --authorization-file, --test, --failed, --drop or --off.',
+    )
   if (args.force && !off) throw usageError('force: only with --off')
   if (url === undefined && (args.prefix ?? args.suffix ?? args.kind ?? args.format) !== undefined)
     throw usageError('prefix, suffix, kind, format: only with a URL')
-  if (!test && !off) return runEdits(args, signal, [await editToSet(url, args)])
+  if (sets) return runEdits(args, signal, [await editToSet(url, args)])
   if (off) return runEdits(args, signal, [(tree, options) => switchOff(tree, args, { ...options, signal })])
-  if (args.dryRun) throw usageError('dry-run: not with --test, which changes nothing')
-  return withServer(args, ({ tree }) => sendTest(tree, args, signal))
+  if (args.dryRun && test) throw usageError('dry-run: not with --test, which changes nothing')
+  return withServer(args, async ({ tree }) => {
+    const target = await readEventTarget(tree, args.name)
+    if (target === undefined)
+      throw new CliError(`There is no bucket ${showName(args.name)} with a target for events.`, {
+        advice: '`bucket notify BUCKET URL` sets one.',
+      })
+    if (test) return sendTest(target, args, signal)
+    return (failed ? showFailedEvents : dropFailedEvent)(tree, args, signal)
+  })
 }
 
 async function editToSet(url: string | undefined, args: Arguments) {
   const { name, prefix = '', suffix = '', kind, format = 's3' } = args
   const parsed = url === undefined ? undefined : new URL(url)
   if (parsed !== undefined && parsed.username + parsed.password !== '')
-    throw usageError(
-      'url: leave out the user and the password; the receiver verifies the signature of each request',
-    )
+    throw usageError('url: leave out the user and the password; give the header with --authorization-file')
   const clusterSecret = await clusterSecretOf(args)
   const request = {
     name,
     url,
     settings: parsed && { prefix, suffix, format, kinds: kind === undefined ? eventKinds : [kind] },
+    authorization: (await readAuthorization(args.authorizationFile))?.reveal(),
     newId: randomBytes(8).toString('hex'),
     newSecret: generateWebhookSecret(),
     replacesSecret: args.newSecret,
@@ -113,12 +128,7 @@ async function switchOff(
   return { ...report, warnings: [`This discards ${loss}`] }
 }
 
-async function sendTest(tree: ClusterTree, { name, json }: Arguments, signal: AbortSignal): Promise<void> {
-  const target = await readEventTarget(tree, name)
-  if (target === undefined)
-    throw new CliError(`There is no bucket ${showName(name)} with a target for events.`, {
-      advice: '`bucket notify BUCKET URL` sets one.',
-    })
+async function sendTest(target: EventTarget, { name, json }: Arguments, signal: AbortSignal): Promise<void> {
   try {
     await sendEvent(target, JSON.stringify(testMessageOf(name)), { signal })
   } catch (error) {

@@ -151,7 +151,6 @@ async function examine({ server, args, options: { signal } }: Run): Promise<numb
   const setting = await settingOf(server, name)
   if (setting === undefined) throw new CliError(`There is no bucket ${showName(name)} with an origin.`)
   const replacesConflicts = args.replaceConflicts && !dryRun
-  if (replacesConflicts) await (await server.core()).bucket(name).requireEventQueue()
   const report = await compareOrigin(server, {
     ...args,
     setting,

@@ -163,12 +163,19 @@ function renderEvents(buckets: readonly NamedBucket[]): string[] {
             showName(events.prefix),
             showName(events.suffix),
             events.format,
+            events.hasAuthorization === true ? 'set' : 'none',
           ],
         ],
   )
   return rows.length === 0
     ? []
-    : [...formatTable(['bucket', 'sends events to', 'kinds', 'prefix', 'suffix', 'format'], rows), '']
+    : [
+        ...formatTable(
+          ['bucket', 'sends events to', 'kinds', 'prefix', 'suffix', 'format', 'authorization'],
+          rows,
+        ),
+        '',
+      ]
 }
 
 /** A row for each user. The first one also has the cells of the bucket. */

@@ -1,8 +1,12 @@
 // `backpack erased` for a server. This finds its disks, which are then searched like single stores.
+import { readLoggedEvents } from '@backpack/cluster-model'
 import { parseArguments } from '@backpack/command-line'
 import { placeOf } from '@backpack/coordinator/internal'
 import { searchErased } from '@backpack/store/internal'
+import type { ChangeMessage, NoticeMessage } from '@backpack/protocol'
+import { join } from 'node:path'
 import * as z from 'zod'
+import { dataFiles } from '../../directory/data-directory.js'
 import { whyAbsent } from '../../disks/local-stores.js'
 import { clusterShape } from '../cluster-options.js'
 import { diskContextOf } from '../disks/disk-commands.js'
@@ -25,6 +29,17 @@ export function runErased(given: unknown, signal: AbortSignal): Promise<number> 
     }
     const namespaces = [...snapshot.buckets.values()].map(({ namespace }) => namespace)
     const shards = [...snapshot.shards.keys()]
-    return searchErased(given, { directories, unread, namespaces, shards }, signal)
+    const findInEvents = async (meant: { matchesKey(namespace: string, key: string): boolean }) => {
+      const versions: string[] = []
+      await readLoggedEvents(join(directory, dataFiles.queue), (body) => {
+        const message = JSON.parse(body) as ChangeMessage | NoticeMessage
+        if (!('Key' in message)) return
+        const { bucket, object } = message.Records[0].s3
+        if (object.userMetadata && meant.matchesKey(bucket.name, message.Key.slice(bucket.name.length + 1)))
+          versions.push(object.sequencer.slice(0, -1))
+      })
+      return versions
+    }
+    return searchErased(given, { directories, unread, namespaces, shards, findInEvents }, signal)
   })
 }

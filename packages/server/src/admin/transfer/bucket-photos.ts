@@ -63,12 +63,13 @@ export class BucketPhotos implements PhotoService, BlobTarget {
   readonly smallInFlightMax: number
   readonly #bucket: CoreBucket
   readonly #options: BucketPhotosOptions
-  #eventQueueCheck: Promise<void> | undefined
+  readonly #guard: ReturnType<CoreBucket['guardEvents']>
 
   constructor(bucket: CoreBucket, options: BucketPhotosOptions) {
     this.smallInFlightMax = options.smallInFlightMax
     this.#bucket = bucket
     this.#options = options
+    this.#guard = bucket.guardEvents()
   }
 
   async *list(prefix: string, signal: AbortSignal): AsyncGenerator<ListingEntry, void, undefined> {
@@ -110,16 +111,16 @@ export class BucketPhotos implements PhotoService, BlobTarget {
     const { name, sizeBytes, contentType, headers, attributes, onlyNew, signal, open } = put
     const expiresAtMs = expiresAtMsOf(put)
     const options = { sizeBytes, contentType, headers, attributes, expiresAtMs }
-    // A second run skips the objects that exist, so none is written before it is known that its event can be queued.
-    await (this.#eventQueueCheck ??= this.#withRetries(() => this.#bucket.requireEventQueue(), { signal }))
     let condition: { ifNoneMatch?: string; ifMatch?: string } = onlyNew ? { ifNoneMatch: '*' } : {}
     const attempt = () =>
-      this.#bucket.put(name, open(), { ...options, ...condition }).catch((error: unknown) => {
-        // The object was stored without its event. The next attempt may replace that version, and no other.
-        const ifMatch = detailOf(error, 'storedEtag')
-        if (onlyNew && typeof ifMatch === 'string') condition = { ifMatch }
-        throw error
-      })
+      this.#guard
+        .run(name, () => this.#bucket.put(name, open(), { ...options, ...condition }))
+        .catch((error: unknown) => {
+          // The object was stored without its event. The next attempt may replace that version, and no other.
+          const ifMatch = detailOf(error, 'storedEtag')
+          if (onlyNew && typeof ifMatch === 'string') condition = { ifMatch }
+          throw error
+        })
     const stored = propertiesOf(await this.#withRetries(attempt, { name, signal }))
     const isUnmeasured = this.#options.measures && stored.image === undefined
     return isUnmeasured && (contentType ?? guessContentType(name))?.startsWith('image/') === true
@@ -135,7 +136,7 @@ export class BucketPhotos implements PhotoService, BlobTarget {
   }
 
   close(): Promise<void> {
-    return Promise.resolve()
+    return this.#guard[Symbol.asyncDispose]()
   }
 
   async #head(

@@ -72,7 +72,12 @@ export async function withBucket<Result>(
       program: programFor(core.snapshot()),
       signal,
     }
-    return work(new BucketPhotos(core.bucket(args.bucket), options))
+    const photos = new BucketPhotos(core.bucket(args.bucket), options)
+    try {
+      return await work(photos)
+    } finally {
+      await photos.close()
+    }
   }
   return withServer(args, withPhotos, { spoolDirectory: args.spool, limits, signal, opensOnlyForOwner: true })
 }

@@ -26,7 +26,14 @@ const groups = {
     's3-endpoint',
     's3-region',
   ],
-  'Alerts:': ['alert-url', 'alert-url-file', 'heartbeat-url', 'heartbeat-url-file'],
+  'Alerts:': [
+    'alert-url',
+    'alert-url-file',
+    'alert-format',
+    'alert-authorization-file',
+    'heartbeat-url',
+    'heartbeat-url-file',
+  ],
   'Images:': ['presets', 'images-config', 'sizes-bytes-max'],
   'Deleted objects:': ['keep-deleted', 'erase-after', 'compact-garbage', 'compact-grace'],
   'Domains, proxies and further ports:': [

@@ -280,6 +280,17 @@ const notifyCommand: SharedCommand = {
       default: false,
       describe: 'Replace the secret that signs the requests; without a URL, change nothing else',
     },
+    'authorization-file': {
+      type: 'string',
+      describe:
+        'A file that contains the Authorization header, such as `Bearer TOKEN`; without a URL, change nothing else',
+    },
+    failed: {
+      type: 'boolean',
+      default: false,
+      describe: 'List the waiting events whose delivery has failed',
+    },
+    drop: { type: 'string', describe: 'Give up the failed event with this id' },
     test: { type: 'boolean', default: false, describe: 'Send a test event from this machine' },
     off: { type: 'boolean', default: false, describe: 'Send no more events' },
     force: { type: 'boolean', default: false, describe: 'With --off, discard undelivered events' },
@@ -293,9 +304,10 @@ const notifyCommand: SharedCommand = {
       'Report only some uploads',
     ],
     ['$0 bucket notify photos --test', 'Check that the receiver accepts events'],
+    ['$0 bucket notify photos --failed', 'See which events the receiver refuses, and why'],
   ],
   epilogue:
-    'A bucket has one target. A repeated command replaces its URL and filters, and keeps its secret and its undelivered events.',
+    'A bucket has one target. A repeated command replaces its URL, filters, format and authorization, and keeps its secret and its undelivered events.',
 }
 
 const orphansCommand: SharedCommand = {

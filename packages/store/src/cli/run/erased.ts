@@ -34,6 +34,8 @@ interface Places {
   /** Of a server's buckets. Undefined for a single store. */
   readonly namespaces?: readonly string[]
   readonly shards?: readonly string[]
+  /** Returns the versions whose metadata is in a server's log of events. */
+  readonly findInEvents?: (meant: Pick<MeantNames, 'matchesKey'>) => Promise<string[]>
 }
 
 export function runErased(given: unknown, signal: AbortSignal): Promise<number> {
@@ -58,7 +60,13 @@ export async function searchErased(given: unknown, places: Places, signal: Abort
   const understood =
     needles.length > 0 || namespaces.length === 0 || meant.namesObjectIn(namespaces, places.shards)
   const old = needles.filter(({ state }) => state === 'old')
+  // New tags change a version, but not its time.
+  const presentMs = needles.flatMap(({ state, version }) => (state === 'present' ? versionMs(version) : []))
+  const logged = (await places.findInEvents?.(meant)) ?? []
+  const events = logged.filter((version) => !presentMs.includes(versionMs(BigInt(`0x${version}`)))).length
   const doubts = [
+    events > 0 &&
+      `Its metadata is left in ${countOf(events, 'event')}. A server with an erasure period removes an event after its delivery. \`backpack status\` shows how many are waiting.`,
     old.length > 0 && adviceFor(old),
     unknownBytes > 0 &&
       `${formatCount(unknownBytes)} bytes in damaged parts of volumes may belong to any blob. \`backpack check\` shows where. A store with --erase-after overwrites them.`,
@@ -75,7 +83,16 @@ export async function searchErased(given: unknown, places: Places, signal: Abort
   const erased = doubts.length === 0
   const { unread } = places
   if (json)
-    printJson({ name, erased, understood, unknownBytes, unownedBytes, unread, needles: needles.map(toPlain) })
+    printJson({
+      name,
+      erased,
+      understood,
+      unknownBytes,
+      unownedBytes,
+      ...(events > 0 && { events }),
+      unread,
+      needles: needles.map(toPlain),
+    })
   else print(name, needles, doubts)
   return erased ? exitCodes.done : exitCodes.failed
 }

@@ -1,5 +1,5 @@
 // Deletes one object that lifecycle rules have expired. Like every background deletion, it needs positive evidence.
-import { type LifecycleRule, readModelVersion } from '@backpack/cluster-model'
+import { type LifecycleRule, readModelVersion, writeNode } from '@backpack/cluster-model'
 import { ClusterError, codeOf } from '@backpack/protocol'
 import { isDeepStrictEqual } from 'node:util'
 import { requireComplete } from '../../consistency/completeness.js'
@@ -10,7 +10,8 @@ import { findName, liveIn } from '../../consistency/find-name.js'
 import { photoOf } from '../objects/photo-of.js'
 import { deleteObject } from '../objects/delete-object.js'
 import { expirationOf } from './expiration.js'
-import { hasEvents, reportRemoval } from '../objects/report-change.js'
+import { hasEvents, requireEventQueue } from '../objects/report-change.js'
+import { newPendingPath, pendingEventsCodec, removePending } from '../../events/pending-events.js'
 
 /**
  * Returns whether it has deleted the object. Throws MODEL_OUTDATED unless `rules` are those in the tree, NODES_AWAY while a node is
@@ -34,17 +35,30 @@ export async function expireObject(
     if (expiration.atMs > passedMs(scope))
       throw new ClusterError('DEADLINE_EXCEEDED', 'The clock went back, so the object has not expired yet')
   }
-  // Nobody would repeat this delete after a kill, so its event is queued first. Any later write of the name outranks that event.
-  const isReported = hasEvents(scope)
+  const { tree } = scope.context
+  let pendingPath: string | undefined
+  // Nobody would repeat this delete after a kill, so a record stays in the tree until its event is queued.
   const beforeSend = async () => {
-    await requireExpired()
-    if (!isReported) return
-    await reportRemoval(scope, { name, version: photo.version, atMs: Date.now() })
+    if (hasEvents(scope)) {
+      await requireEventQueue(scope)
+      const record = {
+        bucket: scope.bucketName,
+        sinceMs: Date.now(),
+        expired: { name, version: photo.version },
+      }
+      await writeNode(
+        tree,
+        (pendingPath ??= newPendingPath()),
+        pendingEventsCodec.encode({ format: 1, ...record }),
+      )
+    }
     await requireExpired()
   }
   try {
     // This ETag contains the version, which new tags change too.
-    return await deleteObject(scope, name, { ifMatch: photo.etag, isReported }, beforeSend)
+    const isDeleted = await deleteObject(scope, name, { ifMatch: photo.etag }, beforeSend)
+    if (pendingPath !== undefined) await removePending(tree, pendingPath)
+    return isDeleted
   } catch (error) {
     if (codeOf(error) === 'PRECONDITION_FAILED') return false
     throw error

@@ -80,8 +80,6 @@ export interface InternalOptions {
   readonly client?: string | undefined
   /** For put(): what its event calls the operation. Default: `Put`. */
   readonly operation?: 'Post' | 'Copy' | undefined
-  /** For delete(): the caller has queued its event. */
-  readonly isReported?: boolean | undefined
   /** For parts(): whether they come with `attributes.checksum`, at the cost of a lookup each. */
   readonly withChecksums?: boolean | undefined
 }

@@ -52,8 +52,7 @@ export async function deleteObject(
   const { existed, version } = await (hasConditions(conditions)
     ? deleteConditionally(scope, request, conditions)
     : deleteUnconditionally(scope, request))
-  if (version !== undefined && conditions.isReported !== true)
-    await reportRemoval(scope, { name: objectName, version })
+  if (version !== undefined) await reportRemoval(scope, { name: objectName, version })
   return existed
 }
 

@@ -39,7 +39,7 @@ export async function reportCreation(
 /** Throws QUEUE_AWAY. */
 export function reportRemoval(
   scope: BucketWriteScope,
-  removal: Pick<ObjectChange, 'name' | 'version' | 'atMs'>,
+  removal: Pick<ObjectChange, 'name' | 'version'>,
 ): Promise<void> {
   return reportChange(scope, { ...removal, eventName: 'ObjectRemoved:Delete' })
 }

@@ -13,6 +13,7 @@ import { damageCheck } from '../find-damage.js'
 import { admitImage, checkAnnounced } from '../objects/admit-image.js'
 import { type BucketWriteScope, prefixOf } from '../objects/bucket-scope.js'
 import type { Bucket, InternalOptions, PhotoBody } from '../objects/bucket.js'
+import { EventGuard } from '../objects/event-guard.js'
 import { walkNames } from '../objects/list-names.js'
 import {
   batchesOf,
@@ -73,12 +74,15 @@ export async function surveyOrigin(
 ): Promise<Survey> {
   const { setting, planned } = options
   const bucket: NamedBucket = { ...bucketOf(scope), origin: setting }
+  await using guard = new EventGuard(scope)
+  if ((options.replaces ?? []).length > 0) await guard.begin()
+  const guarded: Writer = { put: (name, ...rest) => guard.run(name, () => writer.put(name, ...rest)) }
   const origin = await scope.context.origins.connect(bucket, planned)
   const signal = anySignal([options.signal])
   setMaxListeners(0, signal)
   try {
     const isDamaged = await damageCheck(scope, { prefix: undefined, readsAll: false })
-    return await new Surveyor({ scope, setting, origin, signal, isDamaged }, writer, options).run()
+    return await new Surveyor({ scope, setting, origin, signal, isDamaged }, guarded, options).run()
   } finally {
     await origin.close()
   }

@@ -3,6 +3,7 @@ import { codeOf, detailOf, meaningOf } from '@backpack/protocol'
 import { sleepUnlessAborted } from '@backpack/system'
 import { whileOpen } from '../../consistency/closed-buckets.js'
 import type { BucketWriteScope } from '../../bucket/objects/bucket-scope.js'
+import type { EventGuard } from '../../bucket/objects/event-guard.js'
 import type { RewindCallbacks, RewindOptions, RewindOutcome } from '../../bucket/objects/rewind-types.js'
 import { decideObject, isWrite, type RewindRules } from './decide-object.js'
 import { deleteNewer, restoreDeletion, restoreObject } from './restore-object.js'
@@ -14,6 +15,7 @@ import { WriteWindow } from './write-window.js'
 interface Run extends RewindRules, Pick<RewindOptions, 'signal'>, Pick<RewindCallbacks, 'onProgress'> {
   readonly source: RewindSource
   readonly tally: RewindTally
+  readonly guard: EventGuard
   /** The writes in the plan. */
   readonly total: number
 }
@@ -46,7 +48,7 @@ export async function applyChanges(scope: BucketWriteScope, changes: Changes, ru
         const object = multiparts.get(upload.uploadId) as MultipartRestoration
         await window.begin(sizeOf(object.earlier), async () => {
           const write = () => restoreMultipart(scope, object, { upload, signal })
-          const outcome = await attempt(scope, object, write, signal)
+          const outcome = await attempt(scope, object, write, run)
           if (outcome === 'unavailable' && !isLast) return
           multiparts.delete(upload.uploadId)
           finish(object, outcome)
@@ -73,7 +75,7 @@ export async function applyChanges(scope: BucketWriteScope, changes: Changes, ru
           else await restoreDeletion(scope, change.name, change.lostDeletion)
         }
         await window.begin(sizeOf(earlier), async () =>
-          finish(change, await attempt(scope, change, write, signal)),
+          finish(change, await attempt(scope, change, write, run)),
         )
       }
     }
@@ -85,14 +87,14 @@ export async function applyChanges(scope: BucketWriteScope, changes: Changes, ru
 
 async function attempt(
   scope: BucketWriteScope,
-  { current, earlier }: Change,
+  { name, current, earlier }: Change,
   write: () => Promise<void>,
-  signal: AbortSignal | undefined,
+  { guard, signal }: Run,
 ): Promise<RewindOutcome> {
   for (let tries = 0; ; tries++) {
     signal?.throwIfAborted()
     try {
-      await whileOpen(scope, write)
+      await guard.run(name, () => whileOpen(scope, write))
       if (typeof earlier === 'string') return 'deleted'
       return current.isDeletion || current.isDamaged === true ? 'restored' : 'reverted'
     } catch (error) {

@@ -11,7 +11,7 @@ import type { BucketWriteScope } from '../../bucket/objects/bucket-scope.js'
 import { textSchema } from '../../bucket/objects/list-names.js'
 import { allowTags } from '../../bucket/objects/retag-object.js'
 import type { RewindCallbacks, RewindOptions, RewindReport } from '../../bucket/objects/rewind-types.js'
-import { requireEventQueue } from '../../bucket/objects/report-change.js'
+import { EventGuard } from '../../bucket/objects/event-guard.js'
 import { applyChanges } from './apply-changes.js'
 import { decideObject, isWrite, type RewindRules } from './decide-object.js'
 import { type ChooseVersion, historySource } from './history-source.js'
@@ -71,12 +71,13 @@ export async function rewindBucket(
     await options.onPlan?.(planned)
     if (!planned.hasSpace) throw lacksSpace(planned)
     const total = planned.restored + planned.reverted + planned.deleted
-    if (total > 0) await requireEventQueue(scope)
+    await using guard = new EventGuard(scope)
+    if (total > 0) await guard.begin()
     if (planned.restored + planned.reverted > 0) await allowTags(scope)
     await untilAfter(scope, planned.startedAtMs)
     const changes = await readChanges(rewind)
     const tally = new RewindTally(options.onObject)
-    await applyChanges(scope, changes, { ...rewind, onProgress: options.onProgress, total, tally })
+    await applyChanges(scope, changes, { ...rewind, onProgress: options.onProgress, total, tally, guard })
     return reportOf(rewind, { changes, tally, space: planned })
   } finally {
     await hold?.release()

@@ -1,24 +1,16 @@
 // Delivers queued events. Every coordinator that may lead runs one, and the leases of the queue divide the work among them. An event leaves
 // the queue only when its receiver has accepted it, or when its target was removed. See docs/design/formats/events.md.
-import type { Claim, ClusterTree, ClusterWatch, EventQueue, QueuedEvent } from '@backpack/cluster-model'
+import { type Claim, type EventQueue, isOneProcess, type QueuedEvent } from '@backpack/cluster-model'
 import { ClusterError, messageOf } from '@backpack/protocol'
 import { retryAfterMsOf, WebhookConnections, WebhookError } from '@backpack/store-client'
-import { backoffMs, type DaemonLog, type Jobs, type PeriodicJob, within } from '@backpack/system'
+import { backoffMs, type PeriodicJob, within } from '@backpack/system'
 import { setMaxListeners } from 'node:events'
-import type { CoordinatorLimits } from '../limits.js'
-import { type EventLink, probeEvent, targetsIn } from './event-link.js'
-import { droppedMessageOf } from './event-messages.js'
+import type { BucketWriteContext } from '../bucket/objects/bucket-scope.js'
+import { probeEvent, targetsIn } from '../events/event-link.js'
+import { startEventErasure } from './erase-events.js'
+import { LostEvents } from './lost-events.js'
 import { RequestLimit } from './request-limit.js'
-import { type EventTarget, readEventTarget, sendEvent } from './send-event.js'
-
-interface SenderContext {
-  readonly tree: ClusterTree
-  readonly watch: ClusterWatch
-  readonly events: EventLink
-  readonly jobs: Jobs
-  readonly limits: CoordinatorLimits
-  readonly log: DaemonLog
-}
+import { type EventTarget, readEventTarget, sendEvent } from '../events/send-event.js'
 
 type Setting = ReturnType<typeof targetsIn>[number]
 
@@ -29,7 +21,7 @@ interface Receiver {
   readonly limit: RequestLimit
   /** Claimed, but beyond the limit. */
   readonly waiting: Claim<QueuedEvent>[]
-  /** Consecutive ones. */
+  /** The number of deliveries that have failed in a row. */
   failures: number
   /** On the clock of performance.now(). */
   restsUntilMs: number
@@ -50,21 +42,22 @@ const restMsMax = { rejecting: 100, unavailable: 1_000, unreachable: 10_000 }
 const unavailableCodes = new Set(['HTTP_429', 'HTTP_502', 'HTTP_503', 'HTTP_504'])
 
 export class EventSender {
-  readonly #context: SenderContext
+  readonly #context: BucketWriteContext
   readonly #connections = new WebhookConnections()
   /** By the id of the target. */
   readonly #receivers = new Map<string, Receiver>()
   readonly #deliveries = new Set<Promise<void>>()
-  /** The ids of the claims that wait or are in flight. */
-  readonly #held = new Set<string>()
+  readonly #held: Set<string>
   readonly #stopWatching: () => void
   #settings = new Map<string, Setting>()
   #job: PeriodicJob | undefined
+  #otherJobs: readonly Pick<PeriodicJob, 'close'>[] = []
   #stopListening: (() => void) | undefined
   #checksDroppedAtMs = 0
 
-  constructor(context: SenderContext) {
+  constructor(context: BucketWriteContext) {
     this.#context = context
+    this.#held = context.events.held
     this.#stopWatching = context.watch.onChange(() => this.#follow())
     this.#follow()
   }
@@ -72,7 +65,7 @@ export class EventSender {
   /** Events that are in flight stay queued. */
   async close(): Promise<void> {
     this.#stopWatching()
-    await this.#job?.close()
+    await Promise.all([this.#job?.close(), ...this.#otherJobs.map((job) => job.close())])
     this.#stopListening?.()
     this.#connections.close()
     await Promise.all(this.#deliveries)
@@ -81,7 +74,10 @@ export class EventSender {
   #follow(): void {
     const { watch, jobs } = this.#context
     this.#settings = new Map(targetsIn(watch).map((setting) => [setting.id, setting]))
-    if (this.#settings.size === 0 || this.#job !== undefined) return
+    // The log may still have the events of a target that was removed.
+    const erases = isOneProcess(watch.snapshot) && watch.snapshot.retention?.eraseAfterMs !== undefined
+    if ((this.#settings.size === 0 && !erases) || this.#job !== undefined) return
+    this.#otherJobs = [new LostEvents(this.#context), startEventErasure(this.#context)]
     this.#job = jobs.start({
       name: 'events',
       failure: 'the queue of events cannot be read',
@@ -120,6 +116,8 @@ export class EventSender {
   #fill(queue: EventQueue, receiver: Receiver, signal: AbortSignal): void {
     if (signal.aborted || performance.now() < receiver.retriesAtMs) return
     for (const claim of receiver.waiting.splice(0).sort((one, other) => one.attempts - other.attempts)) {
+      // The owner may have dropped it.
+      if (!this.#held.has(claim.id)) continue
       const isRetry = claim.attempts > 0
       if (!receiver.limit.allows(isRetry, receiver)) {
         receiver.waiting.push(claim)
@@ -143,7 +141,7 @@ export class EventSender {
 
   async #attempt(queue: EventQueue, claim: Claim<QueuedEvent>, signal: AbortSignal): Promise<void> {
     try {
-      await this.#deliver(claim.task, signal).finally(() => this.#held.delete(claim.id))
+      await this.#deliver(claim, signal).finally(() => this.#held.delete(claim.id))
     } catch (error) {
       if (signal.aborted) return
       const receiver = this.#receiverOf(claim.task.to)
@@ -166,7 +164,8 @@ export class EventSender {
     await queue.complete([claim.id])
   }
 
-  async #deliver({ to, modelVersion, body }: QueuedEvent, signal: AbortSignal): Promise<void> {
+  async #deliver(claim: Claim<QueuedEvent>, signal: AbortSignal): Promise<void> {
+    const { to, modelVersion, body } = claim.task
     const { watch, events, log } = this.#context
     if (to === probeEvent.to) return
     const setting = this.#settings.get(to)
@@ -183,6 +182,7 @@ export class EventSender {
       await sendEvent(target, body, { connections: this.#connections, signal })
       receiver.limit.noteAccepted({ position, tookMs: performance.now() - startedAtMs })
     } catch (error) {
+      if (this.#held.has(claim.id)) events.failedOf(to).note(claim, messageOf(error))
       if (!signal.aborted) this.#noteFailure(setting, error)
       throw error
     }
@@ -192,13 +192,12 @@ export class EventSender {
       void this.#job?.runNow()
     }
     receiver.failures = 0
-    events.errors.delete(to)
+    events.failedOf(to).forget(claim)
   }
 
   #noteFailure({ id, bucket }: Setting, error: unknown): void {
-    const { events, log } = this.#context
+    const { log } = this.#context
     const receiver = this.#receiverOf(id)
-    events.noteFailedDelivery(id, messageOf(error))
     receiver.retriesAtMs = Math.max(receiver.retriesAtMs, performance.now() + retryAfterMsOf(error))
     receiver.restsUntilMs = Math.max(receiver.restsUntilMs, receiver.retriesAtMs)
     if (++receiver.failures < failuresBeforeRest) return
@@ -212,16 +211,14 @@ export class EventSender {
 
   /** The notice is queued after events are accepted again, so a receiver that lists the bucket when it gets it misses nothing. */
   async #reportDropped(queue: EventQueue): Promise<void> {
-    const { watch, limits, log } = this.#context
+    const { events, limits } = this.#context
     const { needsRepair, byTarget } = await queue.figures()
     for (const { id, bucket } of this.#settings.values()) {
       if (needsRepair[id] === undefined || (byTarget?.[id] ?? 0) > limits.eventsPerBucketMax / 2) continue
       const sinceMs = await queue.beginRepair(id)
       if (sinceMs === undefined) continue
-      const body = JSON.stringify(droppedMessageOf(bucket, sinceMs))
-      await queue.push([{ to: id, modelVersion: watch.snapshot.modelVersion ?? 0, body }])
+      await events.reportLoss(bucket, sinceMs)
       await queue.endRepair(id)
-      log.warn({ bucket, sinceMs }, 'events were dropped, and their receiver is told so')
     }
   }
 

@@ -1,0 +1,99 @@
+// The leading coordinator finds out whether events were lost, and tells their receivers. See docs/design/formats/events.md.
+import {
+  damagedMark,
+  type EventQueue,
+  jsonCodec,
+  readIfValid,
+  treePaths,
+  writeNode,
+} from '@backpack/cluster-model'
+import type { PeriodicJob } from '@backpack/system'
+import * as z from 'zod'
+import { type BucketWriteContext, storedNameOf } from '../bucket/objects/bucket-scope.js'
+import { reportRemoval } from '../bucket/objects/report-change.js'
+import { findName, liveIn } from '../consistency/find-name.js'
+import { targetsIn } from '../events/event-link.js'
+import { pendingEventsCodec, removePending, runningSuffix } from '../events/pending-events.js'
+
+const everyMs = 3_000
+/** A repair mark that belongs to no target. A queue that has lost its data lacks it. */
+const usedMark = 'used'
+
+const targetsCodec = jsonCodec(z.object({ format: z.literal(1), ids: z.array(z.string()) }))
+
+export class LostEvents {
+  readonly #context: BucketWriteContext
+  readonly #job: PeriodicJob
+  /** When each record was first seen, on the clock of performance.now(). */
+  #seenAtMs = new Map<string, number>()
+
+  constructor(context: BucketWriteContext) {
+    this.#context = context
+    this.#job = context.jobs.start({
+      name: 'lost-events',
+      failure: 'it cannot be checked whether events were lost',
+      waitMs: () => everyMs,
+      run: (signal) => this.#run(signal),
+    })
+    void this.#job.runNow()
+  }
+
+  close(): Promise<void> {
+    return this.#job.close()
+  }
+
+  async #run(signal: AbortSignal): Promise<'idle' | undefined> {
+    const { tree, events, leadership } = this.#context
+    if (!leadership.isLeader) return 'idle'
+    await this.#checkQueue(await events.queue())
+    const children = (await tree.children(treePaths.pendingEvents)) ?? []
+    const left = children.filter(
+      (id) => !id.endsWith(runningSuffix) && !children.includes(id + runningSuffix),
+    )
+    this.#seenAtMs = new Map(left.map((id) => [id, this.#seenAtMs.get(id) ?? performance.now()]))
+    const failures: unknown[] = []
+    for (const [id, seenAtMs] of this.#seenAtMs)
+      if (!signal.aborted)
+        await this.#settle(`${treePaths.pendingEvents}/${id}`, seenAtMs).catch((error) =>
+          failures.push(error),
+        )
+    if (failures.length > 0) throw failures[0]
+    return undefined
+  }
+
+  /** The tree names the targets that have used the queue. Each step can be repeated after a kill. */
+  async #checkQueue(queue: EventQueue): Promise<void> {
+    const { tree, watch, events } = this.#context
+    if (queue.requireRepair === undefined) return
+    const { ids = [] } = (await readIfValid(tree, treePaths.eventTargets, targetsCodec)) ?? {}
+    const { needsRepair } = await queue.figures()
+    const [isNew, isDamaged] = [needsRepair[usedMark] === undefined, needsRepair[damagedMark] !== undefined]
+    const targets = targetsIn(watch)
+    const lost = targets.filter(({ id }) => isDamaged || (isNew && ids.includes(id)))
+    // The oldest of the lost events may be as old as the bucket.
+    for (const { bucket, createdAtMs } of lost) await events.reportLoss(bucket, createdAtMs)
+    if (isDamaged) await queue.beginRepair(damagedMark).then(() => queue.endRepair(damagedMark))
+    if (isNew) await queue.requireRepair(usedMark, 1)
+    const data = targetsCodec.encode({ format: 1, ids: targets.map(({ id }) => id) })
+    await writeNode(tree, treePaths.eventTargets, data)
+  }
+
+  async #settle(path: string, seenAtMs: number): Promise<void> {
+    const context = this.#context
+    const record = await readIfValid(context.tree, path, pendingEventsCodec)
+    if (record === undefined) return
+    const { bucket, sinceMs, expired } = record
+    if (expired === undefined) await context.events.reportLoss(bucket, sinceMs)
+    else if (context.watch.snapshot.buckets.get(bucket)?.events !== undefined) {
+      // The delete may be in flight until its deadline.
+      const isOver = performance.now() - seenAtMs > 2 * context.limits.writeMs
+      const scope = { context, bucketName: bucket }
+      const lookup = await findName(scope, storedNameOf(scope, expired.name), 'write')
+      const isGone = liveIn(lookup) === undefined && (lookup.newest !== undefined || lookup.isComplete)
+      if (isGone)
+        await reportRemoval(scope, { ...expired, version: lookup.newest?.version ?? expired.version })
+      else if (!isOver || !lookup.isComplete) return
+    }
+    await removePending(context.tree, path)
+  }
+}
