@@ -133,7 +133,7 @@ export {
 } from './edit/saved-model.js'
 export { type ShardStore, writeModelForStores } from './edit/model-for-stores.js'
 export { copyQueue } from './queue/copy-queue.js'
-export { damagedMark } from './queue/event-codec.js'
+export { queueMarks } from './queue/event-codec.js'
 export { LocalQueue, readLoggedEvents } from './queue/local/local-queue.js'
 export { inspectRedis, type RedisInspection } from './queue/redis/inspect-redis.js'
 export { openQueue } from './queue/open-queue.js'

@@ -5,7 +5,7 @@ import { blobBytes } from '../store/blobs.mjs'
 import { rows, uploadsMax } from './rows.mjs'
 import { stuckEvents } from './servers.mjs'
 
-const flags = { only: 'target,neighbor', rival: 'none', earlier: undefined, runs: '3', seconds: '2' }
+const flags = { only: 'target,down,neighbor', rival: 'none', earlier: undefined, runs: '3', seconds: '2' }
 
 const usage = `Usage: npm run bench:events -- [options]
   --only ROWS       of ${Object.keys(rows).join(', ')} (${flags.only})

@@ -5,6 +5,7 @@ import { presign } from '../gateway/s3-targets.mjs'
 import { bucket } from '../gateway/system.mjs'
 import { range, required } from '../lists.mjs'
 import { loadOf } from '../rivals/loads.mjs'
+import { withScope } from '../scope.mjs'
 import { blobBytes } from '../store/blobs.mjs'
 import { HttpConnection, requestHead } from '../store/load/http-client.mjs'
 import { percentiles } from '../store/load/paced-load.mjs'
@@ -62,6 +63,15 @@ export const rows = {
       }
     }
     return lines
+  },
+
+  async down(context, scope) {
+    const url = await withScope(async (brief) => (await startReceiver(brief)).url)
+    const { ours, plain } = await measureUploads(context, {
+      ours: await servers.startWithTarget(join(context.work, 'down'), scope, url),
+      plain: await servers.startBackpack(join(context.work, 'plain'), scope),
+    })
+    return linesOf('down', 'PUT while the receiver is down', [ours, plain], 'no target')
   },
 
   async neighbor(context, scope) {

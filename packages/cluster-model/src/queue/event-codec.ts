@@ -7,8 +7,15 @@ import type { TaskCodec } from './task-codec.js'
 const bodyCharactersMax = 128 * 1024
 const headPattern = /^([0-9a-f]{16}) (\d{1,15}) (?=\{)/
 
-/** A repair mark that belongs to no target. It says that the log of events was found damaged. */
-export const damagedMark = 'damaged'
+/** Repair marks that belong to no target. */
+export const queueMarks = {
+  /** The log of events was found damaged. */
+  damaged: 'damaged',
+  /** Always present, unless the data was lost. */
+  used: 'used',
+  /** The mark `used` was found missing. */
+  new: 'new',
+} as const
 
 export const eventCodec: TaskCodec<QueuedEvent> = {
   encode({ to, modelVersion, body }) {

@@ -146,6 +146,10 @@ class FollowingQueue<Item extends Addressed = Task> implements ReplicationQueue<
     return this.#use((queue) => queue.requireRepair(to, sinceMs))
   }
 
+  markUsed(): Promise<void> {
+    return this.#use((queue) => queue.markUsed())
+  }
+
   purge(): Promise<void> {
     return this.#use((queue) => queue.purge())
   }

@@ -140,6 +140,9 @@ export interface ReplicationQueue<Item = Task> extends AsyncDisposable {
   /** Records that a node needs a repair since `sinceMs`, unless an earlier need is recorded already. */
   requireRepair?(to: string, sinceMs: number): Promise<void>
 
+  /** Each server that lacks the repair mark `used` gets it, together with the mark `new`. */
+  markUsed?(): Promise<void>
+
   /** Removes closed tasks from the files of the queue. Redis does that in the background. Throws QUEUE_AWAY. */
   purge?(): Promise<void>
 

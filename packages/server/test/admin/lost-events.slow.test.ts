@@ -13,7 +13,7 @@ const zeroing = (from: number, to?: number) => (path: string) =>
   writeFileSync(path, readFileSync(path).fill(0, from, to))
 
 test.for([
-  ['its first block is zeroed', zeroing(0, 4_096)],
+  ['its heading is damaged', zeroing(3, 4_096)],
   ['a later block is zeroed', zeroing(4_096, 8_192)],
   ['its end is zeroed', zeroing(8_192)],
   ['it is deleted', rmSync],

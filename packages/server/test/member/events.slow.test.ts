@@ -1,9 +1,11 @@
-// Commands that change objects while their events cannot be queued. A second run would skip what the first has written.
+// The events of a cluster, whose Redis servers fail or lose their data.
 // @module-tag redis
 // @module-tag zookeeper
+import { treePaths } from '@backpack/cluster-model'
 import type { Core } from '@backpack/coordinator/core'
 import { sharedServers } from '@backpack/test-cluster/shared-servers'
 import { TcpProxy } from '@backpack/test-cluster/tcp-proxy'
+import { execFileSync } from 'node:child_process'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
@@ -11,7 +13,7 @@ import { BucketPhotos } from '../../src/admin/transfer/bucket-photos.js'
 import { EventReceiver } from '../admin/event-receiver.js'
 import { clusterOn, TestMachine } from './machines.js'
 
-const servers = sharedServers({ redis: 1 })
+const servers = sharedServers({ redis: 2 })
 
 test('an import, a rewind and an undelete leave no change without its event while Redis is unreachable', async ({
   signal,
@@ -58,4 +60,19 @@ test('an import, a rewind and an undelete leave no change without its event whil
   expect(reads).toBeGreaterThan(1)
   await expect.poll(() => receiver.changes.at(-1)).toBe('Put owl')
   expect(receiver.notices).toEqual([])
+})
+
+test('the receiver gets the notice if one Redis server has lost its data, and erasure rewrites their files', async () => {
+  const ask = (...words: string[]) =>
+    String(execFileSync('redis-cli', ['-p', String(servers.redis[1]!.port), ...words]))
+  const one = await clusterOn(servers).machine()
+  const { coordinator } = await one.start()
+  const receiver = await EventReceiver.start()
+  await receiver.subscribe((...words) => one.run(...words))
+  await expect.poll(() => coordinator.tree.get(treePaths.eventTargets)).toBeDefined()
+  ask('flushall')
+  await expect.poll(() => receiver.notices).toContain('backpack:EventsDropped')
+  expect(ask('info', 'commandstats')).not.toContain('bgrewriteaof')
+  expect(await one.run('retention', '--erase-after', '1h', '--yes')).toMatchObject({ code: 0 })
+  await expect.poll(() => ask('info', 'commandstats')).toContain('bgrewriteaof')
 })

@@ -12,6 +12,7 @@ import { join } from 'node:path'
 import { json } from 'node:stream/consumers'
 import { expect, onTestFinished, test } from 'vitest'
 import * as z from 'zod'
+import { findProgram } from '../../../../tools/setup/commands.mjs'
 import { startedCommand } from './started.js'
 
 const manual = readFileSync(new URL('../../../../docs/operations/alerts.md', import.meta.url), 'utf8')
@@ -68,10 +69,10 @@ test('an ntfy that requires a login shows the text of the alerts', async () => {
     NTFY_AUTH_DEFAULT_ACCESS: 'deny-all',
     NTFY_PASSWORD: 'a password',
   }
-  const ntfy = spawn('ntfy', ['serve', '--listen-http', address], { env, stdio: 'ignore' })
+  const ntfy = spawn(findProgram('ntfy')!, ['serve', '--listen-http', address], { env, stdio: 'ignore' })
   onTestFinished(async () => void (ntfy.kill() && (await once(ntfy, 'exit'))))
   await expect.poll(async () => (await fetch(`http://${address}/v1/health`)).status).toBe(200)
-  execFileSync('ntfy', ['user', 'add', '--role=admin', 'owner'], { env })
+  execFileSync(findProgram('ntfy')!, ['user', 'add', '--role=admin', 'owner'], { env })
   const authorization = `Basic ${btoa('owner:a password')}`
   await sendAlerts('ntfy', `http://${address}`, '--alert-authorization-file', secretFile(authorization))
   const shown = await fetch(`http://${address}/YOUR-TOPIC/raw?poll=1`, { headers: { authorization } })

@@ -17,7 +17,7 @@ import type {
   ReplicationQueue,
   Task,
 } from '../replication-queue.js'
-import { damagedMark, eventCodec } from '../event-codec.js'
+import { eventCodec, queueMarks } from '../event-codec.js'
 import { cutReason, isTask, type TaskCodec, taskCodec } from '../task-codec.js'
 import { Listeners } from '../../listeners.js'
 import { readRecordsIn, TaskLog } from './task-log.js'
@@ -73,7 +73,7 @@ export class LocalQueue<Item extends Addressed = Task> implements ReplicationQue
     const directory = join(this.#options.directory, eventsFolder)
     return LocalQueue.#open({ ...this.#options, directory, limits }, eventCodec, [
       'repair',
-      damagedMark,
+      queueMarks.damaged,
       1,
       0,
     ])
@@ -193,6 +193,11 @@ export class LocalQueue<Item extends Addressed = Task> implements ReplicationQue
       { durable: true },
     )
     return numbers.size
+  }
+
+  async markUsed(): Promise<void> {
+    if (this.#state.needsRepair.has(queueMarks.used)) return
+    for (const mark of [queueMarks.new, queueMarks.used]) await this.requireRepair(mark, 1)
   }
 
   async purge(): Promise<void> {

@@ -90,7 +90,7 @@ export class TaskLog {
       return fs.open(pathIn(directory), 'r+')
     })
     try {
-      const read = await readTaskLog(file, apply)
+      const read = await readTaskLog(file, apply, afterDamage !== undefined)
       if (read.damaged > 0) {
         log.warn({ damaged: read.damaged }, 'damaged records of the queue were skipped')
       }
@@ -257,7 +257,7 @@ export async function readRecordsIn(directory: string, apply: (record: LogRecord
     if (error.code !== 'ENOENT') throw error
     return undefined
   })
-  if (file !== undefined) await readTaskLog(file, apply)
+  if (file !== undefined) await readTaskLog(file, apply, true)
 }
 
 function pathIn(directory: string): string {
@@ -280,20 +280,24 @@ async function writeAt(file: fs.FileHandle, bytes: Buffer, position: number): Pr
 
 /**
  * Reads the local queue's file from its beginning. Passes every complete record to `apply`. Throws INVALID_OPTIONS when the file is
- * of another kind or of a later version. Such a file must not be changed.
+ * of another kind or of a later version. Such a file must not be changed. With `mayLackHeading`, only a later version is refused.
  */
-async function readTaskLog(file: FileHandle, apply: (record: LogRecord) => void): Promise<ReadTaskLog> {
+async function readTaskLog(
+  file: FileHandle,
+  apply: (record: LogRecord) => void,
+  mayLackHeading: boolean,
+): Promise<ReadTaskLog> {
   const heading = Buffer.alloc(logHeading.length)
   const { bytesRead } = await file.read(heading, 0, heading.length, 0)
-  const isZeroed = bytesRead > 0 && heading.every((byte) => byte === 0)
-  if (!isZeroed && !logHeading.subarray(0, bytesRead).equals(heading.subarray(0, bytesRead))) {
+  const lacksHeading = !logHeading.subarray(0, bytesRead).equals(heading.subarray(0, bytesRead))
+  if (lacksHeading && (!mayLackHeading || /^backpack-queue \d[\d\n]/.test(heading.toString('latin1')))) {
     throw new ClusterError('INVALID_OPTIONS', 'tasks.log is not a queue log that this version can read')
   }
   if (bytesRead < heading.length) return { validBytes: 0, records: 0, damaged: 0 }
 
   let validBytes = heading.length
   let records = 0
-  let damaged = Number(isZeroed)
+  let damaged = Number(lacksHeading)
   let damagedSince = 0
   let lineAt = heading.length
   let rest = Buffer.alloc(0)

@@ -129,3 +129,9 @@ return 1
 
 /** ARGV: the token. */
 export const isSigned = `return redis.call('EXISTS', key .. ':signed:' .. ARGV[1])`
+
+/** ARGV: a repair mark, and another one that is set if the first was missing. */
+export const markUsed = `
+if redis.call('HSETNX', needsRepair, ARGV[1], 1) == 1 then redis.call('HSET', needsRepair, ARGV[2], 1) end
+return 1
+`

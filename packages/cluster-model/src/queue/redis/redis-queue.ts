@@ -30,7 +30,7 @@ import type {
   Task,
 } from '../replication-queue.js'
 import { Listeners } from '../../listeners.js'
-import { eventCodec, eventsKeyOf } from '../event-codec.js'
+import { eventCodec, eventsKeyOf, queueMarks } from '../event-codec.js'
 import { cutReason, isTask, type TaskCodec, taskCodec } from '../task-codec.js'
 import type { ScriptName } from './scripts.js'
 
@@ -182,6 +182,10 @@ export class RedisQueue<Item extends Addressed = Task> implements ReplicationQue
   async retry(ids?: readonly string[]): Promise<number> {
     this.#assertOpen()
     return retryParked(this.#taskServers, ids, this.#limits)
+  }
+
+  async markUsed(): Promise<void> {
+    await this.#run('markUsed', () => [queueMarks.used, queueMarks.new])
   }
 
   async purge(): Promise<void> {

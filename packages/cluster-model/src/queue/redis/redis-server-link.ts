@@ -112,14 +112,22 @@ export class RedisServerLink {
     }
   }
 
-  /** Makes the server replace its append-only file. Throws QUEUE_AWAY, also if its user may not do so. */
+  /** Makes the server replace its append-only file. Throws QUEUE_AWAY, also if its previous attempt has failed. */
   async rewriteLog(): Promise<void> {
     if (this.#state === 'opening') await this.#opened
-    await replyWithin(this.#options.commandTimeoutMs, this.#redis.bgrewriteaof()).catch((error: unknown) => {
-      // Redis has no code for this.
-      if (!isReplyError(error) || !error.message.includes('already in progress'))
-        throw this.#unreachableError(error)
+    const refusal = (why: string) => new ClusterError('QUEUE_AWAY', `Redis at ${this.name} ${why}`)
+    const rewriting = async () => {
+      const info = await this.#redis.info('persistence')
+      if (!info.includes('aof_rewrite_in_progress:1')) await this.#redis.bgrewriteaof()
+      return info
+    }
+    const info = await replyWithin(this.#options.commandTimeoutMs, rewriting()).catch((error: unknown) => {
+      throw isReplyError(error) && error.message.startsWith('NOPERM')
+        ? refusal('does not let this user rewrite its append-only file: give it +info +bgrewriteaof')
+        : this.#unreachableError(error)
     })
+    if (String(info).includes('aof_last_bgrewrite_status:err'))
+      throw refusal('has failed to rewrite its append-only file: see its log')
   }
 
   /** Idempotent. */

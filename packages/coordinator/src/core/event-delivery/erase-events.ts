@@ -18,7 +18,7 @@ export function startEventErasure({
   let triedAtMs = Number.NEGATIVE_INFINITY
   const job: PeriodicJob = jobs.start({
     name: 'event-erasure',
-    failure: 'delivered events cannot be erased from the queue; the user of a Redis needs +bgrewriteaof',
+    failure: 'delivered events cannot be erased from the queue',
     waitMs: () => lookEveryMs,
     async run() {
       const { eraseAfterMs } = watch.snapshot.retention ?? {}

@@ -1,6 +1,12 @@
 // Delivers queued events. Every coordinator that may lead runs one, and the leases of the queue divide the work among them. An event leaves
 // the queue only when its receiver has accepted it, or when its target was removed. See docs/design/formats/events.md.
-import { type Claim, type EventQueue, isOneProcess, type QueuedEvent } from '@backpack/cluster-model'
+import {
+  type Claim,
+  type EventQueue,
+  isOneProcess,
+  type QueuedEvent,
+  treePaths,
+} from '@backpack/cluster-model'
 import { ClusterError, messageOf } from '@backpack/protocol'
 import { retryAfterMsOf, WebhookConnections, WebhookError } from '@backpack/store-client'
 import { backoffMs, type PeriodicJob, within } from '@backpack/system'
@@ -54,6 +60,7 @@ export class EventSender {
   #otherJobs: readonly Pick<PeriodicJob, 'close'>[] = []
   #stopListening: (() => void) | undefined
   #checksDroppedAtMs = 0
+  #isClosed = false
 
   constructor(context: BucketWriteContext) {
     this.#context = context
@@ -64,6 +71,7 @@ export class EventSender {
 
   /** Events that are in flight stay queued. */
   async close(): Promise<void> {
+    this.#isClosed = true
     this.#stopWatching()
     await Promise.all([this.#job?.close(), ...this.#otherJobs.map((job) => job.close())])
     this.#stopListening?.()
@@ -72,13 +80,22 @@ export class EventSender {
   }
 
   #follow(): void {
-    const { watch, jobs } = this.#context
+    const { watch, tree } = this.#context
     this.#settings = new Map(targetsIn(watch).map((setting) => [setting.id, setting]))
-    // The log may still have the events of a target that was removed.
-    const erases = isOneProcess(watch.snapshot) && watch.snapshot.retention?.eraseAfterMs !== undefined
-    if ((this.#settings.size === 0 && !erases) || this.#job !== undefined) return
+    if (this.#settings.size > 0) return this.#start()
+    if (this.#job !== undefined || watch.snapshot.retention?.eraseAfterMs === undefined) return
+    // The queue may still have the events of a target that was removed. A Redis that never had events is left alone.
+    if (isOneProcess(watch.snapshot)) return this.#start()
+    tree.get(treePaths.eventTargets).then(
+      (node) => node && this.#start(),
+      () => undefined,
+    )
+  }
+
+  #start(): void {
+    if (this.#job !== undefined || this.#isClosed) return
     this.#otherJobs = [new LostEvents(this.#context), startEventErasure(this.#context)]
-    this.#job = jobs.start({
+    this.#job = this.#context.jobs.start({
       name: 'events',
       failure: 'the queue of events cannot be read',
       waitMs: () => pollMs,

@@ -1,8 +1,8 @@
 // The leading coordinator finds out whether events were lost, and tells their receivers. See docs/design/formats/events.md.
 import {
-  damagedMark,
   type EventQueue,
   jsonCodec,
+  queueMarks,
   readIfValid,
   treePaths,
   writeNode,
@@ -16,8 +16,6 @@ import { targetsIn } from '../events/event-link.js'
 import { pendingEventsCodec, removePending, runningSuffix } from '../events/pending-events.js'
 
 const everyMs = 3_000
-/** A repair mark that belongs to no target. A queue that has lost its data lacks it. */
-const usedMark = 'used'
 
 const targetsCodec = jsonCodec(z.object({ format: z.literal(1), ids: z.array(z.string()) }))
 
@@ -64,16 +62,17 @@ export class LostEvents {
   /** The tree names the targets that have used the queue. Each step can be repeated after a kill. */
   async #checkQueue(queue: EventQueue): Promise<void> {
     const { tree, watch, events } = this.#context
-    if (queue.requireRepair === undefined) return
+    await queue.markUsed?.()
     const { ids = [] } = (await readIfValid(tree, treePaths.eventTargets, targetsCodec)) ?? {}
     const { needsRepair } = await queue.figures()
-    const [isNew, isDamaged] = [needsRepair[usedMark] === undefined, needsRepair[damagedMark] !== undefined]
+    const marks = [queueMarks.new, queueMarks.damaged].filter((mark) => mark in needsRepair)
     const targets = targetsIn(watch)
-    const lost = targets.filter(({ id }) => isDamaged || (isNew && ids.includes(id)))
+    const lost = targets.filter(({ id }) =>
+      marks.some((mark) => mark === queueMarks.damaged || ids.includes(id)),
+    )
     // The oldest of the lost events may be as old as the bucket.
     for (const { bucket, createdAtMs } of lost) await events.reportLoss(bucket, createdAtMs)
-    if (isDamaged) await queue.beginRepair(damagedMark).then(() => queue.endRepair(damagedMark))
-    if (isNew) await queue.requireRepair(usedMark, 1)
+    for (const mark of marks) await queue.beginRepair(mark).then(() => queue.endRepair(mark))
     const data = targetsCodec.encode({ format: 1, ids: targets.map(({ id }) => id) })
     await writeNode(tree, treePaths.eventTargets, data)
   }

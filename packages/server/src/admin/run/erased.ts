@@ -1,6 +1,6 @@
 // `backpack erased` for a server. This finds its disks, which are then searched like single stores.
-import { readLoggedEvents } from '@backpack/cluster-model'
-import { parseArguments } from '@backpack/command-line'
+import { readLoggedEvents, treePaths } from '@backpack/cluster-model'
+import { parseArguments, printNote } from '@backpack/command-line'
 import { placeOf } from '@backpack/coordinator/internal'
 import { searchErased } from '@backpack/store/internal'
 import type { ChangeMessage, NoticeMessage } from '@backpack/protocol'
@@ -29,6 +29,10 @@ export function runErased(given: unknown, signal: AbortSignal): Promise<number> 
     }
     const namespaces = [...snapshot.buckets.values()].map(({ namespace }) => namespace)
     const shards = [...snapshot.shards.keys()]
+    if (server.tree.machine !== undefined && (await server.tree.get(treePaths.eventTargets)) !== undefined)
+      printNote(
+        'Warning: The files of Redis are not examined. An event in them may have the metadata of the photo.',
+      )
     const findInEvents = async (meant: { matchesKey(namespace: string, key: string): boolean }) => {
       const versions: string[] = []
       await readLoggedEvents(join(directory, dataFiles.queue), (body) => {

@@ -46,7 +46,10 @@ export async function showFailedEvents(
   if (events.length >= failedEventsMax)
     printNote('Warning: More events may have failed than this list can hold.')
   if (json) return printJson({ bucket: name, events })
-  if (events.length === 0) return printLine(`No waiting event of bucket ${name} has failed recently.`)
+  if (events.length === 0)
+    return printLine(
+      `No waiting event of bucket ${name} has failed recently. \`${programFor(snapshot)} status\` shows how many are waiting.`,
+    )
   const rows = events.map(({ id, attempts, event, key = '', error }) =>
     [id, String(attempts), event, key, error].map((text) => showName(text)),
   )

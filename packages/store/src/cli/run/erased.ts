@@ -66,7 +66,7 @@ export async function searchErased(given: unknown, places: Places, signal: Abort
   const events = logged.filter((version) => !presentMs.includes(versionMs(BigInt(`0x${version}`)))).length
   const doubts = [
     events > 0 &&
-      `Its metadata is left in ${countOf(events, 'event')}. A server with an erasure period removes an event after its delivery. \`backpack status\` shows how many are waiting.`,
+      `Its metadata is left in ${countOf(events, 'event')}. A server with an erasure period removes an event after its delivery. \`backpack bucket notify BUCKET --failed\` lists the events that are refused.`,
     old.length > 0 && adviceFor(old),
     unknownBytes > 0 &&
       `${formatCount(unknownBytes)} bytes in damaged parts of volumes may belong to any blob. \`backpack check\` shows where. A store with --erase-after overwrites them.`,
