@@ -40,7 +40,7 @@ export function joinAccess(
   }
 }
 
-/** As at Amazon, READ on a bucket allows listing it. Objects have no ACL of their own, so it also allows reading them. */
+/** As at Amazon, READ on a bucket allows listing it. Unlike there, it also allows reading the objects. */
 export function accessOfAcl(acl: PublicGrants['acl']): AnonymousAccess {
   if (acl === undefined) return noAnonymousAccess
   return { objects: ['*'], listings: ['*'], location: true, writes: acl === 'public-read-write' }
@@ -93,7 +93,11 @@ export function describeAnonymousRights(bucket: NamedBucket): string[] {
 
 export function describeRightsOfAnybody(
   users: readonly Pick<AclEntry, 'flags'>[] | 'open',
-  { publicAccess, publicVariants }: Pick<BucketSettings, 'publicAccess' | 'publicVariants'>,
+  {
+    publicAccess,
+    publicVariants,
+    objectAcls,
+  }: Pick<BucketSettings, 'publicAccess' | 'publicVariants' | 'objectAcls'>,
 ): string[] {
   // Anybody can claim the name of a user who needs no signature.
   const ofUsers =
@@ -103,6 +107,7 @@ export function describeRightsOfAnybody(
   const variants = publicVariants && describePublicVariants(publicVariants)
   return [
     ...describePublicAccess(access),
+    ...(objectAcls === undefined ? [] : ['read the objects with the ACL public-read']),
     ...(variants === undefined ? [] : [`get the variants ${variants}`]),
   ]
 }

@@ -162,6 +162,7 @@ export interface OriginOptions {
   readonly excludeHidden?: boolean | undefined
   readonly hiddenImages?: boolean | undefined
   readonly layout?: 'rails' | undefined
+  readonly acls?: boolean | undefined
   readonly ignoreEtags?: boolean | undefined
 }
 
@@ -205,6 +206,8 @@ export interface BucketEvents {
 
 /** What the manager of a bucket can set. schema/bucket-settings.ts has the limits. */
 export interface BucketSettings {
+  /** Anybody may read the objects whose attribute `acl` is this id. It is random, so no metadata from before the setting has it. */
+  readonly objectAcls?: { readonly id: string } | undefined
   readonly cors: readonly CorsRule[]
   readonly tags?: readonly Tag[] | undefined
   readonly lifecycle?: readonly LifecycleRule[] | undefined

@@ -103,6 +103,7 @@ export {
   removeOrigin,
   setBucketSettings,
   setEvents,
+  setObjectAcls,
   setOrigin,
   createKey,
   provisionAccess,

@@ -1,4 +1,4 @@
-// The rule of a bucket with `publicVariants`: nothing else in its entry lets anybody read without a key. Pure.
+// The rule of a bucket with `publicVariants` or `objectAcls`: nothing else in its entry lets anybody read without a key. Pure.
 import { aclFlags, type PublicVariants } from './cluster-snapshot.js'
 import type { BucketEntry } from './schema/acl-schemas.js'
 
@@ -18,9 +18,14 @@ export interface Exposure {
   readonly remedy: string
 }
 
-/** The ways in which the entry contradicts its `publicVariants`. Empty if it has none. */
-export function exposuresOf(name: string, { acl, publicAccess, publicVariants }: BucketEntry): Exposure[] {
-  if (publicVariants === undefined) return []
+export function excludesPublicAccess({ publicVariants, objectAcls }: BucketEntry): boolean {
+  return (publicVariants ?? objectAcls) !== undefined
+}
+
+/** The ways in which the entry contradicts such a setting. Empty if it has none. */
+export function exposuresOf(name: string, entry: BucketEntry): Exposure[] {
+  const { acl, publicAccess } = entry
+  if (!excludesPublicAccess(entry)) return []
   if (acl.length === 0)
     return [{ cause: 'because it has no key', remedy: `backpack-cluster key create NAME --bucket ${name}` }]
   const deny = (user: string) => `backpack-cluster bucket deny ${name} '${user}'`
@@ -36,12 +41,17 @@ export function exposuresOf(name: string, { acl, publicAccess, publicVariants }:
 }
 
 /**
- * All that an edit may not combine with `publicVariants`: the exposures, and listings, which show the name, size and MD5 of each
+ * All that an edit may not combine with such a setting: the exposures, and listings, which show the name, size and MD5 of each
  * original. Version 1.2.0 accepted those, so daemons still serve them. `what` completes "anybody can".
  */
 export function conflictsOf(name: string, entry: BucketEntry): { what: string; remedy: string }[] {
-  if (entry.publicVariants === undefined) return []
+  if (!excludesPublicAccess(entry)) return []
+  const ofVariants = {
+    what: `get the public or signed variants of bucket ${name}, whatever the ACL of their original`,
+    remedy: `backpack-cluster bucket variants ${name} --off`,
+  }
   return [
+    ...(entry.objectAcls !== undefined && entry.publicVariants !== undefined ? [ofVariants] : []),
     ...exposuresOf(name, entry).map(({ cause, remedy }) => ({
       what: `read the originals of bucket ${name} ${cause}`,
       remedy,
@@ -56,9 +66,10 @@ export function conflictsOf(name: string, entry: BucketEntry): { what: string; r
 /** The entry as daemons apply it. No edit of this version writes a contradiction, but an earlier version or a text editor can. */
 export function withoutExposures(entry: BucketEntry): BucketEntry {
   const { acl, publicAccess, publicVariants } = entry
-  if (publicVariants === undefined) return entry
+  if (!excludesPublicAccess(entry)) return entry
   return {
     ...entry,
+    publicVariants: entry.objectAcls === undefined ? publicVariants : undefined,
     acl: acl.map((each) => ({ ...each, flags: each.flags & ~aclFlags.unsigned })),
     publicAccess: publicAccess && { ...publicAccess, objects: [] },
   }

@@ -15,6 +15,7 @@ export const supportedFeatures = [
   'bucket-origin',
   'bucket-events',
   'current-copies',
+  'object-acls',
   'origin-options',
   'event-authorization',
 ] as const

@@ -60,6 +60,7 @@ export function compareMetadata(
       lacksMetadata(present, { headers: withoutGenerated(wantedHeaders, present, date), expiry: undefined }),
     expiry: isExpiryRemoved || lacksMetadata(present, { headers: {}, expiry: wanted.expiry }),
     tags: differsIn('tags', wanted, present),
+    ACL: differsIn('isPublic', wanted, present),
     ETag: differsIn('etag', wanted, present),
     'modification time': isRedated,
   }

@@ -17,6 +17,8 @@ export interface ObjectAttributes {
     | { readonly algorithm: string; readonly type: 'FULL_OBJECT' | 'COMPOSITE'; readonly value: string }
     | undefined
   readonly tags?: Tags | undefined
+  /** Whether it has the ACL `public-read`. A target ignores that unless its owner has asked for ACLs. */
+  readonly isPublic?: boolean | undefined
 }
 
 /** A photo as a store or a bucket returns it. */

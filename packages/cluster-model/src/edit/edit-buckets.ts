@@ -16,6 +16,7 @@ import { planRecoverBucket, planRemoveBucket } from './plans/bucket-removal.js'
 import { planSetSettings } from './plans/bucket-settings.js'
 import { planCreateKey, planRevokeKey } from './plans/keys.js'
 import { planProvisioning } from './plans/provisioning.js'
+import { planObjectAcls } from './plans/object-acls.js'
 import { planRemoveEvents, planSetEvents } from './plans/bucket-events.js'
 import { planOriginCopied, planRemoveOrigin, planSetOrigin } from './plans/bucket-origin.js'
 
@@ -80,3 +81,5 @@ export const markOriginCopied = editBy(planOriginCopied, readModel)
 export const setEvents = editBy(planSetEvents, withDaemons(readModel))
 
 export const removeEvents = editBy(planRemoveEvents, readModel)
+
+export const setObjectAcls = editBy(planObjectAcls, withDaemons(readModel))

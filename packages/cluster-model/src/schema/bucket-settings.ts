@@ -121,6 +121,7 @@ export const originOptionsSchema = z.looseObject({
   excludeHidden: z.boolean().optional(),
   hiddenImages: z.boolean().optional(),
   layout: z.literal('rails').optional(),
+  acls: z.boolean().optional(),
   ignoreEtags: z.boolean().optional(),
 })
 
@@ -140,6 +141,7 @@ export const bucketSettingsShape = {
   tags: tagsSchema(bucketTagsMax).optional(),
   lifecycle: lifecycleSchema.optional(),
   hasObjectTags: z.literal(true).optional(),
+  objectAcls: z.object({ id: z.string().regex(/^[0-9a-f]{16}$/) }).optional(),
   etags: z.literal('md5').optional(),
   acceptedImages: acceptedImagesSchema.optional(),
   publicAccess: publicAccessSchema.optional(),

@@ -1,5 +1,5 @@
 // Builds the frozen snapshot that callers see from the content of the tree, and compares snapshots. Pure.
-import { exposuresOf, withoutExposures } from '../private-originals.js'
+import { excludesPublicAccess, exposuresOf, withoutExposures } from '../private-originals.js'
 import { grantsOf } from '../public-grants.js'
 import { settingsOf } from '../schema/bucket-settings.js'
 import {
@@ -157,7 +157,7 @@ function bucketOf(name: string, entry: BucketEntry, shards: ReadonlyMap<string, 
     closingId: entry.closingId,
     shards: Object.freeze(entry.shards.flatMap(({ id }) => shards.get(id) ?? [])),
     writableAtMs: new Map(entry.shards.map(({ id, writableAtMs = 0 }) => [id, writableAtMs])),
-    access: accessOf({ acl: entry.acl }, entry.publicVariants === undefined ? 'open' : 'closed'),
+    access: accessOf({ acl: entry.acl }, excludesPublicAccess(entry) ? 'closed' : 'open'),
     ...settingsOf(entry),
     ...(entry.origin && entry.originOptions && { origin: { ...entry.origin, options: entry.originOptions } }),
     ...(entry.events &&
@@ -207,7 +207,7 @@ export function findContradictions({
     ownerOf.set(namespace, name)
     for (const { cause, remedy } of exposuresOf(name, bucket))
       problems.push(
-        `Bucket ${name} has public variants, so it ignores that anybody may read the originals ${cause}. Run: ${remedy}`,
+        `Bucket ${name} has ${bucket.objectAcls === undefined ? 'public variants' : 'object ACLs'}, so it ignores that anybody may read the originals ${cause}. Run: ${remedy}`,
       )
     for (const { id } of bucket.shards)
       if (!shards.has(id)) problems.push(`Bucket ${name} names shard ${id}, which is unknown`)

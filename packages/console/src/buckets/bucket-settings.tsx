@@ -51,6 +51,7 @@ export function BucketSettings({ bucket }: { bucket: BucketView }): VNode {
 
 function Forms({ bucket }: { bucket: BucketView }): VNode {
   const { mayManageKeys, maySeeHealth, hasKeys } = currentSession()
+  const mayPublish = !bucket.isOpen && !bucket.hasObjectAcls
   function formOf(describe: (bucket: BucketView) => Setting): VNode {
     const { command, title, fields, read } = describe(bucket)
     const query = { bucket: bucket.name, name: command }
@@ -76,8 +77,17 @@ function Forms({ bucket }: { bucket: BucketView }): VNode {
           </span>
         </p>
       )}
-      {!bucket.isOpen && formOf(publicAccess)}
-      {mayManageKeys && !bucket.isOpen && bucket.mayList && formOf(imageVariants)}
+      {bucket.hasObjectAcls && (
+        <section class="card" aria-label="Public access">
+          <h2>Public access</h2>
+          <p>
+            Anyone can read the objects with the ACL <code>public-read</code>, and their variants. All others
+            need a key. The details of an object show its access.
+          </p>
+        </section>
+      )}
+      {mayPublish && formOf(publicAccess)}
+      {mayManageKeys && mayPublish && bucket.mayList && formOf(imageVariants)}
       {mayManageKeys && hasKeys && <BucketKeys bucket={bucket} />}
       {maySeeHealth && <BucketEvents bucket={bucket.name} />}
       {formOf(crossOrigin)}

@@ -46,7 +46,7 @@ export function Details({ bucket, objectKey, headers, onClose, onRestored }: Pro
   }
   return (
     <div class="stack">
-      <Facts headers={headers} image={image} copies={copies} />
+      <Facts bucket={bucket} headers={headers} image={image} copies={copies} />
       <Links bucket={bucket} objectKey={objectKey} headers={headers} image={image} />
       {bucket.mayWrite && <EarlierVersions bucket={bucket.name} name={objectKey} onRestored={onRestored} />}
       <div class="row actions">
@@ -60,11 +60,12 @@ export function Details({ bucket, objectKey, headers, onClose, onRestored }: Pro
 }
 
 function Facts(props: {
+  bucket: BucketView
   headers: Headers
   image: Loaded<ImageDetails | null>
   copies: Loaded<Copies | null>
 }): VNode {
-  const { headers, image, copies } = props
+  const { bucket, headers, image, copies } = props
   function factOf<Value>(
     { value, error = '…' }: Loaded<Value | null>,
     show: (value: Value) => VNode | string,
@@ -74,6 +75,7 @@ function Facts(props: {
   const { takenAt, camera, hasPosition } = image.value ?? {}
   const stored = [...headers].filter(([name]) => storedHeader.test(name))
   const facts = [
+    ['Access', bucket.hasObjectAcls && (headers.has('x-backpack-acl') ? 'Public' : 'Private')],
     // Without a zone, it is read and shown as local time, and so stays what the camera's clock showed.
     ['Taken', takenAt && formatTime(takenAt)],
     ['Camera', camera],

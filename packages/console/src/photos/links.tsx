@@ -26,7 +26,7 @@ export function Links({ bucket, objectKey, headers, image }: Props): VNode {
   const { imageWidths = usualWidths } = currentSession()
   const matches = (pattern: string) =>
     pattern.endsWith('*') ? objectKey.startsWith(pattern.slice(0, -1)) : objectKey === pattern
-  const isPublic = bucket.isOpen || bucket.publicObjects.some(matches)
+  const isPublic = bucket.isOpen || headers.has('x-backpack-acl') || bucket.publicObjects.some(matches)
   const { widths: listed = [], prefixes = [] } = bucket.publicVariants ?? {}
   const hasPublicWidths =
     listed.length > 0 && (prefixes.length === 0 || prefixes.some((each) => objectKey.startsWith(each)))

@@ -67,13 +67,14 @@ function describeChanges({ restored, reverted }: RewindView): string {
   return `${formatNumber(restored)} restored, ${formatNumber(reverted)} reverted`
 }
 
-function describeLost({ unknown, unavailable, lacksOrigin }: RewindView): string {
+function describeLost({ unknown, unavailable, lacksOrigin, keptPrivate }: RewindView): string {
   const count = unknown + unavailable
   const lost =
     count === 0 ? '' : `The earlier state of ${countOf(count, 'object')} is unknown or no longer stored.`
   const unfetched =
     'Objects that were deleted or overwritten before they were fetched are only in the former origin.'
-  return lacksOrigin ? `${lost} ${unfetched}`.trim() : lost
+  const withheld = keptPrivate && `A rewind does not make ${countOf(keptPrivate, 'object')} public again.`
+  return [lost, lacksOrigin && unfetched, withheld].filter(Boolean).join(' ')
 }
 
 function describeNewer({ newerDeleted }: RewindView): string {

@@ -26,6 +26,7 @@ export interface BucketView {
   readonly mayList: boolean
   readonly mayWrite: boolean
   readonly mayManage: boolean
+  readonly hasObjectAcls: boolean
   /** Patterns of the keys that anybody may read, such as `public/*`. */
   readonly publicObjects: readonly string[]
   readonly publicVariants?:
@@ -325,6 +326,7 @@ export interface RewindView {
   readonly unavailable: number
   readonly newerDeleted: number
   readonly lacksOrigin?: true
+  readonly keptPrivate?: number
   readonly neededBytes: number
 }
 

@@ -70,6 +70,12 @@ async function moveObject(call: ConsoleCall, bucket: CoreBucket, { key, to, etag
     logObject(call, { operation: 'CopyObject', name: to, source: `${bucket.name}/${key}`, status: 200 })
     await bucket
       .delete(key, { ifMatch: photo.etag })
+      .catch(async (error: unknown) => {
+        // The change may have made the object private.
+        if (kept.acl !== undefined && codeOf(error) === 'PRECONDITION_FAILED')
+          await bucket.retag(to, { acl: undefined })
+        throw error
+      })
       .catch(explain(`It was changed during the move. Its earlier version was copied to ${to}`))
     logObject(call, { operation: 'DeleteObject', name: key, status: 204 })
     return { key: to, to: key, etag: copy.etag }

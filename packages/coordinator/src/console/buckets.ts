@@ -94,6 +94,7 @@ function viewOf(call: ConsoleCall, bucket: NamedBucket, mayCreateBuckets: boolea
     mayList: may(access, call.signature, 'list'),
     mayWrite,
     mayManage: mayCreateBuckets && (mayWrite || isAdmin(snapshot, call.signature)),
+    hasObjectAcls: bucket.objectAcls !== undefined,
     publicObjects: anonymousAccessOf(bucket).objects,
     publicVariants,
     acceptedImages,

@@ -11,7 +11,7 @@ import {
 } from '@backpack/cluster-model'
 import { queryStoreFeatures, type ReadEnd, type StoredVariant } from '@backpack/store-client'
 import type { Departures, Requester } from '@backpack/http-server'
-import { msOfVersion, type Tags } from '@backpack/protocol'
+import { msOfVersion } from '@backpack/protocol'
 import type { DaemonLog } from '@backpack/system'
 import type {
   Bucket,
@@ -62,7 +62,7 @@ import { listPhotoLines, listPhotos } from './bucket/objects/list-names.js'
 import { findOrphans, type OrphanedUpload, removeOrphan } from './bucket/multipart/orphaned-uploads.js'
 import { putInParts } from './bucket/multipart/put-in-parts.js'
 import { getPhoto, headPhoto, layoutOfPhoto, type PhotoLayout } from './bucket/objects/read-photo.js'
-import { allowTags, retagObject } from './bucket/objects/retag-object.js'
+import { allowTags, retagObject, type TagChanges } from './bucket/objects/retag-object.js'
 import type { RewindCallbacks, RewindOptions, RewindReport } from './bucket/objects/rewind-types.js'
 import type { History, HistoryOptions, ObjectVersion } from './history/versions/history.js'
 import { readHistory } from './history/versions/read-history.js'
@@ -92,6 +92,8 @@ export interface Core {
   readonly shard: (id: string, requester?: Requester) => CoreShard
   /** Sends no request. If there is no such bucket, its methods throw. It is for one request: it never follows its name to a later bucket. */
   readonly bucket: (name: string, requester?: Requester) => CoreBucket
+  /** Like bucket(), but an object without the ACL `public-read` counts as missing. */
+  readonly publicObjects: (bucket: string) => Pick<CoreBucket, 'open' | 'head' | 'layout'>
   /** The history of a bucket that is no longer in the model. Sends no request. */
   readonly removedBucket: (removed: RemovedBucket) => Pick<CoreBucket, 'listTrash' | 'planRewind'>
   /** The last counts, by bucket name. A bucket that was not counted yet has no entry. Calls keep the counts fresh. Never rejects. */
@@ -141,8 +143,8 @@ export interface CoreBucket extends Omit<Bucket<BucketBody, InternalOptions>, 'g
   /** See layoutOfPhoto(). */
   layout(name: string): Promise<PhotoLayout | undefined>
   deletedVersions(name: string): Promise<DeletedVersionsReport>
-  /** Replaces the tags of a photo, and keeps its date, expiry and ETag for S3. Returns whether there is such a photo. Throws like a conditional put(). */
-  setTags(name: string, tags: Tags | undefined, options?: Pick<BodyOptions, 'client'>): Promise<boolean>
+  /** Replaces the tags or the ACL of a photo, and keeps its date, expiry and ETag for S3. Returns whether there is such a photo. Throws like a conditional put(). */
+  retag(name: string, changes: TagChanges, options?: Pick<BodyOptions, 'client'>): Promise<boolean>
   /** For a command that writes many objects. Sends no request. */
   guardEvents(): EventGuard
   /** When lifecycle rules will expire the photo. Sends no request. */
@@ -221,6 +223,7 @@ export function coreOf(
     put: (request) => handlePut(context, request),
     shard: (id, requester) => new ShardBlobs(context, id, requester),
     bucket: (name, requester) => new BucketPhotos({ context, bucketName: name, requester }),
+    publicObjects: (name) => new BucketPhotos({ context, bucketName: name, isPublicOnly: true }),
     removedBucket: (removed) =>
       new BucketPhotos({
         context,
@@ -320,8 +323,8 @@ class BucketPhotos implements CoreBucket {
     return whileOpen(scope, isGated ? () => allowTags(scope).then(write) : write)
   }
 
-  setTags(name: string, tags: Tags | undefined, { client }: Pick<BodyOptions, 'client'> = {}) {
-    const retag = () => retagObject(this.#scope, { name, tags, client })
+  retag(name: string, changes: TagChanges, { client }: Pick<BodyOptions, 'client'> = {}) {
+    const retag = () => retagObject(this.#scope, { name, changes, client })
     return afterFetch(this.#scope, name, () => whileOpen(this.#scope, retag))
   }
 

@@ -41,6 +41,7 @@ export {
 } from './bucket/objects/bucket.js'
 export {
   attributesOfCopy,
+  isPublicObject,
   type BodyAttributes,
   isStorableEtag,
   type ObjectAttributes,

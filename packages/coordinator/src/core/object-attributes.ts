@@ -1,5 +1,6 @@
 // What Backpack records about an object besides the user's metadata, and its form in the headers of a needle. Pure.
 // docs/design/formats/buckets.md describes the headers.
+import type { BucketSettings } from '@backpack/cluster-model'
 import { attributeHeaders, type BlobHeaders, ClusterError } from '@backpack/protocol'
 import { hash } from 'node:crypto'
 
@@ -18,6 +19,8 @@ export interface ObjectAttributes {
   readonly modifiedAtMs?: number | undefined
   readonly checksum?: ObjectChecksum | undefined
   readonly tags?: Readonly<Record<string, string>> | undefined
+  /** Set for the ACL `public-read`. It counts only while it is the id in the bucket's `objectAcls`. */
+  readonly acl?: string | undefined
 }
 
 /** The attributes that are known only when a body has ended. */
@@ -34,6 +37,10 @@ const etagPattern = /^[\w+/=.:~-]{1,80}$/
 /** Up to the year 5138. */
 const timePattern = /^\d{1,14}$/
 const checksumPattern = /^([A-Z\d]{1,16}) (FULL_OBJECT|COMPOSITE) ([A-Za-z\d+/=]{1,88}(?:-\d{1,5})?)$/
+
+export function isPublicObject({ objectAcls }: BucketSettings, { attributes }: WithAttributes): boolean {
+  return objectAcls !== undefined && attributes?.acl === objectAcls.id
+}
 
 /** With its quotes. */
 export function s3EtagOf({ etag, attributes }: WithAttributes & { readonly etag: string }): string {
@@ -75,7 +82,7 @@ export function isStorableEtag(etag: string): boolean {
  * metadata, has stored them with other bytes. Throws HEADERS_INVALID.
  */
 export function headersOfAttributes(
-  { etag, modifiedAtMs, checksum, tags }: ObjectAttributes,
+  { etag, modifiedAtMs, checksum, tags, acl }: ObjectAttributes,
   crc: string,
 ): BlobHeaders {
   const headers: Record<string, string> = {}
@@ -96,6 +103,7 @@ export function headersOfAttributes(
     const json = JSON.stringify(tags).replaceAll('\x7f', '\\u007f')
     headers[attributeHeaders.tags] = Buffer.from(json).toString('latin1')
   }
+  if (acl !== undefined) headers[attributeHeaders.acl] = acl
   return headers
 }
 
@@ -114,6 +122,8 @@ export function attributesIn(headers: BlobHeaders | undefined, crc: string): Obj
   }
   const tags = parseTags(headers[attributeHeaders.tags])
   if (tags !== undefined) (found ??= {}).tags = tags
+  const acl = headers[attributeHeaders.acl]
+  if (acl !== undefined) (found ??= {}).acl = acl
   return found
 }
 
@@ -146,6 +156,7 @@ export function mergeAttributes(
     modifiedAtMs: later.modifiedAtMs ?? earlier.modifiedAtMs,
     checksum: later.checksum ?? earlier.checksum,
     tags: later.tags ?? earlier.tags,
+    acl: later.acl ?? earlier.acl,
   }
 }
 

@@ -21,6 +21,8 @@ export interface OriginalAddress {
   readonly shardId?: string | undefined
   /** Whether `details.deleted` is set for a photo of a bucket too. That takes the slower lookup in all shards. */
   readonly reportsDeletion?: boolean | undefined
+  /** Whether anything but an object with the ACL `public-read` is refused with ACCESS_DENIED. */
+  readonly isPublicOnly?: boolean | undefined
 }
 
 export interface Original {
@@ -41,20 +43,25 @@ interface VariantAddress {
 /** Queries all nodes of the shard, so that one that missed a delete cannot make the photo reappear. See Variants.findOriginal(). */
 export async function findOriginal(
   context: BucketReadContext,
-  { name, shardId = '', reportsDeletion }: OriginalAddress,
+  { name, shardId = '', reportsDeletion, isPublicOnly }: OriginalAddress,
   variantKey?: string,
 ): Promise<Original> {
   const bucket = bucketOfName(context.watch.snapshot, name)
   if (bucket === undefined && namespaceInName(name) !== undefined)
     throw new ClusterError('BUCKET_UNKNOWN', 'The bucket of this photo was deleted')
-  const scope = bucket && { context, bucketName: bucket.name, namespace: bucket.namespace }
+  const scope = bucket && { context, bucketName: bucket.name, namespace: bucket.namespace, isPublicOnly }
   const named = scope === undefined ? context.watch.snapshot.shards.get(shardId) : undefined
   if (scope && bucket?.origin !== undefined && reportsDeletion === true) await findLive(scope, name)
   const lookup =
-    scope && reportsDeletion === true
+    scope && reportsDeletion === true && isPublicOnly !== true
       ? await findName(scope, name)
       : named && (await findIn(context, [named], name))
   const live = lookup === undefined ? scope && (await findLive(scope, name, variantKey)) : liveIn(lookup)
+  if (live === undefined && isPublicOnly === true)
+    throw new ClusterError(
+      'ACCESS_DENIED',
+      'Access denied: there is no public object of this name, and no valid signature',
+    )
   if (live === undefined)
     throw new ClusterError('BLOB_MISSING', 'There is no photo of this name', {
       deleted: lookup?.newest !== undefined,

@@ -7,6 +7,7 @@ export const attributeHeaders = {
   checksum: 'x-amz-meta-backpack-checksum',
   tags: 'x-amz-meta-backpack-tags',
   taggedAtMs: 'x-amz-meta-backpack-tagged',
+  acl: 'x-amz-meta-backpack-acl',
 } as const
 
 const names: ReadonlySet<string> = new Set(Object.values(attributeHeaders))

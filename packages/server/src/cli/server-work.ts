@@ -25,6 +25,7 @@ export const serverWork = {
   'bucket allow': async () => (await import('../admin/run/bucket-edits.js')).runBucketAllow,
   'bucket deny': async () => (await import('../admin/run/bucket-edits.js')).runBucketDeny,
   'bucket cors': async () => (await import('../admin/run/bucket-edits.js')).runBucketCors,
+  'bucket object-acls': async () => (await import('../admin/run/bucket-edits.js')).runBucketObjectAcls,
   'bucket etags': async () => (await import('../admin/run/bucket-edits.js')).runBucketEtags,
   'bucket variants': async () => (await import('../admin/run/bucket-edits.js')).runBucketVariants,
   'bucket accept': async () => (await import('../admin/run/bucket-edits.js')).runBucketAccept,

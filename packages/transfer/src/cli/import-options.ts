@@ -30,6 +30,10 @@ export const treeOptions = {
 /** For commands that read a directory tree or an S3 bucket. */
 export const sourceOptions = {
   ...treeOptions,
+  acls: {
+    type: 'boolean',
+    describe: 'Keep public objects public, from s3:// or an export; the bucket needs `bucket object-acls`',
+  },
   'ignore-etags': {
     type: 'boolean',
     default: false,

@@ -20,6 +20,7 @@ export const sourceArguments = {
   excludeHidden: z.boolean().optional(),
   hiddenImages: z.boolean().optional(),
   layout: text.pipe(z.enum(['rails', ''], 'must be rails')).optional(),
+  acls: z.boolean().optional(),
   ignoreEtags: z.boolean().optional(),
 }
 
@@ -34,6 +35,7 @@ export function sourceOptionsOf(
   const chosen = <Key extends keyof SourceOptions>(key: Key) =>
     ((given[key] ?? defaults[key]) || undefined) as SourceOptions[Key]
   const prefix = chosen('prefix')
+  if (given.acls && kind === 'other') throw usageError('acls: only with s3:// or an export')
   if (given.ignoreEtags && kind !== 's3') throw usageError('ignore-etags: only with s3://')
   if (kind !== 'directory') {
     const misplaced = Object.entries({
@@ -44,7 +46,7 @@ export function sourceOptionsOf(
       layout: given.layout,
     }).flatMap(([option, value]) => (value ? option : []))
     if (misplaced.length > 0) throw usageError(`${misplaced.join(', ')}: valid only with a directory`)
-    return { prefix, ignoreEtags: chosen('ignoreEtags') }
+    return { prefix, acls: chosen('acls'), ignoreEtags: chosen('ignoreEtags') }
   }
   const excludeHidden = chosen('excludeHidden')
   if (given.hiddenImages && !excludeHidden) throw usageError('hidden-images: only with --exclude-hidden')
@@ -55,5 +57,6 @@ export function sourceOptionsOf(
     excludeHidden,
     hiddenImages: chosen('hiddenImages'),
     layout: chosen('layout'),
+    acls: chosen('acls'),
   }
 }

@@ -51,6 +51,7 @@ const attributesSchema = z.object({
     .object({ algorithm: z.string(), type: z.enum(['FULL_OBJECT', 'COMPOSITE']), value: z.string() })
     .optional(),
   tags: z.record(z.string(), z.string()).optional(),
+  isPublic: z.boolean().optional(),
 })
 
 /** Exports written by 1.0.0 have no headers and no expiry. */
@@ -117,6 +118,7 @@ export function needsLine({ name, contentType, headers, expiresAtMs, ...info }: 
     (etag !== undefined && md5In(etag) === undefined) ||
     modifiedAtMs !== info.modifiedAtMs ||
     checksum !== undefined ||
+    info.attributes?.isPublic === true ||
     Object.keys(tags).length > 0
   return hasExplicitType || headers !== undefined || expiresAtMs !== undefined || hasAttributes
 }

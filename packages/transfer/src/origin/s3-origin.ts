@@ -61,15 +61,16 @@ export class S3Origin implements Origin {
 
   /** The source verifies downloads, as it does for an import. `list` replaces the listing of the service. */
   #sourceOf(list: PhotoService['list'], signal: AbortSignal): ListedSource {
-    const { prefix = '', ignoreEtags = false } = this.#options
+    const { prefix = '', ignoreEtags = false, acls } = this.#options
     const service: PhotoService = {
       list,
       get: (key, options) => this.#photos.get(key, options),
       tags: (key, stop) => this.#photos.tags(key, stop),
+      isPublic: (key, stop) => this.#photos.isPublic(key, stop),
       close: () => Promise.resolve(),
     }
     const rename = (key: string) => prefix + key.slice(this.#folder.length)
-    return new ListedSource(service, { prefix: this.#folder, rename, ignoreEtags, signal })
+    return new ListedSource(service, { prefix: this.#folder, rename, ignoreEtags, acls, signal })
   }
 
   async *#list(prefix: string, signal: AbortSignal): AsyncGenerator<ListingEntry | SourceRejection> {

@@ -23,6 +23,7 @@ import {
   notFromS3,
   propertiesOfObject,
   readS3Page,
+  readIsPublic,
   readTags,
   s3Error,
   type S3Page,
@@ -230,6 +231,13 @@ export class S3Photos implements PhotoService {
       if (noTagsStatuses.includes(detailOf(error, 'status'))) return undefined
       throw error
     }
+  }
+
+  isPublic(name: string, signal: AbortSignal): Promise<boolean> {
+    return this.#retried(signal, async () => {
+      const response = await this.#send({ method: 'GET', target: `${pathOf(name)}?acl=`, signal })
+      return readIsPublic(await readText(response.body, errorBodyBytesMax))
+    })
   }
 
   close(): Promise<void> {

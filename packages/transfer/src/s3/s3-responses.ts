@@ -164,6 +164,17 @@ export async function readTags(text: string): Promise<Tags | undefined> {
   }
 }
 
+/** Whether an ACL lets anybody read. Throws READ_FAILED if the text is no ACL. */
+export async function readIsPublic(text: string): Promise<boolean> {
+  const noAcl = () => new TransferError('READ_FAILED', 'The service does not show its ACL')
+  const xml = await parseXmlDocument(Buffer.from(text), 'AccessControlPolicy', noAcl)
+  return childrenOf(xml, 'AccessControlList')
+    .flatMap((list) => childrenOf(list, 'Grant'))
+    .filter((grant) => ['READ', 'FULL_CONTROL'].includes(textOf(grant, 'Permission') ?? ''))
+    .flatMap((grant) => childrenOf(grant, 'Grantee'))
+    .some((grantee) => textOf(grantee, 'URI') === 'http://acs.amazonaws.com/groups/global/AllUsers')
+}
+
 /** `details` has `status`, `isTransient`, `isFull`, `retryAfterMs`, and `isFromS3` if it is certainly not the page of a proxy. */
 export async function s3Error(response: NodeResponse, text: string): Promise<TransferError> {
   const { status, headers } = response

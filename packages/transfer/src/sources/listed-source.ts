@@ -30,6 +30,8 @@ interface ListedSourceOptions {
   readonly rename: (name: string) => string
   /** Never takes an ETag for an MD5 that a download must have. */
   readonly ignoreEtags?: boolean
+  /** Requests the ACL of each object. */
+  readonly acls?: boolean | undefined
   readonly signal: AbortSignal
 }
 
@@ -149,7 +151,17 @@ export class ListedSource implements Source {
     const note = isHidden
       ? 'the source does not let this key read its tags, so they were not copied'
       : undefined
-    return { attributes: { etag, modifiedAtMs, tags }, note }
+    const acl = this.#options.acls === true && {
+      isPublic: await this.#isPublic(properties, download, signal),
+    }
+    return { attributes: { etag, modifiedAtMs, tags, ...acl }, note }
+  }
+
+  /** The ACL may be that of a public object which has just replaced a private one, so the ETag is compared afterwards. */
+  async #isPublic({ etag }: PhotoProperties, download: Download, signal: AbortSignal): Promise<boolean> {
+    if ((await this.#service.isPublic?.(download.listed.name, signal)) !== true) return false
+    if ((await this.#get(download, signal, 'HEAD'))?.properties.etag !== etag) throw changedMeanwhile()
+    return true
   }
 
   /** A proxy that normalizes paths returns 404 for names such as `a//b`, and a service may only claim to encode its listing. */

@@ -52,6 +52,8 @@ export interface PhotoService {
   list(prefix: string, signal: AbortSignal): AsyncIterable<ListingEntry | SourceRejection>
   /** Undefined if there is no such photo. */
   get(name: string, options?: GetOptions): Promise<FoundPhoto | undefined>
+  /** Only S3 has it. Whether the ACL lets anybody read the object. Throws if the service does not show the ACL. */
+  isPublic?(name: string, signal: AbortSignal): Promise<boolean>
   /** Only S3 has it. Undefined if the service does not show tags. */
   tags?(name: string, signal: AbortSignal): Promise<Tags | undefined>
   close(): Promise<void>

@@ -12,6 +12,8 @@ export interface SourceOptions {
   readonly hiddenImages?: boolean | undefined
   /** How paths are made from names. Without it they are the same. */
   readonly layout?: 'rails' | undefined
+  /** Takes the ACL `public-read` along, from S3 or from an export. */
+  readonly acls?: boolean | undefined
   /** Only for S3: never takes an ETag for an MD5 that a download must have. */
   readonly ignoreEtags?: boolean | undefined
 }

@@ -72,7 +72,7 @@ export function refuseRevoked(...args: Parameters<typeof findRevoked>): void {
   if (reasons.length > 0) refuse(...reasons)
 }
 
-/** Every edit of the buckets passes here. Refuses one that gives a bucket both public variants and any other anonymous access. */
+/** Every edit of the buckets passes here. Refuses one that gives a bucket public variants or object ACLs beside any other anonymous access. */
 export function refuseExposure(present: BucketsMap | undefined, wanted: BucketsMap): void {
   for (const [name, entry] of wanted) {
     const before = present?.get(name)
@@ -80,8 +80,13 @@ export function refuseExposure(present: BucketsMap | undefined, wanted: BucketsM
     const known = before === undefined ? [] : conflictsOf(name, before).map(({ what }) => what)
     const added = conflictsOf(name, entry).find(({ what }) => !known.includes(what))
     if (added === undefined) continue
+    if (before?.objectAcls !== undefined)
+      refuse(
+        `Bucket ${name} has object ACLs, so it cannot have a public policy, ACL or prefix, the user *, --public-read or separate variants. ` +
+          'To publish an object, give it the ACL public-read',
+      )
     refuse(
-      before?.publicVariants === undefined
+      before?.publicVariants === undefined || entry.objectAcls !== undefined
         ? `Anybody can ${added.what}. First run: ${added.remedy}`
         : `Bucket ${name} keeps its originals private, so it cannot have a public policy, ACL or prefix, the user * or --public-read. ` +
             `To publish the originals with their metadata, first run: backpack-cluster bucket variants ${name} --off`,

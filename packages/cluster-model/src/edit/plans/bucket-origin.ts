@@ -50,6 +50,8 @@ export function planSetOrigin(model: ClusterModel, request: SetOriginRequest): E
     refuse(`Bucket ${name} has the origin ${before.source}. If that has moved, repeat this with --force`)
   const isRenaming = before !== undefined && changesNames(present.originOptions, options)
   if (isRenaming && !force) refuse(`${renamingText}. To accept that, repeat this with --force`)
+  if (options?.acls === true && present.objectAcls === undefined)
+    refuse(`Bucket ${name} has no object ACLs. First run: backpack-cluster bucket object-acls ${name}`)
   const changed = {
     ...present,
     requires: present.requires?.filter((each) => each !== optionsFeature),
@@ -72,6 +74,10 @@ export function planSetOrigin(model: ClusterModel, request: SetOriginRequest): E
     warnings.push(
       'Listings are refused again until the origin has been read once more. --partial-listings allows them',
     )
+  if (present.objectAcls !== undefined && options?.acls !== true)
+    warnings.push('The objects from the origin become private. --acls takes their ACLs along')
+  else if (options?.acls === true && before !== undefined && present.originOptions?.acls !== true)
+    warnings.push('The objects that are already copied stay private')
   if (options?.excludeHidden === false)
     warnings.push('The bucket also serves hidden files, such as .htpasswd')
   return {

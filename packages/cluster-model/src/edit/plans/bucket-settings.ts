@@ -12,8 +12,11 @@ import type { ClusterModel } from '../read-model.js'
 import { type GrowingRequest, requireBucket, writeBuckets } from './buckets.js'
 import { type EditPlan, refuse } from './edit-plan.js'
 
-/** Public access changes together with the user `*`: see public-access.ts. An origin and events have edits of their own. */
-type PlainSettings = Omit<BucketSettings, 'publicAccess' | 'origin' | 'movedUntilMs' | 'events'>
+/** Public access changes together with the user `*`: see public-access.ts. An origin, events and object ACLs have edits of their own. */
+type PlainSettings = Omit<
+  BucketSettings,
+  'publicAccess' | 'origin' | 'movedUntilMs' | 'events' | 'objectAcls'
+>
 
 export interface SettingsRequest extends GrowingRequest, GatedRequest {
   /** Each replaces the present value, and undefined removes it. Settings that are not named stay. */
@@ -69,7 +72,7 @@ const rules: Readonly<Record<keyof PlainSettings, SettingRule>> = {
 
 const settingsSchema = z
   .object(bucketSettingsShape)
-  .omit({ publicAccess: true, origin: true, movedUntilMs: true, events: true })
+  .omit({ publicAccess: true, origin: true, movedUntilMs: true, events: true, objectAcls: true })
 
 export function planSetSettings(model: ClusterModel, request: SettingsRequest): EditPlan {
   const { name, settings, leavesReserve } = request

@@ -185,7 +185,11 @@ export function planDenyUser(
   const endsVariants =
     user === '*' && describePublicVariants(entry.publicVariants ?? noPublicVariants) !== undefined
   if (acl.length === entry.acl.length && !endsPublicAccess && !endsVariants)
-    refuse(`Bucket ${name} has no user ${shown}`)
+    refuse(
+      user === '*' && entry.objectAcls !== undefined
+        ? `The objects of bucket ${name} are public by their ACLs. To end that, run: backpack-cluster bucket object-acls ${name} --off`
+        : `Bucket ${name} has no user ${shown}`,
+    )
   if (acl.length === 0 && entry.acl.length > 0) {
     acl.push(
       reservedEntryOf(model) ??

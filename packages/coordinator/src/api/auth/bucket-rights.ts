@@ -11,7 +11,7 @@ import { ApiError } from '../common/api-error.js'
 import { type Signature, signatureMismatch } from './signature.js'
 
 /**
- * To manage a bucket is to delete it or to change its settings. The last four are the parts of reading and listing that a bucket's
+ * To manage a bucket is to delete it or to change its settings. The last five are the parts of reading and listing that a bucket's
  * public access can grant.
  */
 export type Right =
@@ -20,6 +20,7 @@ export type Right =
   | 'write'
   | 'manage'
   | 'getObject'
+  | 'getPublicObject'
   | 'getLocation'
   | 'headBucket'
   | 'listObjects'
@@ -51,8 +52,17 @@ export function checkRight(
   throw denialOf(snapshot, sender)
 }
 
+/** The right by which the sender reads objects. With `getPublicObject`, the caller must read from Core.publicObjects(). */
+export function readingRight({ buckets }: ClusterSnapshot, sender: Sender, name: string): Right {
+  const bucket = buckets.get(name)
+  return bucket?.objectAcls === undefined || may(bucket.access, sender, 'getObject')
+    ? 'getObject'
+    : 'getPublicObject'
+}
+
 /** Whether the bucket's public access grants the right. `subject` is the key of an object, or the prefix of a listing. */
-export function isPublic({ publicAccess }: NamedBucket, right: Right, subject: string): boolean {
+export function isPublic({ publicAccess, objectAcls }: NamedBucket, right: Right, subject: string): boolean {
+  if (right === 'getPublicObject') return objectAcls !== undefined
   if (publicAccess === undefined) return false
   if (right === 'getObject') return matchesPattern(publicAccess.objects, subject)
   if (right === 'listObjects') return matchesPattern(publicAccess.listings, subject)

@@ -4,6 +4,7 @@ import type { Core, CoreBucket } from '../../core/index.js'
 import { checkRight, type Right, verifiedAnywhere } from '../auth/bucket-rights.js'
 import type { Signature } from '../auth/signature.js'
 import { SignatureV4 } from '../auth/sigv4.js'
+import { ApiError, noSuchKey } from '../common/api-error.js'
 import { clientOrigin } from '../common/forwarded.js'
 import type { ApiRequest, ApiResponse } from '../common/messages.js'
 import { encodePath, type Target } from '../common/target.js'
@@ -40,6 +41,19 @@ export function allowedBucket({
 
 export function bucketOf({ core, request, target }: Call): CoreBucket {
   return core.bucket(target.bucket, request.requester)
+}
+
+type Reader = Pick<Call, 'core' | 'target' | 'right'>
+
+/** The objects that the sender may read. */
+export function readableObjects({ core, target, right }: Reader): ReturnType<Core['publicObjects']> {
+  return right === 'getPublicObject' ? core.publicObjects(target.bucket) : core.bucket(target.bucket)
+}
+
+/** Throws NoSuchKey. A sender who may read only public objects gets AccessDenied instead, as for a private one. */
+export function found<Found>(value: Found | undefined, { target, right }: Reader): Found {
+  if (value !== undefined) return value
+  throw right === 'getPublicObject' ? new ApiError('AccessDenied', 'Access Denied') : noSuchKey(target.key)
 }
 
 /** Libraries store this as the address of an upload. Only its sender gets it, so the headers can be trusted. */

@@ -5,7 +5,7 @@ import { logFailure } from '@backpack/system'
 import { randomBytes } from 'node:crypto'
 import { type Core, kindOfMethod, type RequestKind, requireWaiting } from '../../core/index.js'
 import { checkedAgain, ifAuthorized } from '../auth/authorize-again.js'
-import { noSuchBucket } from '../auth/bucket-rights.js'
+import { noSuchBucket, readingRight } from '../auth/bucket-rights.js'
 import { addCorsHeaders, preflightResponse, refuseForeignPage } from '../auth/cors.js'
 import { isForeignAuthorization, type Signature } from '../auth/signature.js'
 import { noteSigningTime } from '../auth/signing-time.js'
@@ -135,7 +135,8 @@ async function operate(
   const signature = signatureOf(sent, target)
   if (logged !== undefined) logged.signature = signature
   const route = routeOf(method, target)
-  const [operation, right, body] = route
+  const [operation, needed, body] = route
+  const right = needed === 'getObject' ? readingRight(core.snapshot(), signature, target.bucket) : needed
   // Third parties append arbitrary parameters to the URL of a public photo.
   if (target.isQueryMalformed && (signature !== undefined || operation !== getObject)) throw invalidUri()
   const request = signature?.claim.isLink === true ? withHeadersOfLink(sent, signature, target) : sent

@@ -63,7 +63,7 @@ export class ReferenceBucket {
         this.#objects.delete(name)
       } else if (present !== undefined && draw < 0.5) {
         const tags = this.#randomTags()
-        expect(await this.#photos().setTags(name, tags)).toBe(true)
+        expect(await this.#photos().retag(name, { tags })).toBe(true)
         this.#objects.set(name, { ...present, tags })
       } else await this.#upload(name)
       await this.mark()

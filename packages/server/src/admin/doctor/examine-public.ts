@@ -3,6 +3,7 @@ import {
   type ClusterSnapshot,
   type ClusterTree,
   describeAnonymousRights,
+  programFor,
   readPrivateUploads,
 } from '@backpack/cluster-model'
 import { type Finding, showName } from '@backpack/command-line'
@@ -10,10 +11,10 @@ import { publicPartOf } from '@backpack/coordinator/internal'
 
 const check = 'public access'
 
-export async function examinePublic({ buckets }: ClusterSnapshot, tree: ClusterTree): Promise<Finding[]> {
+export async function examinePublic(snapshot: ClusterSnapshot, tree: ClusterTree): Promise<Finding[]> {
   const uploads = await readPrivateUploads(tree)
   const findings: Finding[] = []
-  for (const bucket of buckets.values()) {
+  for (const bucket of snapshot.buckets.values()) {
     const { name, namespace, publicAccess, publicVariants } = bucket
     const rights = describeAnonymousRights(bucket)
     if (rights.length === 0) continue
@@ -41,7 +42,8 @@ export async function examinePublic({ buckets }: ClusterSnapshot, tree: ClusterT
         `Uploads to bucket ${name} have asked for a private ACL, such as ${example}, ` +
         `but anybody can read ${exposed === 'original' ? 'them' : 'their variants'}`,
       remedy:
-        'Objects have the access of their bucket: keep private files in a private bucket or prefix. If these may be public, ' +
+        `To honour the ACLs of new uploads, end the public access, and run \`${programFor(snapshot)} bucket object-acls ${name}\`. ` +
+        'Or keep private files in a private bucket or prefix. If these may be public, ' +
         'let the client send the ACL public-read or none, and this warning ends after 30 days',
     })
   }

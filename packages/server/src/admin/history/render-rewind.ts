@@ -29,6 +29,7 @@ export function renderPlan(folder: string, plan: RewindReport): string[] {
     `Plan to rewind ${showName(folder)} to ${formatLocalTime(toMs)} (time zone ${timeZone}):`,
     ...renderCounts(plan),
     ...describeNewerDeleted(plan),
+    ...describeKeptPrivate(plan),
     ...(plan.lacksOrigin ? [withoutOrigin] : []),
     `Space needed: ${formatBytes(neededBytes)}, of ${formatBytes(availableBytes)} available.`,
     ...(plan.unknown === 0 ? [] : [describeUnknown(plan)]),
@@ -78,4 +79,10 @@ function describeUnknown({ completeSinceMs }: RewindReport): string {
       ? 'The history is incomplete: check with `status` that all stores respond'
       : `The history is complete only since ${formatLocalTime(completeSinceMs)}`
   return `${state}. --include-uncertain restores the newest surviving version from before the chosen time.`
+}
+
+function describeKeptPrivate({ keptPrivate }: RewindReport): string[] {
+  if (keptPrivate === undefined) return []
+  const objects = `${countOf(keptPrivate, 'object')} that ${keptPrivate === 1 ? 'was' : 'were'} public then`
+  return [`${objects} will be private, because the latest version was private or is no longer known.`]
 }

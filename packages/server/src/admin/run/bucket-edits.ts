@@ -14,6 +14,10 @@ import {
   readCluster,
   setBucketSettings,
   sumOfAccess,
+  setObjectAcls,
+  type ClusterTree,
+  type EditOptions,
+  type EditReport,
 } from '@backpack/cluster-model'
 import { CliError, parseArguments, pathArgument, usageError } from '@backpack/command-line'
 import { isNamespaceFor, Secret } from '@backpack/protocol'
@@ -29,6 +33,7 @@ import {
   variantsWarnings,
 } from '@backpack/coordinator/internal'
 import { randomUUID } from 'node:crypto'
+import { randomBytes } from 'node:crypto'
 import * as z from 'zod'
 import { clusterSecretOf } from '../cluster-options.js'
 import { readToken } from '../read-input.js'
@@ -145,22 +150,38 @@ export async function runBucketCors(given: unknown, signal: AbortSignal): Promis
 
 const gatedSchema = bucketSchema.extend({ clusterSecretFile: pathArgument.optional() })
 
+export async function runBucketObjectAcls(given: unknown, signal: AbortSignal): Promise<void> {
+  const schema = gatedSchema.extend({ off: z.boolean(), force: z.boolean() })
+  const { name, off, force, ...args } = parseArguments(schema, given)
+  if (force && !off) throw usageError('force: only with --off')
+  const request = { name, force, newId: off ? undefined : randomBytes(8).toString('hex') }
+  return runEdits(args, signal, [gatedEdit(setObjectAcls, request, await clusterSecretOf(args))])
+}
+
 export async function runBucketEtags(given: unknown, signal: AbortSignal): Promise<void> {
   const schema = gatedSchema.extend({ form: z.enum(['md5', 'opaque'], 'must be md5 or opaque') })
   const { name, form, ...args } = parseArguments(schema, given)
   const settings = { etags: form === 'md5' ? form : undefined }
-  return runEdits(args, signal, [gatedSettingsEdit({ name, settings }, await clusterSecretOf(args))])
+  return runEdits(args, signal, [
+    gatedEdit(setBucketSettings, { name, settings }, await clusterSecretOf(args)),
+  ])
 }
 
 export async function runBucketAccept(given: unknown, signal: AbortSignal): Promise<void> {
   const { name, ...args } = parseArguments(gatedSchema.extend(acceptSchema.shape), given)
   const settings = acceptSettings(args)
-  return runEdits(args, signal, [gatedSettingsEdit({ name, settings }, await clusterSecretOf(args))])
+  return runEdits(args, signal, [
+    gatedEdit(setBucketSettings, { name, settings }, await clusterSecretOf(args)),
+  ])
 }
 
 export async function runBucketVariants(given: unknown, signal: AbortSignal): Promise<void> {
   const { name, ...args } = parseArguments(gatedSchema.extend(variantsSchema.shape), given)
-  const edit = gatedSettingsEdit({ name, settings: variantsSettings(args) }, await clusterSecretOf(args))
+  const edit = gatedEdit(
+    setBucketSettings,
+    { name, settings: variantsSettings(args) },
+    await clusterSecretOf(args),
+  )
   return runEdits(args, signal, [
     async (tree, options) => {
       const warnings = await variantsWarnings(await readCluster(tree), name, args)
@@ -171,13 +192,14 @@ export async function runBucketVariants(given: unknown, signal: AbortSignal): Pr
 }
 
 /** For settings that the feature gate guards: it queries the features of the stores first. */
-function gatedSettingsEdit(
-  request: Parameters<typeof setBucketSettings>[1],
+function gatedEdit<Request>(
+  edit: (tree: ClusterTree, request: Request, options: EditOptions) => Promise<EditReport>,
+  request: NoInfer<Request>,
   clusterSecret: Secret | undefined,
 ): Parameters<typeof runEdits>[2][number] {
   return async (tree, options) => {
     await using client = new HttpNodeClient({ clusterSecret })
     const storeFeatures = await queryStoreFeatures(client, (await readCluster(tree)).servers.values())
-    return await setBucketSettings(tree, { ...request, storeFeatures }, options)
+    return await edit(tree, { ...request, storeFeatures }, options)
   }
 }

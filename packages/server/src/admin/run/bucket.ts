@@ -125,9 +125,10 @@ function describeNamed(bucket: NamedBucket) {
 }
 
 function renderNamed(buckets: readonly NamedBucket[]): string[] {
-  const rows = buckets.flatMap(({ name, shards, access, cors, publicAccess, publicVariants }) => {
+  const rows = buckets.flatMap(({ name, shards, access, cors, publicAccess, publicVariants, objectAcls }) => {
     const origins = cors.flatMap((rule) => rule.origins).join(' ') || 'none'
     const grants = publicAccess === undefined ? [] : describePublicAccess(publicAccess)
+    if (objectAcls !== undefined) grants.push('read the objects with the ACL public-read')
     if (publicVariants !== undefined)
       grants.push(`get only variants: ${describePublicVariants(publicVariants) ?? 'by signed link'}`)
     return [

@@ -39,7 +39,9 @@ export async function runImport(given: unknown, signal: AbortSignal): Promise<nu
   const style = new BucketReport('import', args.bucket)
   notePrefix(args.prefix)
   try {
-    return await withBucket(args, signal, (target) => copyWithReport(source, target, { ...options, style }))
+    return await withBucket({ ...args, acls: args.acls === true }, signal, (target) =>
+      copyWithReport(source, target, { ...options, style }),
+    )
   } catch (error) {
     throw explainSide(error, side)
   } finally {
@@ -53,14 +55,14 @@ async function openSource(side: OtherSide, args: ImportArguments, signal: AbortS
     await checkDirectory(side.path, args)
     return new DirectorySource(side.path, options)
   }
-  const { prefix = '', ignoreEtags = false } = options
+  const { prefix = '', ignoreEtags = false, acls } = options
   const connectionsMax = connectionsFor(args)
   const service =
     side.kind === 's3'
       ? new S3Photos(side.address, { connectionsMax, waitMs: args.wait, signal })
       : new StorePhotos(side.url, { connectionsMax, secret: side.secret })
   const rename = (name: string) => prefix + name.slice(side.folder.length)
-  return new ListedSource(service, { prefix: side.folder, rename, ignoreEtags, signal })
+  return new ListedSource(service, { prefix: side.folder, rename, ignoreEtags, acls, signal })
 }
 
 async function checkDirectory(path: string, args: ImportArguments): Promise<void> {

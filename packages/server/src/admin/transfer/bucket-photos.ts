@@ -1,4 +1,5 @@
 // A bucket of the cluster, as the source of an export and as the target of an import.
+import type { NamedBucket } from '@backpack/cluster-model'
 import { CliError, showName } from '@backpack/command-line'
 import { codeOf, detailOf, guessContentType, messageOf, withoutMeasurements } from '@backpack/protocol'
 import {
@@ -18,6 +19,7 @@ import {
 } from '@backpack/transfer'
 import {
   type CoreBucket,
+  isPublicObject,
   type ListedPhoto,
   s3ModifiedAtMs,
   storableMetadata,
@@ -54,6 +56,8 @@ interface BucketPhotosOptions {
   readonly waitMs: number
   /** Whether the bucket measures the images that it stores. */
   readonly measures: boolean
+  /** Whether objects that are public at their source stay public. */
+  readonly takesAcls?: boolean
   /** The program to name in advice. */
   readonly program: string
   readonly signal: AbortSignal
@@ -76,7 +80,7 @@ export class BucketPhotos implements PhotoService, BlobTarget {
     let after: string | undefined
     do {
       const page = await this.#withRetries(() => this.#bucket.list({ prefix, after }), { signal })
-      yield* page.photos.map(propertiesOf)
+      yield* page.photos.map((photo) => propertiesOf(photo))
       after = page.next
     } while (after !== undefined)
   }
@@ -88,7 +92,12 @@ export class BucketPhotos implements PhotoService, BlobTarget {
     const attributes = namespace === name && isDateOnly ? undefined : metadata.attributes
     // The bucket finds the type itself. Another one at the source is no reason to store an image again.
     const contentType = acceptedImages === undefined ? metadata.contentType : undefined
-    return storableMetadata({ ...metadata, contentType, attributes }, Date.now(), this.#options)
+    const storable = storableMetadata({ ...metadata, contentType, attributes }, Date.now(), this.#options)
+    if (this.#options.takesAcls !== true) return storable
+    return {
+      ...storable,
+      attributes: { ...storable.attributes, isPublic: metadata.attributes?.isPublic === true },
+    }
   }
 
   async head(name: string): Promise<TargetBlob | undefined> {
@@ -104,11 +113,15 @@ export class BucketPhotos implements PhotoService, BlobTarget {
       return properties && { properties, body: Readable.from([]) }
     }
     const found = await this.#withRetries(() => this.#bucket.open(name), { name, signal })
-    return found && { properties: propertiesOf(found.photo), body: found.body }
+    return found && { properties: propertiesOf(found.photo, this.#bucket.model()), body: found.body }
   }
 
   async put(put: TargetPut): Promise<StoredBlob> {
-    const { name, sizeBytes, contentType, headers, attributes, onlyNew, signal, open } = put
+    const { name, sizeBytes, contentType, headers, onlyNew, signal, open } = put
+    const { isPublic, ...given } = put.attributes ?? {}
+    const acl =
+      isPublic === true && this.#options.takesAcls === true ? this.#bucket.model().objectAcls?.id : undefined
+    const attributes = put.attributes && { ...given, acl }
     const expiresAtMs = expiresAtMsOf(put)
     const options = { sizeBytes, contentType, headers, attributes, expiresAtMs }
     let condition: { ifNoneMatch?: string; ifMatch?: string } = onlyNew ? { ifNoneMatch: '*' } : {}
@@ -144,7 +157,7 @@ export class BucketPhotos implements PhotoService, BlobTarget {
     signal: AbortSignal | undefined,
   ): Promise<(PhotoProperties & TargetBlob) | undefined> {
     const photo = await this.#withRetries(() => this.#bucket.head(name), { name, signal })
-    return photo && propertiesOf(photo)
+    return photo && propertiesOf(photo, this.#bucket.model())
   }
 
   /** Throws CliError if the command cannot continue. */
@@ -183,9 +196,15 @@ export function isUnsigned(error: unknown): boolean {
   return error instanceof Error && (detailOf(error, 'status') === 403 || isUnsigned(error.cause))
 }
 
-function propertiesOf<Photo extends ListedPhoto>({ checksum, version, ...photo }: Photo) {
+/** Without `bucket`, the ACL stays unknown. A listing does not have it. */
+function propertiesOf<Photo extends ListedPhoto>(
+  { checksum, version, ...photo }: Photo,
+  bucket?: NamedBucket,
+) {
+  const { acl: _, ...stored } = photo.attributes ?? {}
   const attributes = {
-    ...photo.attributes,
+    ...stored,
+    ...(bucket?.objectAcls && { isPublic: isPublicObject(bucket, photo) }),
     modifiedAtMs: s3ModifiedAtMs(photo),
     tags: photo.attributes?.tags ?? {},
   }

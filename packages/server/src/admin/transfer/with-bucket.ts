@@ -48,8 +48,9 @@ export function connectionsFor({ parallel }: TransferArguments): number {
   return 4 * parallel
 }
 
+/** Only an import has `acls`. */
 export async function withBucket<Result>(
-  args: TransferArguments,
+  args: TransferArguments & { readonly acls?: boolean },
   signal: AbortSignal,
   work: (photos: BucketPhotos) => Promise<Result>,
 ): Promise<Result> {
@@ -65,7 +66,15 @@ export async function withBucket<Result>(
       for (const node of shardCopiesOf(record, shard)?.behind ?? [])
         if (copyEntryOf(record, shard, node)?.state === 'outdated')
           printNote(`Warning: ${showName(describeLag(model, record, { shard, node }))}.`)
+    const hasAcls = model.buckets.get(args.bucket)?.objectAcls !== undefined
+    if (args.acls === true && !hasAcls)
+      throw new CliError(`Bucket ${args.bucket} has no object ACLs.`, {
+        advice: `Turn them on with: ${programFor(model)} bucket object-acls ${args.bucket}`,
+      })
+    if (args.acls === false && hasAcls && !args.quiet)
+      printNote('The imported objects will be private. --acls takes their ACLs along.')
     const options = {
+      takesAcls: args.acls === true,
       smallInFlightMax: Math.min(smallFactor * args.parallel, smallInFlightMax),
       waitMs: args.wait,
       measures: server.measures,

@@ -122,6 +122,22 @@ const corsCommand: SharedCommand = {
   examples: [['$0 bucket cors photos https://example.com', 'Allow browser uploads with presigned URLs']],
 }
 
+const objectAclsCommand: SharedCommand = {
+  usage: 'object-acls <name>',
+  describe: 'Let anybody read the objects with the ACL public-read, and keep all others private',
+  positionals: { name },
+  options: {
+    off: { type: 'boolean', default: false, describe: 'Ignore the ACLs of objects again' },
+    force: { type: 'boolean', default: false, describe: 'With --off, accept that the ACLs are forgotten' },
+    ...clusterSecretOption,
+    ...editOptions,
+  },
+  examples: [
+    ['$0 bucket object-acls photos', 'For an application that marks each file as public or private'],
+  ],
+  epilogue: 'The bucket needs a key, and cannot have any other public access.',
+}
+
 const etagsCommand: SharedCommand = {
   usage: 'etags <name> <form>',
   describe: 'Set the form of the S3 ETags of new objects; stored objects keep theirs',
@@ -405,6 +421,7 @@ export const bucketCommands: SharedGroup = {
     allowCommand,
     denyCommand,
     corsCommand,
+    objectAclsCommand,
     etagsCommand,
     variantsCommand,
     acceptCommand,

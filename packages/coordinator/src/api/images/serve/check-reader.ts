@@ -77,10 +77,19 @@ const getObjectValues: ReadonlyMap<string, readonly string[]> = new Map([
 
 /** Throws ACCESS_DENIED, BUCKET_UNKNOWN, BLOB_MISSING, name validation errors, and the errors for a malformed S3 signature. */
 export function checkReader(core: Core, config: ImageConfig, request: ImageRequest, target: Target): Reading {
-  const { access, hasPrivateOriginals, name, shardId, publicVariants } = addressOf(core, request, target)
+  const { access, hasPrivateOriginals, hasObjectAcls, name, shardId, publicVariants } = addressOf(
+    core,
+    request,
+    target,
+  )
   refuseOtherBucket(target)
   // Field by field: V8 makes slow objects of spreads.
-  const reading = <Right extends Reading['right']>(right: Right, isForSender: boolean) => ({
+  const reading = <Right extends Reading['right']>(
+    right: Right,
+    isForSender: boolean,
+    isPublicOnly = false,
+  ) => ({
+    isPublicOnly,
     name,
     shardId,
     publicVariants,
@@ -118,6 +127,10 @@ export function checkReader(core: Core, config: ImageConfig, request: ImageReque
   function readObject(): ObjectReading {
     if (isS3Signed(asSent) || isS3Signed(bare)) return reading('object', true)
     const requester = requesterOf(bare)
+    if (hasObjectAcls === true && !isAllowed(asSent) && !mayAccess(access, requester)) {
+      checkAccess('open', requester)
+      return reading('object', isPersonal(requester.credentials), true)
+    }
     if (access === 'open' || !isAllowed(asSent)) checkAccess(access, requester)
     // At a gateway, `offset` limits a link to a part of the photo.
     if (target.query.has('offset') && !isAllowed([]))
@@ -253,7 +266,7 @@ function addressOf(
   core: Core,
   request: ImageRequest,
   target: Target,
-): Address & { access: ShardAccess; hasPrivateOriginals: boolean } {
+): Address & { access: ShardAccess; hasPrivateOriginals: boolean; hasObjectAcls?: boolean } {
   const { bucket, key } = target
   const inShard = shardAddressOf(core, request, target)
   if (inShard === undefined) {
@@ -263,6 +276,7 @@ function addressOf(
     const model = photos.model()
     return {
       access: isPublic(model, 'getObject', key) ? 'open' : model.access,
+      hasObjectAcls: model.objectAcls !== undefined,
       name: photos.storedName(key),
       hasPrivateOriginals: model.publicVariants !== undefined,
       publicVariants: publicVariantsOf(model, key),

@@ -90,7 +90,8 @@ async function read(
 ): Promise<ApiResponse> {
   const claimed = checkReader(core, images.config, request, target)
   const authorize = checkedAgain(core, () => {
-    if (checkReader(core, images.config, request, target).right !== claimed.right)
+    const present = checkReader(core, images.config, request, target)
+    if (present.right !== claimed.right || present.isPublicOnly !== claimed.isPublicOnly)
       throw new ClusterError(
         'COORDINATOR_BUSY',
         'The access to the photo has changed during the read: try again',

@@ -33,7 +33,10 @@ export function otherBucketsOf(core: Core, { query, bucket, key }: Target): stri
   const isSignedByKey = keyParameters.some((name) => query.has(name))
   return [...core.snapshot().buckets.values()]
     .filter((other) => other.publicVariants === undefined)
-    .filter((other) => isSignedByKey || isReadableByAnybody(other, `${bucket}/${key}`))
+    .filter(
+      (other) =>
+        isSignedByKey || other.objectAcls !== undefined || isReadableByAnybody(other, `${bucket}/${key}`),
+    )
     .map(({ name }) => name)
 }
 

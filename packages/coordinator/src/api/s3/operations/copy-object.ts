@@ -6,14 +6,15 @@ import {
   type PutRequest,
   s3EtagOf,
 } from '../../../core/index.js'
-import { checkRight } from '../../auth/bucket-rights.js'
+import { checkRight, readingRight } from '../../auth/bucket-rights.js'
 import { refuseForeignPage } from '../../auth/cors.js'
-import { noSuchKey, ApiError } from '../../common/api-error.js'
+import { ApiError } from '../../common/api-error.js'
 import type { ApiResponse } from '../../common/messages.js'
 import { parseTarget, type Target } from '../../common/target.js'
 import { algorithmHeader, checksumFields, checksumOf, fullChecksum, kindOf } from '../body/checksums.js'
-import { bucketOf, type Call } from '../call.js'
+import { bucketOf, type Call, found, readableObjects } from '../call.js'
 import { keptAlive } from '../keep-alive.js'
+import { aclOfUpload } from '../public-access/object-acl.js'
 import { warnOfPrivateUpload } from '../public-access/private-uploads.js'
 import { taggingHeader, tagsInHeader } from '../tags.js'
 import { fields, xmlResponse, xmlTime } from '../xml.js'
@@ -36,6 +37,7 @@ export async function copyObject(call: Call): Promise<ApiResponse> {
   const directive = directiveIn(call, 'x-amz-metadata-directive')
   const copiesTags = directiveIn(call, 'x-amz-tagging-directive') === 'COPY'
   const givenTags = copiesTags ? undefined : tagsInHeader(headers.get(taggingHeader))
+  const acl = aclOfUpload(call)
   const isOntoItself = source.bucket === bucket && source.key === key
   const stated = statedExpiryOf(headers)
   const requested = headers.get(algorithmHeader)?.toUpperCase()
@@ -60,7 +62,7 @@ export async function copyObject(call: Call): Promise<ApiResponse> {
     const tags = copiesTags && maySeeTags(call, source.bucket) ? photo.attributes?.tags : givenTags
     return bucketOf(call).put(key, copy.body, {
       ...metadata,
-      attributes: { checksum: isKept ? photo.attributes?.checksum : undefined, tags },
+      attributes: { checksum: isKept ? photo.attributes?.checksum : undefined, tags, acl },
       checksumsOf: async () => ({ whole: copy.checksum() }),
       expiresAtMs,
       ...writeConditionsOf(headers),
@@ -146,16 +148,17 @@ async function copyFrom<Stored extends Copy>(
   { source, range }: { readonly source: Target; readonly range: OpenPhoto['range'] },
   store: (open: OpenPhoto) => Promise<Stored>,
 ): Promise<Stored> {
-  const { cors } = checkRight(core.snapshot(), signature, source.bucket, 'getObject', source.key)
+  const right = readingRight(core.snapshot(), signature, source.bucket)
+  const reader = { core, target: source, right }
+  const { cors } = checkRight(core.snapshot(), signature, source.bucket, right, source.key)
   // A page must not get at another bucket by copying from it.
   refuseForeignPage(cors, request, 'GET')
-  const open = await core.bucket(source.bucket).open(source.key, { range })
-  if (open === undefined) throw noSuchKey(source.key)
+  const open = found(await readableObjects(reader).open(source.key, { range }), reader)
   // The body can fail before the upload reads it. The upload still learns of that.
   open.body.on('error', () => undefined)
   try {
     // The read may have shown that the configuration has changed.
-    checkRight(core.snapshot(), signature, source.bucket, 'getObject', source.key)
+    checkRight(core.snapshot(), signature, source.bucket, right, source.key)
     if (isUnchanged(open.photo, request.headers, `${copySourceHeader}-`)) throw conditionFailed()
     return await store(open)
   } finally {

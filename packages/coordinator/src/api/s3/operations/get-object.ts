@@ -15,6 +15,7 @@ import {
   uncached,
 } from '@backpack/protocol'
 import {
+  isPublicObject,
   type ObjectChecksum,
   type OpenPhoto,
   type Photo,
@@ -23,11 +24,11 @@ import {
 } from '../../../core/index.js'
 import { verifiedIn } from '../../auth/bucket-rights.js'
 import { linkParametersV2 } from '../../auth/sigv2.js'
-import { noSuchKey, ApiError } from '../../common/api-error.js'
+import { ApiError } from '../../common/api-error.js'
 import { type ResponseHeaders, type ApiResponse, asHeaderValue } from '../../common/messages.js'
 import { wholeNumberIn } from '../../common/target.js'
 import { checksumOf, headerOf, typeHeader } from '../body/checksums.js'
-import { bucketOf, type Call, allowedBucket } from '../call.js'
+import { type Call, allowedBucket, found, readableObjects } from '../call.js'
 import { hasReadConditions, isUnchanged } from './conditions.js'
 import { addExpiration } from './lifecycle.js'
 import { maySeeTags } from './tagging.js'
@@ -55,21 +56,21 @@ export async function getObject(call: Call): Promise<ApiResponse> {
   refuseVariantLink(call)
   const overrides = overridesOf(call)
   const requested = parseRange(headers.get('range'))
-  const bucket = bucketOf(call)
+  const bucket = readableObjects(call)
   const partNumber = wholeNumberIn(call.target.query, 'partNumber')
   if (partNumber !== undefined && requested !== undefined)
     throw new ApiError('InvalidRequest', 'Specify either a range or a partNumber, not both')
   if (partNumber !== undefined) return getPart(call, partNumber, overrides)
   if (method === 'GET' && !hasReadConditions(headers))
-    return responseOf(call, found(await bucket.open(key, { range: requested }), key), overrides)
+    return responseOf(call, found(await bucket.open(key, { range: requested }), call), overrides)
   for (let attempt = 0; attempt < attemptsMax; attempt++) {
-    const photo = found(await bucket.head(key), key)
+    const photo = found(await bucket.head(key), call)
     if (isUnchanged(photo, headers))
       return { status: 304, headers: withoutContentHeaders(objectHeaders(call, photo, overrides)) }
     const range = allowsRange(headers.get('if-range'), s3EtagOf(photo), 'lenient') ? requested : undefined
     if (method === 'HEAD')
       return responseOf(call, { photo, range: range && requireRange(range, photo.sizeBytes) }, overrides)
-    const open = found(await bucket.open(key, { range }), key)
+    const open = found(await bucket.open(key, { range }), call)
     if (open.photo.etag === photo.etag) return responseOf(call, open, overrides)
     open.body.destroy()
   }
@@ -100,9 +101,9 @@ async function getPart(
 ): Promise<ApiResponse> {
   const { method, headers: sent } = call.request
   const { key } = call.target
-  const bucket = bucketOf(call)
+  const bucket = readableObjects(call)
   for (let attempt = 0; attempt < attemptsMax; attempt++) {
-    const { photo, parts } = found(await bucket.layout(key), key)
+    const { photo, parts } = found(await bucket.layout(key), call)
     const headers = objectHeaders(call, photo, overrides)
     if (isUnchanged(photo, sent)) return { status: 304, headers: withoutContentHeaders(headers) }
     const whole = checksumOf(photo)
@@ -140,11 +141,6 @@ function wantsChecksum({ request }: Call): boolean {
 function addChecksum(headers: ResponseHeaders, { algorithm, type, value }: ObjectChecksum): void {
   headers[headerOf(algorithm)] = value
   headers[typeHeader] = type
-}
-
-function found<Found>(value: Found | undefined, key: string): Found {
-  if (value === undefined) throw noSuchKey(key)
-  return value
 }
 
 function responseOf(
@@ -197,6 +193,10 @@ function objectHeaders(call: Call, photo: Photo, overrides: ResponseHeaders | un
   const tags = photo.attributes?.tags
   if (tags !== undefined && maySeeTags(call))
     headers['x-amz-tagging-count'] = String(Object.keys(tags).length)
+  if (photo.attributes?.acl !== undefined && call.right === 'getObject') {
+    const bucket = call.core.snapshot().buckets.get(call.target.bucket)
+    if (bucket !== undefined && isPublicObject(bucket, photo)) headers['x-backpack-acl'] = 'public-read'
+  }
   // In imgix it requests a download. Here it does that only for a variant.
   if (call.target.query.has('dl')) headers['x-backpack-ignored'] = 'dl'
   if (overrides !== undefined) Object.assign(headers, overrides)

@@ -6,6 +6,7 @@ import { wholeNumberIn } from '../../common/target.js'
 import { algorithmHeader, checksumOf, headerOf, typeHeader } from '../body/checksums.js'
 import { uploadOf } from '../body/payload.js'
 import { bucketOf, type Call } from '../call.js'
+import { aclOfUpload } from '../public-access/object-acl.js'
 import { warnOfPrivateUpload } from '../public-access/private-uploads.js'
 import { taggingHeader, tagsInHeader } from '../tags.js'
 import { element, fields, xmlResponse, xmlTime } from '../xml.js'
@@ -48,7 +49,7 @@ export async function createMultipartUpload(call: Call): Promise<ApiResponse> {
   const { headers } = call.request
   const checksum = plannedChecksumOf(headers)
   const tags = tagsInHeader(headers.get(taggingHeader))
-  const options = { ...photoOptionsOf(headers), attributes: { checksum, tags } }
+  const options = { ...photoOptionsOf(headers), attributes: { checksum, tags, acl: aclOfUpload(call) } }
   const { uploadId } = await bucketOf(call).uploads.begin(key, options)
   warnOfPrivateUpload(call)
   const response = xmlResponse(

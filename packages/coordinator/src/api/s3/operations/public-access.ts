@@ -12,18 +12,21 @@ import {
 } from '@backpack/cluster-model'
 import { isUtf8 } from 'node:buffer'
 import { buffer } from 'node:stream/consumers'
+import { isPublicObject, type Photo } from '../../../core/index.js'
 import { may } from '../../auth/bucket-rights.js'
 import { isReadableByAnybody } from '../../auth/public-reading.js'
-import { ApiError, noSuchKey } from '../../common/api-error.js'
+import { ApiError } from '../../common/api-error.js'
 import type { ApiResponse } from '../../common/messages.js'
 import { documentOf, uploadOf } from '../body/payload.js'
 import { hasBody } from '../body/unexpected-body.js'
-import { allowedBucket, bucketOf, type Call } from '../call.js'
+import { allowedBucket, bucketOf, type Call, found } from '../call.js'
 import { setGrants } from '../edit-bucket.js'
 import { owner, ownerFields } from './fixed-responses.js'
 import { element, fields, xmlResponse } from '../xml.js'
 import { formatPolicy, parsePolicy, policyBytesMax } from '../public-access/bucket-policy.js'
 import { aclOf, allUsers, type CannedAcl, cannedAclOf, withAcl } from '../public-access/canned-acl.js'
+import { attributeOfAcl } from '../public-access/object-acl.js'
+import { retag } from './tagging.js'
 
 const aclBytesMax = 32 * 1024
 
@@ -66,8 +69,8 @@ export function getBucketPolicyStatus(call: Call): ApiResponse {
 /** GetBucketAcl and GetObjectAcl. Libraries learn from it whether an object is public. */
 export async function getAcl(call: Call): Promise<ApiResponse> {
   const { key } = call.target
-  if (key !== '') await requireObject(call)
-  const acl = presentAcl(allowedBucket(call), key)
+  const photo = key === '' ? undefined : await requireObject(call)
+  const acl = presentAcl(allowedBucket(call), photo)
   const everybody = fields({ URI: allUsers })
   const grants = [
     grant('CanonicalUser', ownerFields, 'FULL_CONTROL'),
@@ -100,26 +103,32 @@ export async function putBucketAcl(call: Call): Promise<ApiResponse> {
   return { status: 200, headers: {} }
 }
 
-/** Objects have no ACL of their own, so this can only confirm what is true. */
+/** In a bucket without object ACLs, this can only confirm what is true. */
 export async function putObjectAcl(call: Call): Promise<ApiResponse> {
   const acl = await requestedAcl(call)
-  await requireObject(call)
-  const present = presentAcl(allowedBucket(call), call.target.key)
+  // The lookup makes a coordinator catch up with the settings of the bucket.
+  const photo = await requireObject(call)
+  const bucket = allowedBucket(call)
+  if (bucket.objectAcls !== undefined) {
+    await retag(call, { acl: attributeOfAcl(bucket, acl) })
+    return { status: 200, headers: {} }
+  }
+  const present = presentAcl(bucket, photo)
   // WRITE means nothing on an object, so GetObjectAcl never reports it.
   if (acl === present || (acl === 'public-read' && present !== 'private')) return { status: 200, headers: {} }
   throw new ApiError(
     'NotImplemented',
-    `Backpack has no ACLs for single objects, and this one is ${present}. ` +
-      'A bucket policy decides which keys and prefixes are public',
+    `This bucket has no ACLs for single objects, and this one is ${present}. ` +
+      'A bucket policy decides which keys and prefixes are public, unless the operator runs the command `bucket object-acls`',
   )
 }
 
-/** Of the bucket if `key` is empty. */
-function presentAcl(bucket: NamedBucket, key: string): CannedAcl {
+/** Without a photo, it returns the ACL of the bucket. */
+function presentAcl(bucket: NamedBucket, photo: Photo | undefined): CannedAcl {
   if (may(bucket.access, undefined, 'write')) return 'public-read-write'
   // Tools write back the ACL that they have read, so that of a bucket must not include what its policy grants.
-  if (key === '') return aclOf(bucket.grants ?? {})
-  return isReadableByAnybody(bucket, key) ? 'public-read' : 'private'
+  if (photo === undefined) return aclOf(bucket.grants ?? {})
+  return isReadableByAnybody(bucket, photo.name) || isPublicObject(bucket, photo) ? 'public-read' : 'private'
 }
 
 /** For a request that is meant to make the bucket private, and would change nothing. */
@@ -167,9 +176,8 @@ async function requestedAcl(call: Call): Promise<CannedAcl> {
   throw new ApiError('MissingSecurityHeader', 'The request needs x-amz-acl, grant headers or a document')
 }
 
-async function requireObject(call: Call): Promise<void> {
-  const { key } = call.target
-  if ((await bucketOf(call).head(key)) === undefined) throw noSuchKey(key)
+async function requireObject(call: Call): Promise<Photo> {
+  return found(await bucketOf(call).head(call.target.key), call)
 }
 
 function grant(type: string, grantee: string, permission: string): string {

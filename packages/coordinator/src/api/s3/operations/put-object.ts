@@ -5,6 +5,7 @@ import type { RequestHeaders, ApiResponse } from '../../common/messages.js'
 import { typeHeader } from '../body/checksums.js'
 import { uploadOf } from '../body/payload.js'
 import { bucketOf, type Call } from '../call.js'
+import { aclOfUpload } from '../public-access/object-acl.js'
 import { warnOfPrivateUpload } from '../public-access/private-uploads.js'
 import { taggingHeader, tagsInHeader } from '../tags.js'
 import { writeConditionsOf } from './conditions.js'
@@ -18,6 +19,7 @@ export async function putObject(call: Call): Promise<ApiResponse> {
   const { contentType, headers, expiresAtMs } = photoOptionsOf(request.headers)
   const { ifMatch, ifNoneMatch, comparesS3Etag } = writeConditionsOf(request.headers)
   const tags = tagsInHeader(request.headers.get(taggingHeader))
+  const acl = aclOfUpload(call)
   const { payload, receive } = uploadOf(call)
   const { sizeBytes, verified } = payload
   // Field by field: V8 makes slow objects of spreads.
@@ -28,7 +30,7 @@ export async function putObject(call: Call): Promise<ApiResponse> {
     ifMatch,
     ifNoneMatch,
     comparesS3Etag,
-    attributes: tags && { tags },
+    attributes: (tags ?? acl) === undefined ? undefined : { tags, acl },
     sizeBytes,
     client: request.client,
     operation: call.isForm && ('Post' as const),

@@ -1,5 +1,6 @@
 // The operations on the tags of objects and buckets.
 import { bucketTagsMax, sortedTags, type Tags } from '@backpack/protocol'
+import type { CoreBucket } from '../../../core/index.js'
 import { may } from '../../auth/bucket-rights.js'
 import { ApiError, noSuchKey } from '../../common/api-error.js'
 import type { ApiResponse } from '../../common/messages.js'
@@ -26,15 +27,13 @@ export async function getObjectTagging(call: Call): Promise<ApiResponse> {
 }
 
 export async function putObjectTagging(call: Call): Promise<ApiResponse> {
-  refuseConditions(call)
   const document = await documentOf(call, 'Tagging', { bytesMax: documentBytesMax })
-  await setObjectTags(call, tagsInDocument(document))
+  await retag(call, { tags: tagsInDocument(document) })
   return { status: 200, headers: {} }
 }
 
 export async function deleteObjectTagging(call: Call): Promise<ApiResponse> {
-  refuseConditions(call)
-  await setObjectTags(call, undefined)
+  await retag(call, { tags: undefined })
   return { status: 204, headers: {} }
 }
 
@@ -56,16 +55,17 @@ export async function deleteBucketTagging(call: Call): Promise<ApiResponse> {
   return { status: 204, headers: {} }
 }
 
-async function setObjectTags(call: Call, tags: Tags | undefined): Promise<void> {
+export async function retag(call: Call, changes: Parameters<CoreBucket['retag']>[1]): Promise<void> {
+  refuseConditions(call)
   const { key } = call.target
-  if (!(await bucketOf(call).setTags(key, tags, { client: call.request.client }))) throw noSuchKey(key)
+  if (!(await bucketOf(call).retag(key, changes, { client: call.request.client }))) throw noSuchKey(key)
 }
 
 function refuseConditions({ request: { headers } }: Call): void {
   const conditions = ['if-match', 'if-none-match', 'x-backpack-if-match', 'x-backpack-if-none-match']
   const name = conditions.find((each) => headers.has(each))
   if (name !== undefined)
-    throw new ApiError('NotImplemented', 'Tags cannot be changed conditionally', { Header: name })
+    throw new ApiError('NotImplemented', 'Tags and ACLs cannot be changed conditionally', { Header: name })
 }
 
 function taggingResponse(tags: Tags | undefined): ApiResponse {

@@ -124,7 +124,7 @@ function aclOfGrants(grants: readonly Grant[]): CannedAcl {
 function unsupported(what: string): ApiError {
   return new ApiError(
     'NotImplemented',
-    `Backpack does not implement ${what}. An ACL can be private, public-read or public-read-write. ` +
+    `Backpack does not implement ${what}. An ACL can be private or public-read, and that of a bucket also public-read-write. ` +
       'To give one user access, use the command `key create`',
   )
 }

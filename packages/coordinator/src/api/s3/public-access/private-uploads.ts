@@ -34,7 +34,7 @@ export function warnOfPrivateUpload({ core, request, target: { bucket: name, key
   core.log.warn(
     { bucket: name, key, acl: acl.slice(0, 100) },
     `an upload asked for a private ACL, but anybody can read ${exposed === 'original' ? 'it' : 'its variants'}, because objects ` +
-      'have the access of their bucket: keep private files in a private bucket or prefix (logged once an hour)',
+      'have the access of their bucket: use the command `bucket object-acls`, or keep private files in a private bucket or prefix (logged once an hour)',
   )
   const upload = { namespace, key, uploadedAtMs: Date.now() }
   writes

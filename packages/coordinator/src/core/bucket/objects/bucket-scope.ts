@@ -19,6 +19,8 @@ export interface BucketScope extends ConsistencyScope {
   readonly context: BucketReadContext
   /** Set for a check of the stores, which must not depend on the origin. */
   readonly ignoresOrigin?: boolean
+  /** Set for a reader without a key. An object that lacks the ACL `public-read` then counts as missing. */
+  readonly isPublicOnly?: boolean | undefined
 }
 
 /** For calls that change the bucket. */

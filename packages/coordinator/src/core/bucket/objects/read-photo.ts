@@ -1,6 +1,6 @@
 // Reads a photo of a bucket: from the shard where it was a moment ago, or else from where a lookup in all shards finds it.
 import type { ServerNode, Shard } from '@backpack/cluster-model'
-import { ClusterError, codeOf, requireRange } from '@backpack/protocol'
+import { attributeHeaders, ClusterError, codeOf, requireRange } from '@backpack/protocol'
 import { type BucketScope, prefixOf, storedNameOf } from './bucket-scope.js'
 import { requireEveryNode, requireEveryShard } from '../../consistency/query-shards.js'
 import type { OpenPhoto, Photo, PhotoRange } from './bucket.js'
@@ -23,6 +23,7 @@ import { queryNode } from '../../nodes/node-health.js'
 import type { NameQueryOptions } from '../../consistency/name-query.js'
 import { bucketOf } from '../../consistency/current-bucket.js'
 import { isBelowObject, mayOmitObjects } from './unlisted-objects.js'
+import { isPublicObject } from '../../object-attributes.js'
 import { isMoving } from '../../origin-reader.js'
 import { revealFromOne } from '../../consistency/reveal-version.js'
 
@@ -88,7 +89,16 @@ export async function findLive(
       queryNode(health, node, () => model.send(() => nodes.lookUpOnDisk(node, name, variantKey))),
     )
   const { blob } = checked.read
-  return { shard: checked.shard, version: blob.version, blob }
+  return isHidden(scope, blob) ? undefined : { shard: checked.shard, version: blob.version, blob }
+}
+
+/** Call it for the very version that is served, and before anything can fail in a way that would reveal it. */
+function isHidden(scope: BucketScope, { headers }: OpenBlob['blob']): boolean {
+  if (scope.isPublicOnly !== true) return false
+  const bucket = scope.context.watch.snapshot.buckets.get(scope.bucketName)
+  return (
+    bucket === undefined || !isPublicObject(bucket, { attributes: { acl: headers?.[attributeHeaders.acl] } })
+  )
 }
 
 async function lookUpLive(
@@ -111,13 +121,16 @@ async function lookUpLive(
     if (lookup.responses.every(({ shard, result }) => agrees(result, version, shard === own)))
       scope.context.leases.confirm(name, version, startedAtMs)
   }
-  return liveIn(lookup)
+  const live = liveIn(lookup)
+  return live !== undefined && isHidden(scope, live.blob) ? undefined : live
 }
 
 /** Takes the stored name of an object that no node has. Returns whether it must be looked up again. Throws NODES_AWAY and ORIGIN_AWAY. */
 export async function fetchMissing(scope: BucketScope, name: string, lookup: NameLookup): Promise<boolean> {
   const bucket = bucketOf(scope)
   if (bucket.origin === undefined || scope.ignoresOrigin === true) return false
+  // What the origin has would be private.
+  if (scope.isPublicOnly === true && bucket.origin.options?.acls !== true) return false
   const objectName = name.slice(prefixOf(scope, 'photo').length)
   const mayBeInOrigin =
     isMoving(bucket) || (mayOmitObjects(bucket.origin) && (await isBelowObject(scope, objectName)))
@@ -168,7 +181,11 @@ async function wholeOf(
   photoName: string,
   wanted: WantedNeedle,
   read: OpenBlob,
-): Promise<OpenPhoto> {
+): Promise<OpenPhoto | undefined> {
+  if (isHidden(scope, read.blob)) {
+    read.body.on('error', () => undefined).destroy()
+    return undefined
+  }
   const photo = photoOf(photoName, wanted.shard.id, read.blob)
   const pointer = pointerIn(read.blob)
   if (pointer === undefined)

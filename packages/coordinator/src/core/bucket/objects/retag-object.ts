@@ -1,4 +1,4 @@
-// Changes the tags of an object, which are stored in its headers. The object is written again, conditionally, with a version just above
+// Changes the tags or the ACL of an object, which are stored in its headers. The object is written again, conditionally, with a version just above
 // its own. So its date and age stay, and every upload or delete outranks it, even on nodes that have not seen that one yet.
 // See docs/design/formats/buckets.md.
 import { setBucketSettings } from '@backpack/cluster-model'
@@ -10,7 +10,6 @@ import {
   msOfVersion,
   sortedTags,
   taggedHeader,
-  type Tags,
 } from '@backpack/protocol'
 import { queryStoreFeatures } from '@backpack/store-client'
 import { isDeepStrictEqual } from 'node:util'
@@ -18,23 +17,26 @@ import { ConditionalWrite } from '../../consistency/conditional-write.js'
 import { bucketOf } from '../../consistency/current-bucket.js'
 import { findName, liveIn, type LiveNeedle, type NameLookup, versionIn } from '../../consistency/find-name.js'
 import { writeConflict } from '../../consistency/write-conflict.js'
-import { attributesOfCopy } from '../../object-attributes.js'
+import { attributesOfCopy, type ObjectAttributes } from '../../object-attributes.js'
 import { readNeedle } from '../../read/read-replicas.js'
 import { type BucketWriteScope, storedNameOf } from './bucket-scope.js'
 import { photoOf, pointerIn } from './photo-of.js'
 import { removeOlderCopies } from './remove-replaced.js'
 import { uploadToBucket } from './upload-to-bucket.js'
 
+/** A field that is present replaces the stored one, and undefined removes it. */
+export type TagChanges = Pick<ObjectAttributes, 'tags' | 'acl'>
+
 interface Retagging {
   readonly name: string
-  readonly tags: Tags | undefined
+  readonly changes: TagChanges
   readonly client: string | undefined
 }
 
 /** How often the tags are applied while uploads keep replacing the object. */
 const triesMax = 5
 
-/** See CoreBucket.setTags(). */
+/** See CoreBucket.retag(). */
 export async function retagObject(scope: BucketWriteScope, retagging: Retagging): Promise<boolean> {
   const name = storedNameOf(scope, retagging.name)
   for (let tries = 1; ; tries++) {
@@ -49,7 +51,7 @@ export async function retagObject(scope: BucketWriteScope, retagging: Retagging)
     await guard.lock()
     try {
       // Only the intents show that no other tags are on an unreachable node, or still in flight.
-      if (isDone(await guard.check(), retagging.tags) && guard.contestedShardId === undefined) return true
+      if (isDone(await guard.check(), retagging.changes) && guard.contestedShardId === undefined) return true
       await allowTags(scope)
       await rewrite(scope, retagging, { live: seen as LiveNeedle, guard })
       return true
@@ -77,13 +79,13 @@ export async function allowTags(scope: BucketWriteScope): Promise<void> {
 
 async function rewrite(
   scope: BucketWriteScope,
-  { name: objectName, tags, client }: Retagging,
+  { name: objectName, changes, client }: Retagging,
   { live, guard }: { readonly live: LiveNeedle; readonly guard: ConditionalWrite },
 ): Promise<void> {
   const { context } = scope
   const { shard, version, blob } = live
   const name = storedNameOf(scope, objectName)
-  const { [attributeHeaders.tags]: _earlier, ...kept } = blob.headers ?? {}
+  const { [attributeHeaders.tags]: _tags, [attributeHeaders.acl]: _acl, ...kept } = blob.headers ?? {}
   const taggedAtMs = msOfVersion(await context.versions.next())
   const headers = { ...kept, ...taggedHeader(msOfVersion(version), taggedAtMs) }
   const receive = async () => {
@@ -103,7 +105,10 @@ async function rewrite(
       contentType: blob.contentType,
       metadata: { headers, expiresAtMs: blob.expiresAtMs },
       // The new version has the same date, so that is not pinned.
-      attributes: attributesOfCopy(photoOf(objectName, shard.id, blob), { modifiedAtMs: undefined, tags }),
+      attributes: attributesOfCopy(photoOf(objectName, shard.id, blob), {
+        modifiedAtMs: undefined,
+        ...changes,
+      }),
       sizeBytes: blob.sizeBytes,
       client,
     },
@@ -135,12 +140,15 @@ function successorOf(seen: string, intended: readonly string[]): string {
   return formatVersion(next)
 }
 
-/** Whether the object has these tags on every node of its shard that has responded. */
-function isDone(lookup: NameLookup, tags: Tags | undefined): boolean {
+/** Whether the object has these changes on every node of its shard that has responded. */
+function isDone(lookup: NameLookup, changes: TagChanges): boolean {
   const live = liveIn(lookup)
+  if (live === undefined) return false
+  const { attributes: present = {} } = photoOf('', live.shard.id, live.blob)
+  const wanted = { ...present, ...changes }
   return (
-    live !== undefined &&
-    isDeepStrictEqual(sortedTags(photoOf('', live.shard.id, live.blob).attributes?.tags), sortedTags(tags)) &&
+    present.acl === wanted.acl &&
+    isDeepStrictEqual(sortedTags(present.tags), sortedTags(wanted.tags)) &&
     lookup.responses.every(({ shard, result }) => shard !== live.shard || versionIn(result) === live.version)
   )
 }

@@ -73,6 +73,8 @@ export interface RewindReport extends RewindCounts, RewindSpace {
    * were fetched cannot be restored then, and the counts may lack them.
    */
   readonly lacksOrigin?: true
+  /** How many objects were public at that time but stay private, because their latest version was private or is unknown. */
+  readonly keptPrivate?: number
   /** False if an object fits into no shard. Then rewind() refuses. */
   readonly hasSpace: boolean
   readonly shards: readonly (RewindSpace & { readonly shardId: string })[]

@@ -3,6 +3,7 @@ import type { BucketOrigin } from '@backpack/cluster-model'
 import { ClusterError, codeOf, crc32, messageOf } from '@backpack/protocol'
 import type { AdaptedMetadata, SourceItem } from '@backpack/transfer'
 import { bucketOf } from '../../consistency/current-bucket.js'
+import type { ObjectAttributes } from '../../object-attributes.js'
 import { fetchedVersionOf } from '../../origin-reader.js'
 import { checkAnnounced } from '../objects/admit-image.js'
 import { type BucketWriteScope, storedNameOf } from '../objects/bucket-scope.js'
@@ -23,7 +24,10 @@ export function originAway(cause: unknown): ClusterError {
   return new ClusterError('ORIGIN_AWAY', `The origin has failed: ${messageOf(cause)}`, { cause })
 }
 
-export function metadataOfItem(scope: BucketWriteScope, item: SourceItem): AdaptedMetadata {
+export function metadataOfItem(
+  scope: BucketWriteScope,
+  item: SourceItem,
+): AdaptedMetadata & { readonly attributes: ObjectAttributes } {
   const given = {
     contentType: item.contentType,
     headers: item.headers ?? {},
@@ -31,7 +35,10 @@ export function metadataOfItem(scope: BucketWriteScope, item: SourceItem): Adapt
     attributes: item.attributes,
   }
   const measures = scope.context.images.watcher?.measures === true
-  return storableMetadata(given, Date.now(), { measures })
+  const storable = storableMetadata(given, Date.now(), { measures })
+  const { origin, objectAcls } = bucketOf(scope)
+  const isPublic = origin?.options?.acls === true && item.attributes?.isPublic === true
+  return { ...storable, attributes: { ...storable.attributes, acl: isPublic ? objectAcls?.id : undefined } }
 }
 
 /** Says so if the bucket would accept the item as an upload, but a fetch cannot store it. */

@@ -53,11 +53,15 @@ export function isRewoundTo(photo: Photo, earlier: Photo): boolean {
   return photo.attributes?.modifiedAtMs === s3ListedAtMs(earlier) && isSame(photo, earlier)
 }
 
+function isSame(one: Photo, other: Photo): boolean {
+  return one.attributes?.acl === other.attributes?.acl && hasSameContent(one, other)
+}
+
 /**
- * Compares all but the date. Size and CRC-32 are easy to forge, so the ETag for S3 must match too: it is an MD5, or it was kept from the
+ * Compares all but the date and the ACL. Size and CRC-32 are easy to forge, so the ETag for S3 must match too: it is an MD5, or it was kept from the
  * very same bytes.
  */
-export function isSame(one: Photo, other: Photo): boolean {
+export function hasSameContent(one: Photo, other: Photo): boolean {
   return (
     one.sizeBytes === other.sizeBytes &&
     one.checksum === other.checksum &&

@@ -8,6 +8,7 @@ import { readHistory } from '../versions/read-history.js'
 import { isUnfetchedErased, mayReplaceUnfetched, originLookupsAtOnce } from '../versions/unfetched.js'
 import type { BucketWriteScope } from '../../bucket/objects/bucket-scope.js'
 import type { RewindOptions } from '../../bucket/objects/rewind-types.js'
+import { lastPhotoOf } from './keep-private.js'
 import { originBlobOf } from './origin-blob.js'
 import { type Change, type RewindSource, type SourceBlob, uploadsAmong } from './rewind-source.js'
 import { fetchedVersionOf } from '../../origin-reader.js'
@@ -40,16 +41,20 @@ export function historySource(
           const { origin, movedUntilMs } = bucketOf(scope)
           if (choose === undefined && (origin ?? movedUntilMs) !== undefined) {
             const times = await scope.context.versions.times()
-            const compare = (object: ObjectHistory) => changeWithOrigin(scope, object, { times, signal })
+            const compare = async (object: ObjectHistory) => ({
+              lastPhoto: lastPhotoOf(object, history),
+              ...(await changeWithOrigin(scope, object, { times, signal })),
+            })
             yield* pMapIterable(history, compare, { concurrency: originLookupsAtOnce })
             return
           }
           for await (const object of history) {
             const chosen = choose?.(object)
-            if (choose === undefined) yield changeOf(scope, object, signal)
+            const lastPhoto = lastPhotoOf(object, history)
+            if (choose === undefined) yield { ...changeOf(scope, object, signal), lastPhoto }
             else if (chosen !== undefined) {
               const change = changeOf(scope, { ...object, earlier: chosen.version, isComplete: true }, signal)
-              yield { ...change, isProtected: !chosen.mayReplace }
+              yield { ...change, lastPhoto, isProtected: !chosen.mayReplace }
             }
           }
         },
@@ -90,7 +95,9 @@ export async function changeWithOrigin(
   if (!object.isComplete || isUnfetchedErased(scope, object))
     return (await scope.context.origins.has(bucket, object.name)) ? lost : change
   const blob = await originBlobOf(scope, change)
-  return blob === undefined ? change : { ...change, earlier: blob, newer: undefined }
+  if (blob === undefined) return change
+  const isOnlyDeleted = object.versions.every(({ isDeletion }) => isDeletion)
+  return { ...change, earlier: blob, newer: undefined, ...(isOnlyDeleted && { lastPhoto: blob.photo }) }
 }
 
 function changeOf(

@@ -40,6 +40,7 @@ export async function originBlobOf(
 export function resemblesOrigin(stored: Photo, { sizeBytes, attributes }: Photo): boolean {
   return (
     stored.sizeBytes === sizeBytes &&
+    (stored.attributes?.acl === undefined || stored.attributes.acl === attributes?.acl) &&
     stored.attributes?.modifiedAtMs === attributes?.modifiedAtMs &&
     isDeepStrictEqual(sortedTags(stored.attributes?.tags), sortedTags(attributes?.tags))
   )

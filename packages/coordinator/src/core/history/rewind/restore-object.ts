@@ -119,7 +119,10 @@ export function requireUnchanged({ current, earlier }: Restoration, lookup: Name
   // Without a date, the upload of a client could resemble the origin's object.
   const hasOriginDate = earlier.isInOrigin === true && earlier.photo.attributes?.modifiedAtMs !== undefined
   const isCopy = hasOriginDate ? resemblesOrigin : isRewoundTo
-  const isOwn = () => isLive(newest) && isCopy(photoOf('', newest.shard.id, newest.blob), earlier.photo)
+  const isOwn = () => {
+    const photo = isLive(newest) && photoOf('', newest.shard.id, newest.blob)
+    return photo && photo.attributes?.acl === earlier.photo.attributes?.acl && isCopy(photo, earlier.photo)
+  }
   if (newest !== undefined && newest.version > current.version && !isOwn()) throw changed()
   requireEveryShard(lookup)
 }

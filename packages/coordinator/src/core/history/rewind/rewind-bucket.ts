@@ -15,7 +15,8 @@ import { EventGuard } from '../../bucket/objects/event-guard.js'
 import { applyChanges } from './apply-changes.js'
 import { decideObject, isWrite, type RewindRules } from './decide-object.js'
 import { type ChooseVersion, historySource } from './history-source.js'
-import type { Changes, RewindSource } from './rewind-source.js'
+import { keepPrivate } from './keep-private.js'
+import type { Change, Changes, RewindSource } from './rewind-source.js'
 import { RewindTally } from './rewind-tally.js'
 import { type SavedBucket, savedSource } from './saved-source.js'
 import { SpaceBudget, type SpaceReport } from './space-budget.js'
@@ -27,6 +28,11 @@ export type RewindOrigin = SavedBucket | ChooseVersion
 interface Rewind extends RewindOptions, RewindRules {
   readonly source: RewindSource
   readonly lacksOrigin: boolean
+}
+
+interface ChosenChanges extends Changes {
+  /** Final after the iteration. */
+  readonly keptPrivate: number
 }
 
 const callbackSchema = z.custom((value) => typeof value === 'function', 'must be a function').optional()
@@ -75,7 +81,7 @@ export async function rewindBucket(
     if (total > 0) await guard.begin()
     if (planned.restored + planned.reverted > 0) await allowTags(scope)
     await untilAfter(scope, planned.startedAtMs)
-    const changes = await readChanges(rewind)
+    const changes = await readChanges(scope, rewind)
     const tally = new RewindTally(options.onObject)
     await applyChanges(scope, changes, { ...rewind, onProgress: options.onProgress, total, tally, guard })
     return reportOf(rewind, { changes, tally, space: planned })
@@ -117,7 +123,7 @@ async function begin(
 }
 
 async function plan(scope: BucketWriteScope, rewind: Rewind): Promise<RewindReport> {
-  const [changes] = await Promise.all([readChanges(rewind), scope.context.nodeStats.pollNow()])
+  const [changes] = await Promise.all([readChanges(scope, rewind), scope.context.nodeStats.pollNow()])
   const tally = new RewindTally(rewind.onObject)
   const budget = new SpaceBudget(scope)
   for await (const change of changes) {
@@ -129,16 +135,16 @@ async function plan(scope: BucketWriteScope, rewind: Rewind): Promise<RewindRepo
   return reportOf(rewind, { changes, tally, space: budget.report })
 }
 
-async function readChanges(rewind: Rewind): Promise<Changes> {
+async function readChanges(scope: BucketWriteScope, rewind: Rewind): Promise<ChosenChanges> {
   rewind.signal?.throwIfAborted()
   const changes = await rewind.source.changes()
   requireCompleteToDelete(rewind, changes)
-  return rewind.restoreNewer === true ? withNewer(changes) : changes
-}
-
-/** An object that was created and deleted after the time returns as if it had existed then. */
-function withNewer(changes: Changes): Changes {
+  const bucket = bucketOf(scope)
+  let keptPrivate = 0
   return {
+    get keptPrivate() {
+      return keptPrivate
+    },
     get completeSinceMs() {
       return changes.completeSinceMs
     },
@@ -146,10 +152,18 @@ function withNewer(changes: Changes): Changes {
       return changes.unchanged
     },
     async *[Symbol.asyncIterator]() {
-      for await (const change of changes)
-        yield change.newer === undefined ? change : { ...change, earlier: change.newer, isCertain: true }
+      for await (const found of changes) {
+        const change = keepPrivate(bucket, rewind.restoreNewer === true ? withNewer(found) : found)
+        if (change.isKeptPrivate === true) keptPrivate++
+        yield change
+      }
     },
   }
+}
+
+/** An object that was created and deleted after the time returns as if it had existed then. */
+function withNewer(change: Change): Change {
+  return change.newer === undefined ? change : { ...change, earlier: change.newer, isCertain: true }
 }
 
 /** An object without a version from before the time may be newer, or its earlier versions may have been dropped. */
@@ -172,7 +186,7 @@ async function untilAfter({ context }: BucketWriteScope, startedAtMs: number): P
 
 function reportOf(
   { toMs, startVersion, lacksOrigin }: Rewind,
-  { changes, tally, space }: { changes: Changes; tally: RewindTally; space: SpaceReport },
+  { changes, tally, space }: { changes: ChosenChanges; tally: RewindTally; space: SpaceReport },
 ): RewindReport {
   const { neededBytes, availableBytes, hasSpace, shards } = space
   return {
@@ -181,6 +195,7 @@ function reportOf(
     startedAtMs: msOfVersion(startVersion),
     completeSinceMs: Number.isFinite(changes.completeSinceMs) ? changes.completeSinceMs : undefined,
     ...(lacksOrigin && { lacksOrigin }),
+    ...(changes.keptPrivate > 0 && { keptPrivate: changes.keptPrivate }),
     ...tally.counts,
     unchanged: tally.counts.unchanged + changes.unchanged,
     neededBytes,

@@ -26,6 +26,10 @@ export interface Change {
   readonly isCertain: boolean
   /** The last content of an object that was created after the time, and is deleted now. */
   readonly newer?: SourceBlob | undefined
+  /** For an object that is deleted now: its latest version, if that is known for certain. */
+  readonly lastPhoto?: Photo | undefined
+  /** Whether `earlier` was public, and has lost that ACL. */
+  readonly isKeptPrivate?: boolean
   /** The version of a tombstone that the bucket has lost, and that kept the origin's object out. */
   readonly lostDeletion?: string | undefined
   /** Whether the current version must not be replaced, although it is older than the rewind. */

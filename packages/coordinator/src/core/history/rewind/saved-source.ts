@@ -17,7 +17,8 @@ import { type BucketWriteScope, prefixOf, storedNameOf } from '../../bucket/obje
 import { walkNames } from '../../bucket/objects/list-names.js'
 import { type BlobFacts, photoOf, pointerIn } from '../../bucket/objects/photo-of.js'
 import type { RewindOptions } from '../../bucket/objects/rewind-types.js'
-import { isSame } from './decide-object.js'
+import { hasSameContent } from './decide-object.js'
+import { lastPhotoFinder } from './keep-private.js'
 import { type DamageCheck, damageCheck } from '../../bucket/find-damage.js'
 import {
   type Change,
@@ -62,6 +63,8 @@ interface Pair {
   readonly saved: SavedVersion | undefined
   /** The newest content that it has from after the time. */
   readonly newer?: SavedVersion | undefined
+  /** The newest version that it has of any time, apart from deletions. */
+  readonly last?: SavedVersion | undefined
   /** What the bucket lists. */
   readonly listed: BlobFacts | undefined
 }
@@ -77,7 +80,7 @@ export function savedSource(
     async changes() {
       let unchanged = 0
       const isDamaged = await damageCheck(scope, { prefix, readsAll: from.verifies === true })
-      const { origin } = bucketOf(scope)
+      const { origin, objectAcls } = bucketOf(scope)
       const fetchedVersions = [
         ...(from.fetchedVersions ?? []),
         ...(origin ? [fetchedVersionOf(origin)] : []),
@@ -85,11 +88,11 @@ export function savedSource(
       const compare = async (pair: Pair) => {
         signal?.throwIfAborted()
         const lost = await lostWriteOf(scope, pair, fetchedVersions)
-        if (lost !== undefined) return lost
+        if (lost !== undefined) return withSavedLast(lost, pair)
         const found = await changeOf(scope, pair, toMs)
         const change = (await repairOf(scope, pair, { found, isDamaged })) ?? found
         if (change === undefined && pair.listed !== undefined) unchanged++
-        return change
+        return change && withSavedLast(change, pair)
       }
       return {
         completeSinceMs: from.completeSinceMs,
@@ -97,10 +100,13 @@ export function savedSource(
           return unchanged
         },
         async *[Symbol.asyncIterator]() {
+          const findLast =
+            objectAcls && (await lastPhotoFinder(scope, { prefix, sinceMs: options.toMs, signal }))
           for await (const change of pMapIterable(pairsOf(scope, from, { prefix, toMs }), compare, {
             concurrency: lookupsAtOnce,
           }))
-            if (change !== undefined) yield change
+            if (change !== undefined)
+              yield { ...change, lastPhoto: change.lastPhoto ?? (await findLast?.(change.name)) }
         },
       }
     },
@@ -112,6 +118,12 @@ export function savedSource(
         }
       }),
   }
+}
+
+/** If the bucket has no trace of a name, as after the loss of a shard, the backup has its latest known version. */
+function withSavedLast(change: Change, { name, last }: Pair): Change {
+  if (change.current.version !== noVersion || last?.kind !== 'blob') return change
+  return { ...change, lastPhoto: blobOf(name, last).photo }
 }
 
 async function* pairsOf(
@@ -130,7 +142,8 @@ async function* pairsOf(
     for (; present && compareCodePoints(present.name, name) < 0; present = await nextListed()) yield present
     const saved = versions.find(({ blob }) => timeOf(blob) <= toMs)
     const newer = versions.find(({ kind, blob }) => kind === 'blob' && timeOf(blob) > toMs)
-    yield { name, saved, newer, listed: present?.name === name ? present.listed : undefined }
+    const last = versions.find(({ kind }) => kind !== 'tombstone')
+    yield { name, saved, newer, last, listed: present?.name === name ? present.listed : undefined }
     if (present?.name === name) present = await nextListed()
   }
   for (; present; present = await nextListed()) yield present
@@ -197,7 +210,7 @@ async function repairOf(
 ): Promise<Change | undefined> {
   if (listed === undefined || found?.earlier === 'absent') return undefined
   const hasContentOf = ({ photo }: CurrentVersion, blob: Change['earlier']) =>
-    typeof blob !== 'string' && photo !== undefined && isSame(photo, blob.photo)
+    typeof blob !== 'string' && photo !== undefined && hasSameContent(photo, blob.photo)
   const isReplaced =
     found !== undefined && typeof found.earlier !== 'string' && !hasContentOf(found.current, found.earlier)
   if (isReplaced || !(await isDamaged(name, pointerIn(listed)))) return undefined

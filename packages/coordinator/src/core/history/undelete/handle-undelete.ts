@@ -58,10 +58,8 @@ export async function restoreVersion(
   let toExceed: string | undefined
   for (let round = 0; round < roundsMax; round++) {
     const look = await queryVersions(context, place)
-    const { present = '', versions } = look
-    const chosen = versions.find((each) =>
-      version === undefined ? each.version < present : each.version === version,
-    )
+    const { present = '' } = look
+    const chosen = chooseVersion(look, version)
     const hasIt = (node: ServerNode) => chosen?.nodes.includes(node)
     const shard = shards.find(({ nodes }) => nodes.some(hasIt))
     if (chosen === undefined || shard === undefined) throw nothingThere(place, look)
@@ -98,6 +96,14 @@ export async function restoreVersion(
     return { shardId: shard.id, version: newVersion, etag, sizeBytes: chosen.sizeBytes, nodes }
   }
   throw new ClusterError('NODES_AWAY', `The nodes of ${where} could not restore the photo: try again`)
+}
+
+/** Without `wanted`, it is the newest version that is older than the current one. */
+export function chooseVersion(
+  { present = '', versions }: DeletedVersionsReport,
+  wanted: string | undefined,
+): ShardVersion | undefined {
+  return versions.find(({ version }) => (wanted === undefined ? version < present : version === wanted))
 }
 
 /** Lists what could be restored. Throws like handleUndelete(). */

@@ -4,7 +4,11 @@
 // can be read, whereas a rewind (restore-parts.ts) writes it last.
 import type { Shard, TreeLock } from '@backpack/cluster-model'
 import { detailOf, msOfVersion, pathOfName, versionBefore } from '@backpack/protocol'
-import { restoreVersion, versionsAt } from './handle-undelete.js'
+import { chooseVersion, restoreVersion, versionsAt } from './handle-undelete.js'
+import { undeletePublic } from './undelete-public.js'
+import { isPublicObject } from '../../object-attributes.js'
+import { writeConflict } from '../../consistency/write-conflict.js'
+import { keepPrivate } from '../rewind/keep-private.js'
 import { gone, type PhotoPlace, type DeletedVersionsReport } from '../versions/deleted-versions.js'
 import { folderOfUpload, type BucketWriteScope, storedNameOf } from '../../bucket/objects/bucket-scope.js'
 import type { ShardVersion, UndeleteReceipt } from '../../bucket/objects/undelete-types.js'
@@ -41,6 +45,9 @@ export async function undeleteObject(
   const place = await placeInBucket(scope, name)
   await requireMerged(scope)
   await requireEventQueue(scope)
+  const isPublic = (each: ShardVersion) => isPublicObject(bucketOf(scope), listedPhotoOf(photoName, '', each))
+  const likely = bucketOf(scope).objectAcls && chooseVersion(await versionsAt(scope.context, place), version)
+  if (likely !== undefined && isPublic(likely)) return undeletePublic(scope, photoName, likely.version)
   /** The chosen photo and the one that it replaces. Whatever happens, one of them needs its parts no longer. */
   const touched: ShardVersion[] = []
   /** Those that may be the photo now, under a new version. */
@@ -57,6 +64,7 @@ export async function undeleteObject(
     requireEveryShard({ unreachable: silent, cause: undefined })
     if (chosen.modifiedAtMs < ownSinceMs(scope))
       throw gone(`Bucket ${scope.bucketName} has had no such photo since it was created`)
+    if (isPublic(chosen)) throw writeConflict({ mayBeStored: false })
     touched.push(chosen, ...versions.filter((each) => each.version === present))
     source = chosen
     const pointer = pointerIn(chosen)
@@ -111,7 +119,8 @@ async function undeleteUnfetched(
     sinceMs: msOfVersion(newest.version) - 1,
   })) {
     if (object.name !== name) break
-    const change = await changeWithOrigin(scope, object, { times: await scope.context.versions.times() })
+    const times = await scope.context.versions.times()
+    const change = keepPrivate(bucketOf(scope), await changeWithOrigin(scope, object, { times }))
     const { earlier } = change
     if (typeof earlier === 'string' || earlier.isInOrigin !== true) break
     await allowTags(scope)

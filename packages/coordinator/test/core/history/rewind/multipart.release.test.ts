@@ -28,7 +28,7 @@ test('multipart objects return with their parts, also into another shard, and re
   const [before, toMs] = [await states(), await mark()]
   await photos.delete('deleted')
   await putInParts(photos, 'overwritten', ['x1'])
-  await bucket.setTags('retagged', { a: 'b' })
+  await bucket.retag('retagged', { tags: { a: 'b' } })
   await expect.poll(() => storedParts(cluster)).toBe('list list r1 x1')
   await setWritable(shardId, false)
   await mark()

@@ -28,7 +28,7 @@ test('a rewind reproduces content and metadata, writes nothing when repeated, an
   const [before, toMs] = [await states(), await mark()]
 
   for (const name of ['deleted', 'empty', 'large', '../a\n?%']) await bucket.delete(name)
-  await bucket.setTags('retagged', { b: '2' })
+  await bucket.retag('retagged', { tags: { b: '2' } })
   await bucket.put('same', bytes('one'), md5)
   await bucket.put('newer', bytes('two'))
   await bucket.put('passing', bytes('two'))
@@ -79,7 +79,7 @@ test('writes that arrive during a rewind stay, whether or not its history shows 
   const onPlan = async () => {
     await mark()
     for (const name of ['early', 'new-early']) await bucket.put(name, bytes('mine'))
-    await bucket.setTags('tagged', { mine: 'yes' })
+    await bucket.retag('tagged', { tags: { mine: 'yes' } })
   }
   const done = await bucket.rewind({ toMs, deleteNewer: true, onPlan })
   expect(done).toMatchObject({ skipped: 5, reverted: 1, deleted: 0 })
