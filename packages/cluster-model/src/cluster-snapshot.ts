@@ -215,6 +215,8 @@ export interface BucketSettings {
   readonly hasObjectTags?: true | undefined
   /** The ETags that new objects have in S3 and the image server. Default: those of the stores, which are opaque. */
   readonly etags?: 'md5' | undefined
+  /** The name of the watermark on its public variants. It is not in `publicVariants`, where version 1.4.0 accepts no other field. */
+  readonly requiredMark?: string | undefined
   /** Default: any file. Objects that are stored already are not affected. */
   readonly acceptedImages?: AcceptedImages | undefined
   readonly publicAccess?: PublicAccess | undefined

@@ -25,4 +25,5 @@ export {
   type ResponsiveOptions,
   type ResponsiveParameters,
   type ResponsivePhoto,
+  type UnsignedResponsiveOptions,
 } from './client/responsive-image.js'

@@ -48,6 +48,7 @@ export {
   type ImageFacts,
   type ImageLimits,
   type ImageOptions,
+  type MarkOptions,
   type ListedPhoto,
   type Measurements,
   type NodeFigures,

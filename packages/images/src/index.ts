@@ -15,6 +15,8 @@ export {
   type Focus,
   type Format,
   type Length,
+  type Mark,
+  markPositions,
   modernSideMax,
   pads,
   type Rect,

@@ -33,6 +33,33 @@ export interface Variant {
   readonly edits?: Edits | undefined
   /** The result is no picture, but the ImageFacts of the original as JSON. The other fields have no effect. */
   readonly isFacts?: boolean | undefined
+  /** The watermark that `edits.markName` refers to. The caller looks it up. */
+  readonly mark?: Mark | undefined
+}
+
+export const markPositions = [
+  'top-left',
+  'top',
+  'top-right',
+  'left',
+  'center',
+  'right',
+  'bottom-left',
+  'bottom',
+  'bottom-right',
+] as const
+
+export interface Mark {
+  /** The bytes of an image file. */
+  readonly image: Buffer
+  readonly position: (typeof markPositions)[number]
+  /** It is scaled to fit within this fraction of the width and of the height of the picture. */
+  readonly size: number
+  readonly opacity: number
+  /** Whether it is repeated over the whole picture. `position` then has no effect. */
+  readonly tile: boolean
+  /** Changes with each of the other fields. */
+  readonly digest: string
 }
 
 /**
@@ -55,6 +82,7 @@ export interface Edits {
   readonly padding?: string | undefined
   readonly background?: string | undefined
   readonly blur?: number | undefined
+  readonly markName?: string | undefined
 }
 
 export type Focus =

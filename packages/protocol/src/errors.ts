@@ -190,6 +190,8 @@ export const clusterErrorCatalogue = {
   IMAGE_TOO_LARGE: { status: 422 },
   /** The image process timed out or exited. Remedy: Retry. */
   IMAGE_FAILED: { status: 503, retryAfterSeconds: 5 },
+  /** The bucket requires a watermark that the server lacks. Remedy: Add it under `marks` in the image configuration, and restart. */
+  MARK_MISSING: { status: 503 },
   // access and the gateway
   /**
    * The access list denies the request, or its signature is invalid or has expired.

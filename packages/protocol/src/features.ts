@@ -10,6 +10,7 @@ export const supportedFeatures = [
   'trailing-metadata',
   'public-access',
   'public-variants',
+  'required-mark',
   'accepted-images',
   'conditional-batches',
   'bucket-origin',

@@ -19,6 +19,7 @@ const Key = publicUrl.split('/').at(-1)
 assert.equal((await assertStored(Key, photo)).ContentType, 'image/jpeg')
 
 await assert.rejects(upload({ size: 20_000_001 }), /Upload failed/)
+await assert.rejects(upload(new File(['<html>'], 'page.jpg', { type: 'image/jpeg' })), /Upload failed/)
 const forTenBytes = await (await fetch('/api/uploads', { method: 'POST', body: '{"size":10}' })).text()
 assert.equal((await fetch(forTenBytes, { method: 'PUT', body: 'eleven more' })).status, 403)
 

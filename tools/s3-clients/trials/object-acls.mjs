@@ -46,7 +46,8 @@ for (const access of ['public', 'private']) {
   const Fields = { acl: access === 'public' ? 'public-read' : 'private' }
   const post = await createPresignedPost(s3, { Bucket: 'photos', Key: `${access}-form`, Fields })
   const form = new FormData()
-  for (const [name, value] of Object.entries({ ...post.fields, file: new Blob([photo]) })) form.set(name, value)
+  for (const [name, value] of Object.entries({ ...post.fields, file: new Blob([photo]) }))
+    form.set(name, value)
   assert.equal((await fetch(post.url, { method: 'POST', body: form })).status, 204)
 }
 

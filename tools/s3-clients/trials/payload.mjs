@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict'
+import { storage as publicStorage } from '../public-storage.mjs'
+import { config } from '../s3.mjs'
 import { storage } from '../storage.mjs'
 import { assertAnswer, assertEmpty, assertStored, small } from './photos.mjs'
 
@@ -22,3 +24,7 @@ assert.equal((await read({ 'if-none-match': ETag })).status, 304)
 for (const hook of hooks.afterDelete) await hook({ doc, req })
 assert.equal((await read()).status, 404)
 await assertEmpty()
+
+const [{ fields }] = publicStorage({ collections: [{ slug: 'media', fields: [], upload: true }] }).collections
+const [urlOf] = fields.find(({ name }) => name === 'url').hooks.afterRead
+assert.equal(await urlOf({ data: doc }), `${config.endpoint}/photos/my%20cat.jpg`)

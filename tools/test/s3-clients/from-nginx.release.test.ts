@@ -162,6 +162,7 @@ test('a directory moves in while it changes, keeps its URLs and its rules, and m
       vary: 'Accept',
     })
   }
+  expect((await site('pets/cat.jpg?w=400&fm=webp&v=2')).headers.get('content-type')).toBe('image/webp')
   const width = Number((await site('pets/cat.jpg', { method: 'HEAD' })).headers.get('x-amz-meta-image-width'))
   expect(await (await site('pets/cat.jpg?fm=json')).json()).toMatchObject({ width })
 

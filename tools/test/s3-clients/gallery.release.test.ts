@@ -98,6 +98,9 @@ test('users upload photos, see only their own, and download each thumbnail once'
   const { reader, port, ask, keysOf } = await startGallery()
   const visitAsAnn = await logIn('ann', port)
   const first = await visitAsAnn()
+  const film = { name: 'film.mp4', mimeType: 'video/mp4', buffer: Buffer.from('film') }
+  await first.page.locator('input[type=file]').first().setInputFiles(film)
+  await first.page.getByText('You can only upload').first().waitFor()
   const put = first.page.waitForRequest((request) => request.method() === 'PUT')
   await first.upload({ [markup]: sample, 'fish.jpg': readFileSync(join(reader.home, 'cat.jpg')) })
   expect(new URL((await put).url()).host).toBe(reader.here.get('127.0.0.1:12002'))

@@ -143,6 +143,7 @@ export const bucketSettingsShape = {
   hasObjectTags: z.literal(true).optional(),
   objectAcls: z.object({ id: z.string().regex(/^[0-9a-f]{16}$/) }).optional(),
   etags: z.literal('md5').optional(),
+  requiredMark: z.string().min(1).max(255).optional(),
   acceptedImages: acceptedImagesSchema.optional(),
   publicAccess: publicAccessSchema.optional(),
   publicVariants: publicVariantsSchema.optional(),

@@ -124,7 +124,7 @@ function publicAccess({ publicObjects }: BucketView): Setting {
   }
 }
 
-function imageVariants({ publicVariants }: BucketView): Setting {
+function imageVariants({ publicVariants, requiredMark = '' }: BucketView): Setting {
   const { variants = [], widths = [], qualities = [], ratios = [], prefixes = [] } = publicVariants ?? {}
   const modes = {
     off: 'Have the access of their originals',
@@ -152,6 +152,12 @@ function imageVariants({ publicVariants }: BucketView): Setting {
         lines={prefixes}
         hint="One per line, such as public/. Empty means all."
       />
+      <Field
+        label="Watermark"
+        name="mark"
+        defaultValue={requiredMark}
+        hint="A name under marks in the image configuration. Empty means none."
+      />
     </div>,
   ]
   function read(form: FormData): object {
@@ -161,7 +167,16 @@ function imageVariants({ publicVariants }: BucketView): Setting {
       (name) => [name, listIn(used, name, /[\s,]/)] as const,
     )
     const lines = { variants: listIn(used, 'variants'), prefix: listIn(used, 'prefix') }
-    return { ...Object.fromEntries(lists), ...lines, off: mode === 'off', signedOnly: mode === 'signed' }
+    // Only an edit of the field is sent, so that an outdated page cannot remove the watermark.
+    const typed = textIn(form, 'mark')
+    const mark = mode !== 'some' || typed === requiredMark ? undefined : typed || false
+    return {
+      ...Object.fromEntries(lists),
+      ...lines,
+      mark,
+      off: mode === 'off',
+      signedOnly: mode === 'signed',
+    }
   }
   return { command: 'variants', title: 'Image variants', fields, read }
 }

@@ -38,6 +38,7 @@ export interface BucketView {
         readonly prefixes: readonly string[]
       }
     | undefined
+  readonly requiredMark?: string | undefined
   readonly acceptedImages?:
     | { readonly types: readonly string[]; readonly bytesMax: number; readonly pixelsMax: number }
     | undefined

@@ -1,4 +1,4 @@
-// The attributes of an <img> for a private photo. A browser caches by URL, and a presigned URL contains the time of its signature, so
+// The attributes of an <img> for a photo. A browser caches by URL, and a presigned URL contains the time of its signature, so
 // that time is rounded down to the start of a period.
 import {
   bucketNameRule,
@@ -52,6 +52,8 @@ export interface ResponsiveParameters {
   readonly blur?: number | undefined
   /** The colour behind transparent areas. */
   readonly bg?: string | undefined
+  /** The name of a watermark in the image configuration. One that the bucket requires needs no parameter. */
+  readonly mark?: string | undefined
 }
 
 /** The first four are named as in the AWS SDK, so one object can configure both. */
@@ -72,6 +74,12 @@ export interface ResponsiveOptions {
   readonly periodSeconds?: number | undefined
 }
 
+/** For photos or variants that anybody may get. */
+export interface UnsignedResponsiveOptions extends Pick<ResponsiveOptions, 'widths' | 'parameters'> {
+  /** The encoded URL or absolute path that precedes the key, such as `https://cdn.example.com/photos/` or `/uploads/`. */
+  readonly baseUrl: string
+}
+
 export interface ResponsiveImage {
   /** The largest variant. Like `srcset`, it is not escaped for HTML. */
   readonly src: string
@@ -82,6 +90,9 @@ export interface ResponsiveImage {
   /** A blurred preview of the whole photo as a `data:` URL of up to 6 KB. Undefined without a valid `thumbhash`. */
   readonly placeholder: string | undefined
 }
+
+type Query = (readonly [name: string, value: string])[]
+type UrlOfWidth = (width: string, common: Query) => string
 
 const photoSchema = z.object({
   key: z
@@ -111,6 +122,10 @@ const parametersSchema = z.strictObject({
   q: z.number().min(0).max(100).optional(),
   blur: z.number().min(0).max(2_000).optional(),
   bg: z.string().optional(),
+  mark: z
+    .string()
+    .regex(/^[\w-]{1,32}$/, 'must be the name of a watermark')
+    .optional(),
 } satisfies Record<keyof ResponsiveParameters, unknown>)
 
 const optionsSchema = z.strictObject({
@@ -118,7 +133,7 @@ const optionsSchema = z.strictObject({
     .string()
     .refine(
       (text) => /^https?:\/\/[^/?#@]+\/?$/.test(text) && URL.canParse(text),
-      'must be like https://photos.example.com, without a path',
+      'must be like https://photos.example.com, without a path; for unsigned URLs, use baseUrl instead',
     )
     .transform((text) => new URL(text)),
   credentials: z.object({ accessKeyId: z.string().min(1), secretAccessKey: z.string().min(1) }),
@@ -137,33 +152,45 @@ const optionsSchema = z.strictObject({
     .default(86_400),
 } satisfies Record<keyof ResponsiveOptions, unknown>)
 
-const argumentsSchema = z.object({ photo: photoSchema, options: optionsSchema })
+const signedSchema = z.object({ photo: photoSchema, options: optionsSchema })
+
+const unsignedSchema = z.object({
+  // A proxy such as nginx resolves these even between encoded slashes, which would lead out of the base.
+  photo: photoSchema.refine(({ key }) => !key.split('/').some(isDotSegment), {
+    path: ['key'],
+    message: 'must have no . or .. between slashes',
+  }),
+  options: optionsSchema.pick({ widths: true, parameters: true }).extend({
+    baseUrl: z
+      .string()
+      .refine(
+        (text) =>
+          /^(?:https?:\/\/[^/@]+(?:\/|$)|\/(?!\/))/.test(text) &&
+          !/[\s?#\\]/.test(text) &&
+          URL.canParse(text, 'http://localhost'),
+        'must be like https://cdn.example.com/photos/ or /uploads/, without spaces or a query',
+      ),
+  }),
+})
 
 /**
- * Returns presigned URLs of a photo in several widths, which browsers may cache. No variant is enlarged. Nothing is sent to the server.
- * The URLs open only these variants, and only if the bucket has `backpack bucket variants --signed-only`. Without that setting, the
- * image configuration's `widths` apply. Throws TypeError for invalid arguments.
+ * Returns URLs of a photo in several widths, which browsers may cache. No variant is enlarged. Nothing is sent to the server.
+ * With `baseUrl` the URLs are unsigned, and the allow-list must have the widths. Otherwise they are presigned, and open only these
+ * variants if the bucket has `backpack bucket variants --signed-only`. Without that setting, the image configuration's `widths` apply.
+ * Throws TypeError for invalid arguments.
  */
-export function responsiveImage(photo: ResponsivePhoto, options: ResponsiveOptions): ResponsiveImage {
-  const parsed = argumentsSchema.safeParse({ photo, options })
+export function responsiveImage(
+  photo: ResponsivePhoto,
+  options: ResponsiveOptions | UnsignedResponsiveOptions,
+): ResponsiveImage {
+  const schema = 'baseUrl' in Object(options) ? unsignedSchema : signedSchema
+  const parsed = schema.safeParse({ photo, options })
   if (!parsed.success) throw new TypeError(problemsOf(parsed.error, 'arguments').join('; '))
-  const { endpoint, credentials, region, bucket, widths, parameters, periodSeconds } = parsed.data.options
-  const signer = {
-    accessKey: credentials.accessKeyId,
-    secretKey: new Secret(credentials.secretAccessKey),
-    region,
-    signedAtMs: Date.now() - (Date.now() % (periodSeconds * 1000)),
-    // A page that is rendered at the end of a period must still load its images.
-    validSeconds: 2 * periodSeconds,
-  }
-  const common = Object.entries({
-    ...parameters,
-    // Unlike `crop`, this mode does not enlarge.
-    fit: parameters.ar && 'min',
-    v: photo.etag || undefined,
-    'response-cache-control': `private,max-age=${periodSeconds}${photo.etag ? ',immutable' : ''}`,
-  }).flatMap(([name, value]) => (value === undefined ? [] : [[name, String(value)] as const]))
-  const path = pathOf(bucket, photo.key)
+  const valid = parsed.data.options
+  const { widths, parameters } = valid
+  const urlOf = 'baseUrl' in valid ? unsignedUrls(photo, valid.baseUrl) : signedUrls(photo, valid)
+  // Unlike `crop`, this mode does not enlarge.
+  const common = queryOf({ ...parameters, fit: parameters.ar && 'min' })
   const ratio = parameters.ar === undefined ? photo.width / photo.height : ratioOf(parameters.ar)
   const widthMax = Math.min(photo.width, pixelsOf(photo.height * ratio))
   const entries: string[] = []
@@ -171,7 +198,7 @@ export function responsiveImage(photo: ResponsivePhoto, options: ResponsiveOptio
   let width = 0
   // The first width that the photo cannot fill is requested as it is, so that presets and allow-lists match. The server does not enlarge.
   for (const requested of new Set(widths.toSorted((one, other) => one - other))) {
-    src = presignedUrl({ endpoint, path, parameters: [...common, ['w', String(requested)]] }, signer)
+    src = urlOf(String(requested), common)
     width = Math.min(requested, widthMax)
     entries.push(`${src} ${width}w`)
     if (width === widthMax) break
@@ -180,10 +207,51 @@ export function responsiveImage(photo: ResponsivePhoto, options: ResponsiveOptio
   return { src, srcset: entries.join(', '), width, height: pixelsOf(width / ratio), placeholder }
 }
 
+function signedUrls({ key, etag }: ResponsivePhoto, options: z.output<typeof optionsSchema>): UrlOfWidth {
+  const { endpoint, credentials, region, bucket, periodSeconds } = options
+  const nowMs = Date.now()
+  const signer = {
+    accessKey: credentials.accessKeyId,
+    secretKey: new Secret(credentials.secretAccessKey),
+    region,
+    signedAtMs: nowMs - (nowMs % (periodSeconds * 1000)),
+    // A page that is rendered at the end of a period must still load its images.
+    validSeconds: 2 * periodSeconds,
+  }
+  const caching = queryOf({
+    v: etag || undefined,
+    'response-cache-control': `private,max-age=${periodSeconds}${etag ? ',immutable' : ''}`,
+  })
+  const path = pathOf(bucket, key)
+  return (width, common) =>
+    presignedUrl({ endpoint, path, parameters: [...common, ...caching, ['w', width]] }, signer)
+}
+
+/** `w` comes first and `v` last, so that a proxy can match the query with a simple pattern. */
+function unsignedUrls({ key, etag }: ResponsivePhoto, baseUrl: string): UrlOfWidth {
+  // After the base `/`, a leading slash would turn the key into a host name.
+  const path = key.split('/').map(percentEncode).join('/').replace(/^\//, '%2F')
+  const version = queryOf({ v: etag?.replaceAll('"', '') || undefined })
+  return (width, common) => {
+    const rest = [...common, ...version].map(([name, value]) => `&${name}=${percentEncode(value)}`)
+    return `${baseUrl.replace(/\/$/, '')}/${path}?w=${width}${rest.join('')}`
+  }
+}
+
+function queryOf(values: Record<string, string | number | undefined>): Query {
+  return Object.entries(values).flatMap(([name, value]) =>
+    value === undefined ? [] : [[name, String(value)] as const],
+  )
+}
+
+function isDotSegment(part: string): boolean {
+  return part === '.' || part === '..'
+}
+
 /** A browser would resolve `.` and `..` between slashes, and so request another object. Encoded slashes prevent that. */
 function pathOf(bucket: string, key: string): string {
   const parts = [bucket, ...key.split('/')]
-  return `/${parts.map(percentEncode).join(parts.some((part) => part === '.' || part === '..') ? '%2F' : '/')}`
+  return `/${parts.map(percentEncode).join(parts.some(isDotSegment) ? '%2F' : '/')}`
 }
 
 function ratioOf(text: string): number {

@@ -98,6 +98,7 @@ function viewOf(call: ConsoleCall, bucket: NamedBucket, mayCreateBuckets: boolea
     publicObjects: anonymousAccessOf(bucket).objects,
     publicVariants,
     acceptedImages,
+    requiredMark: bucket.requiredMark,
     origins: [...new Set(cors.flatMap((rule) => rule.origins))],
     etags,
     shards: maySeeHealth(call) ? { used, unused } : undefined,

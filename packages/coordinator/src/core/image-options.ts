@@ -30,6 +30,27 @@ export const imageLimits = {
 
 export type ImageLimits = Readonly<typeof imageLimits>
 
+/** A watermark. docs/guides/watermarks.md explains the fields. */
+export interface MarkOptions {
+  /** A PNG, SVG, WebP or JPEG file of at most 4 MiB. */
+  readonly file: string
+  /** Default: `center`. */
+  readonly position?:
+    | 'center'
+    | 'top'
+    | 'bottom'
+    | 'left'
+    | 'right'
+    | `${'top' | 'bottom'}-${'left' | 'right'}`
+    | undefined
+  /** The mark fits within this fraction of the width and of the height of the picture. Default: 0.3. */
+  readonly size?: number | undefined
+  /** Default: 0.5. */
+  readonly opacity?: number | undefined
+  /** Whether it is repeated over the whole picture. Default: false. */
+  readonly tile?: boolean | undefined
+}
+
 /** docs/guides/images.md explains them. */
 export interface ImageOptions {
   /** Libraries only: a YAML or JSON file with these options. Options that you pass directly take precedence. */
@@ -42,8 +63,12 @@ export interface ImageOptions {
   readonly widths?: readonly number[] | undefined
   /** The values of `q` that clients can request with `widths`. Default: none. */
   readonly qualities?: readonly number[] | undefined
-  /** The proportions, such as `16:9`, that clients can request with `widths`, by `h` or `ar`. Default: none. */
+  /** The proportions, such as `16:9`, that clients can request with `widths`, by `h` or `ar`, besides those of the original. Default: none. */
   readonly aspectRatios?: readonly (string | number)[] | undefined
+  /** The response for a size or quality that `widths` or a bucket does not list: 403, or the next listed one. Default: `refuse`. */
+  readonly unlisted?: 'refuse' | 'round' | undefined
+  /** Named watermarks, each with `file`, and optionally `position`, `size`, `opacity` and `tile`. */
+  readonly marks?: Readonly<Record<string, MarkOptions>> | undefined
   /** Whether an imgix parameter that is not implemented fails with 400. Default: true for `backpack start`, otherwise false. */
   readonly strict?: boolean | undefined
   /** A file with the token for signed URLs, which can request any variant. */

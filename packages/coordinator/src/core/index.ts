@@ -14,6 +14,7 @@ export {
   type ImageLimits,
   imageLimits,
   type ImageOptions,
+  type MarkOptions,
 } from './image-options.js'
 export { type CoordinatorLimits, coordinatorLimits, type FreeSpaceLimits } from './limits.js'
 export { type CoordinatorOptions, type ResolvedOptions, resolveOptions } from './options.js'

@@ -35,12 +35,16 @@ const ratio = z.string().refine((text) => {
   }
 }, 'must be aspect ratios such as 16:9, separated by commas')
 
+const markMessage = 'must be a name under marks in the image configuration, such as logo'
+
 export const variantsSchema = z.object({
   variants: z.array(variantArgument).default([]),
   widths: wholeNumbersUpTo(sideMax),
   qualities: wholeNumbersUpTo(100),
   ratios: listOf(ratio),
   prefix: prefixesArgument,
+  /** False removes the watermark, and undefined keeps it. */
+  mark: z.union([z.string().regex(/^[\w-]{1,32}$/, markMessage), z.literal(false)], markMessage).optional(),
   signedOnly: z.boolean(),
   off: z.boolean(),
 })
@@ -48,22 +52,30 @@ export const variantsSchema = z.object({
 type VariantsArguments = z.output<typeof variantsSchema>
 
 /** Throws CliError. */
-export function variantsSettings(args: VariantsArguments): Pick<BucketSettings, 'publicVariants'> {
-  const { variants, widths, qualities, ratios, prefix, signedOnly, off } = args
+export function variantsSettings(
+  args: VariantsArguments,
+): Pick<BucketSettings, 'publicVariants' | 'requiredMark'> {
+  const { variants, widths, qualities, ratios, prefix, mark, signedOnly, off } = args
   const isListing = variants.length + widths.length > 0
   if ([isListing, signedOnly, off].filter(Boolean).length !== 1)
     throw usageError('variants: list some or give --widths; otherwise use either --signed-only or --off')
   if (widths.length === 0 && qualities.length + ratios.length > 0)
     throw usageError('widths: is required, because qualities and ratios apply only to the listed widths')
   if (!isListing && prefix.length > 0) throw usageError('prefix: applies only to listed variants and widths')
-  return { publicVariants: off ? undefined : { variants, widths, qualities, ratios, prefixes: prefix } }
+  if (!isListing && typeof mark === 'string')
+    throw usageError('mark: applies only to listed variants and widths')
+  return {
+    publicVariants: off ? undefined : { variants, widths, qualities, ratios, prefixes: prefix },
+    // Somebody who only adds a width must not publish the photos without their mark.
+    ...((off || mark !== undefined) && { requiredMark: mark === false ? undefined : mark }),
+  }
 }
 
 /** The snapshot is that from before the edit. Queries the stores. */
 export async function variantsWarnings(
   { servers, buckets }: ClusterSnapshot,
   name: string,
-  { variants, off }: VariantsArguments,
+  { variants, mark, off }: VariantsArguments,
 ): Promise<string[]> {
   const secret = await examineSecret({ servers }, undefined)
   const warnings: string[] = []
@@ -79,6 +91,11 @@ export async function variantsWarnings(
   if (names.length > 0)
     warnings.push(
       `A name has no effect unless the image configuration lists it under sizes: ${names.join(', ')}`,
+    )
+  if (typeof mark === 'string' && mark !== buckets.get(name)?.requiredMark)
+    warnings.push(
+      `Public variants fail with 503 unless the image configuration lists ${mark} under marks`,
+      'Caches and CDNs keep the earlier variants until you purge them',
     )
   return warnings
 }

@@ -90,3 +90,24 @@ test('all invalid arguments are reported together', () => {
     /photo.key: .*photo.width: .*photo.height: .*endpoint: .*bucket: .*widths: .*periodSeconds: /,
   )
 })
+
+test.each(['/uploads/', '/uploads', 'https://cdn.example.com/photos/'])(
+  'below %s, the URLs are unsigned',
+  (baseUrl) => {
+    const url = `${baseUrl.replace(/\/$/, '')}/ann/s%C3%BC%C3%9Fe%20cat%2C%20100%25.jpg`
+    expect(responsiveImage({ ...photo, etag: '"a1"' }, { baseUrl, widths: [400, 1_200] })).toMatchObject({
+      srcset: `${url}?w=400&fm=webp&v=a1 400w, ${url}?w=1200&fm=webp&v=a1 1000w`,
+      height: 750,
+    })
+  },
+)
+
+test('an unsigned URL stays below its base, and is never made by accident', () => {
+  expect(responsiveImage({ ...photo, key: '/example.com/a' }, { baseUrl: '/' }).src).toMatch(/^\/%2Fexample/)
+  expect(() => responsiveImage({ ...photo, key: '../a' }, { baseUrl: '/uploads/' })).toThrow(/photo\.key/)
+  for (const baseUrl of ['', 'uploads', '//example.com', '/a b', '/a?b', 'https://ann:secret@example.com'])
+    expect(() => responsiveImage(photo, { baseUrl }), baseUrl).toThrow(/baseUrl/)
+  expect(() => responsiveImage(photo, { ...options, baseUrl: '/uploads/' })).toThrow(/credentials/)
+  // @ts-expect-error only baseUrl makes unsigned URLs
+  expect(() => responsiveImage(photo, { ...options, credentials: undefined })).toThrow(/credentials/)
+})

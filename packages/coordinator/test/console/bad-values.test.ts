@@ -15,7 +15,7 @@ test('a value of the wrong shape is a client error in every field of every setti
   })
   await until(() => coordinator.snapshot.adminAccess !== 'open', 'the key is known')
   const fields = {
-    'setting?name=variants': 'widths qualities ratios variants prefix',
+    'setting?name=variants': 'widths qualities ratios variants prefix mark',
     'setting?name=accept': 'types maxSize maxPixels',
     'setting?name=allow': 'objects',
     'setting?name=cors': 'origins',

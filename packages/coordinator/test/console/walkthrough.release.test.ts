@@ -281,6 +281,14 @@ test('every form of the settings changes the bucket, and shows the result after 
     await anonymously('/photos/public/cat.jpg'),
   ]).toEqual([200, 403])
 
+  await page.getByLabel('Watermark').fill('logo')
+  await save('Image variants', 'with the watermark logo: widths 400 800')
+  await page.getByLabel('Widths').fill('400, 900')
+  await save('Image variants', 'with the watermark logo: widths 400 900')
+  await page.getByLabel('Widths').fill('400, 800')
+  await page.getByLabel('Watermark').fill('')
+  await save('Image variants', 'requires no watermark')
+
   await page.getByRole('combobox').selectOption('ops')
   await save('Access of keys', 'User "ops" of bucket photos may')
   await page.getByLabel('Only images').check()

@@ -1,17 +1,23 @@
 // Finds the largest preview in the raw file of a camera. The sensor data is not developed. Pure, and never throws.
 import { directoriesOf, holdsSensorData, tagOf, type TiffDirectory, tiffTags } from './tiff-structure.js'
+import { jxlHeaderOf } from './jxl-header.js'
 import { pixelsAsTiff } from './pixels-as-tiff.js'
 
 export interface RawPreview {
-  /** A JPEG or TIFF with the orientation of the photo. */
+  /** A JPEG or TIFF with the orientation of the photo, or a JPEG XL. */
   readonly image: Buffer
+  /** For a JPEG XL: its size without padding, and the orientation that is still to be applied. */
+  readonly jxl?: Size & { readonly orientation: number }
   /** The part of the file that has the camera's tags. */
   readonly exif: Buffer | undefined
 }
 
-interface Candidate {
+interface Size {
   readonly width: number
   readonly height: number
+}
+
+interface Candidate extends Size {
   /** Keeps its own orientation if it is given 0. */
   withOrientation(orientation: number): Buffer
 }
@@ -25,6 +31,7 @@ const jpegStart = Buffer.of(0xff, 0xd8, 0xff)
 const jpegEnd = Buffer.of(0xff, 0xd9)
 const rgb = 2
 const yCbCr = 6
+const jxlCompression = 52_546
 
 /** Undefined if the file has no more than a thumbnail. */
 export function rawPreviewOf(file: Buffer): RawPreview | undefined {
@@ -36,13 +43,30 @@ export function rawPreviewOf(file: Buffer): RawPreview | undefined {
     ...(images[0]?.has(tiffTags.dngVersion) ? images.map((each) => listedJpeg(file, each)) : allJpegs(file)),
     ...images.map((each) => uncompressed(file, each)),
   ].filter((candidate) => candidate !== undefined)
-  const [largest] = candidates.sort((a, b) => b.width * b.height - a.width * a.height)
-  if (largest === undefined) return undefined
   const sensorWidth = Math.max(0, ...images.filter(holdsSensorData).map((each) => tagOf(each, 'width')))
-  const side = Math.max(largest.width, largest.height)
-  if (side <= thumbnailSideMax && !(sensorWidth > 0 && 2 * side >= sensorWidth)) return undefined
-  const orientation = tagOf(directories[0], 'orientation')
-  return { image: largest.withOrientation(orientation <= 8 ? orientation : 0), exif }
+  const stated = tagOf(directories[0], 'orientation')
+  const orientation = stated <= 8 ? stated : 0
+  const largest = largestPreview(candidates, sensorWidth)
+  if (largest !== undefined) return { image: largest.withOrientation(orientation), exif }
+  // The decoder of JPEG XL is slow and optional, so any other preview is preferred.
+  const jxl = largestPreview(
+    images.flatMap((each) => listedJxl(file, each) ?? []),
+    sensorWidth,
+  )
+  return (
+    jxl && {
+      image: jxl.image,
+      exif,
+      jxl: { width: jxl.width, height: jxl.height, orientation: orientation || 1 },
+    }
+  )
+}
+
+/** Undefined if it is only a thumbnail. */
+function largestPreview<Image extends Size>(images: Image[], sensorWidth: number): Image | undefined {
+  const [largest] = images.sort((a, b) => b.width * b.height - a.width * a.height)
+  const side = Math.max(largest?.width ?? 0, largest?.height ?? 0)
+  return side > thumbnailSideMax || (sensorWidth > 0 && 2 * side >= sensorWidth) ? largest : undefined
 }
 
 /** CR3 has its tags in a box near the start. RAF has them only in its preview. */
@@ -64,9 +88,32 @@ function allJpegs(file: Buffer): Candidate[] {
   return found
 }
 
-function listedJpeg(file: Buffer, directory: TiffDirectory): Candidate | undefined {
-  if (![rgb, yCbCr, 1].includes(tagOf(directory, 'photometric')) || tagOf(directory, 'subfileType') % 2 === 0)
+function isPreview(directory: TiffDirectory): boolean {
+  return (
+    [rgb, yCbCr, 1].includes(tagOf(directory, 'photometric')) && tagOf(directory, 'subfileType') % 2 === 1
+  )
+}
+
+/** Only a preview that consists of one strip or tile. */
+function listedJxl(file: Buffer, directory: TiffDirectory): (Size & { readonly image: Buffer }) | undefined {
+  const tag = (name: keyof typeof tiffTags) => tagOf(directory, name)
+  if (!isPreview(directory) || tag('compression') !== jxlCompression) return undefined
+  const image = file
+    .subarray(tag('stripOffsets') || tag('tileOffsets'))
+    .subarray(0, tag('stripByteCounts') || tag('tileByteCounts'))
+  const [width, height] = [tag('width'), tag('height')]
+  try {
+    const coded = jxlHeaderOf(image)
+    // A tile can be padded. The bound keeps the pixel limit, which applies to the stated size, meaningful.
+    const covers = (side: number, stated: number) => side >= stated && side < 2 * stated
+    return covers(coded.width, width) && covers(coded.height, height) ? { width, height, image } : undefined
+  } catch {
     return undefined
+  }
+}
+
+function listedJpeg(file: Buffer, directory: TiffDirectory): Candidate | undefined {
+  if (!isPreview(directory)) return undefined
   const jpegOffset = 513
   const jpeg = jpegAt(file, tagOf(directory, 'stripOffsets') || (directory.get(jpegOffset)?.[0] ?? 0))
   // Otherwise it is the first of several strips.

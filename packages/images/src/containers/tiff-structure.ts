@@ -16,6 +16,8 @@ export const tiffTags = {
   samplesPerPixel: 277,
   stripByteCounts: 279,
   planarConfiguration: 284,
+  tileOffsets: 324,
+  tileByteCounts: 325,
   subDirectories: 330,
   extraSamples: 338,
   iccProfile: 34_675,

@@ -3,6 +3,8 @@
 import type { Raw, Sharp } from 'sharp'
 import { fromPixels } from '../decode/pixels.js'
 import type { Source } from '../decode/source.js'
+import type { Limits } from '../limits.js'
+import { markOverlay } from './mark-overlay.js'
 import { type Box, clamp, type Editing, type Region, type Step } from './plan-geometry.js'
 
 interface Frame {
@@ -15,6 +17,7 @@ export async function editFrames(
   source: Source,
   { region, decoded, steps }: Editing,
   { animated }: { readonly animated: boolean },
+  limits: Limits,
 ): Promise<Sharp> {
   const { width, height } = region ?? source.header
   const scale = Math.max(decoded.width / width, decoded.height / height)
@@ -22,7 +25,7 @@ export async function editFrames(
   if (region !== undefined) image.extract(await decodedRegion(image, source.header, region))
   let frames = splitFrames(await frameOf(image.resize({ ...decoded, fit: 'fill' })), decoded.height)
   for (const step of steps) {
-    const operation = await operationOf(step, frames[0] as Frame)
+    const operation = await operationOf(step, frames[0] as Frame, limits)
     if (operation === undefined) continue
     const edited = []
     for (const frame of frames) edited.push(await frameOf(operation(imageOf(frame))))
@@ -54,7 +57,11 @@ async function decodedRegion(image: Sharp, header: Box, region: Region): Promise
 }
 
 /** The first frame decides for all, so that a crop does not move. Undefined if there is nothing to do. */
-async function operationOf(step: Step, first: Frame): Promise<((image: Sharp) => Sharp) | undefined> {
+async function operationOf(
+  step: Step,
+  first: Frame,
+  limits: Limits,
+): Promise<((image: Sharp) => Sharp) | undefined> {
   const { raw } = first
   if ('box' in step && step.box.width === raw.width && step.box.height === raw.height) return undefined
   switch (step.kind) {
@@ -95,6 +102,11 @@ async function operationOf(step: Step, first: Frame): Promise<((image: Sharp) =>
     }
     case 'blur':
       return (image) => image.blur({ sigma: step.sigma, minAmplitude: 0.02 })
+    case 'mark': {
+      const overlay = await markOverlay(step.mark, { frame: raw, content: step.content }, limits)
+      // Compositing adds an alpha channel.
+      return (image) => (raw.channels < 4 ? image.removeAlpha() : image).composite([overlay])
+    }
   }
 }
 

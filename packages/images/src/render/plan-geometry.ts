@@ -5,6 +5,7 @@ import {
   crops,
   type Edits,
   enlarges,
+  type Mark,
   pads,
   type Rect,
   sideMax,
@@ -52,6 +53,8 @@ export type Step =
   | { readonly kind: 'pad'; readonly box: Box; readonly with: string }
   | { readonly kind: 'background'; readonly colour: string }
   | { readonly kind: 'blur'; readonly sigma: number }
+  /** `content` is the part in the centre of the image that is not padding. */
+  | { readonly kind: 'mark'; readonly mark: Mark; readonly content: Box }
 
 /** The part of the original that `rect` selects, and what a rotation makes of it. */
 interface Frame extends Box {
@@ -92,6 +95,8 @@ export function planGeometry(header: Header, variant: Variant, pixelsMax: number
   if (fit === 'contain') all.push({ kind: 'pad', box, with: padding })
   if (edits.background !== undefined) all.push({ kind: 'background', colour: edits.background })
   if (edits.blur !== undefined) all.push(...blurSteps(box, edits.blur))
+  // It comes last, so that no other step can crop, cover or blur it.
+  if (edits.markName !== undefined) all.push(markStep(variant, content))
   return { ...box, fit, editing: { region, decoded, steps: all, pixels } }
 }
 
@@ -265,6 +270,12 @@ function blurSteps(box: Box, blur: number): Step[] {
     { kind: 'blur', sigma: sigmaMax },
     { kind: 'resize', box },
   ]
+}
+
+function markStep({ mark, edits: { rotation } = {} }: Variant, content: Box): Step {
+  if (mark === undefined) throw new TypeError('The watermark was not looked up')
+  const hasEmptyCorners = rotation?.pivots === true && rotation.degrees % 90 !== 0
+  return { kind: 'mark', mark: hasEmptyCorners ? { ...mark, position: 'center' } : mark, content }
 }
 
 function scaled({ width, height }: Box, scale: number, round = Math.round): Box {

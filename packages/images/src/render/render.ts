@@ -41,7 +41,7 @@ export async function render(job: Job, extendTime: (factor: number) => void): Pr
   const { width, height, editing } = plan
   const image = await (editing === undefined
     ? resize(source, plan, { isPlaceholder: output === 'facts', refusesPreview })
-    : editFrames(source, editing, plan))
+    : editFrames(source, editing, plan, limits))
   if (output === 'facts') {
     const pixels = await image.toColourspace('srgb').ensureAlpha().raw().toBuffer()
     const thumbhash = Buffer.from(rgbaToThumbHash(width, height, pixels)).toString('base64')

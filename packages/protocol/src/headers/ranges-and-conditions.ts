@@ -23,6 +23,8 @@ export interface ReadConditions {
 export interface Validators {
   readonly etag: string
   readonly modifiedAtMs: number
+  /** When this version was written, if it shows an earlier date, as after a rewind. Default: `modifiedAtMs`. */
+  readonly writtenAtMs?: number | undefined
 }
 
 /** 'lenient' accepts an ETag without its quotes, as clients of S3 often send it, and `*` within a list. */
@@ -150,9 +152,10 @@ export function readConditionsOf(
  */
 export function evaluateConditions(
   conditions: ReadConditions,
-  { etag, modifiedAtMs }: Validators,
+  validators: Validators,
   syntax: EtagSyntax = 'strict',
 ): 'failed' | 'unchanged' | 'passed' {
+  const { etag, modifiedAtMs } = validators
   const { 'if-match': expected, 'if-none-match': cached } = conditions
   // Weak tags never match in If-Match (RFC 9110, 13.1.1).
   const isExpected =
@@ -162,9 +165,21 @@ export function evaluateConditions(
   if (!isExpected) return 'failed'
   const isCached =
     cached === undefined
-      ? !isModifiedSince(modifiedAtMs, parseHttpDate(conditions['if-modified-since']) ?? -Infinity)
+      ? isCurrentAt(validators, parseHttpDate(conditions['if-modified-since']))
       : isEtagListed(etag, cached, syntax) || isEtagListed(`W/${etag}`, cached, syntax)
   return isCached ? 'unchanged' : 'passed'
+}
+
+/**
+ * Whether a copy with this date is of the current version. If Monday's photo is overwritten on Tuesday and restored on Wednesday, it
+ * shows Monday again. A copy from Tuesday has a later date, but is outdated.
+ */
+function isCurrentAt(
+  { modifiedAtMs, writtenAtMs = modifiedAtMs }: Validators,
+  dateMs: number | undefined,
+): boolean {
+  if (dateMs === undefined || isModifiedSince(modifiedAtMs, dateMs)) return false
+  return dateMs <= modifiedAtMs || dateMs > writtenAtMs
 }
 
 /** Whether the list of an If-Match or If-None-Match has this ETag, or is `*`. */

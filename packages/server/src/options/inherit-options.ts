@@ -2,11 +2,14 @@
 import { existsSync } from 'node:fs'
 import { networkInterfaces } from 'node:os'
 import { dirname, resolve } from 'node:path'
+import * as z from 'zod'
 import { printLine, showName } from '@backpack/command-line'
 import { replacePrivateFile } from '@backpack/system'
 import { dataFiles } from '../directory/data-directory.js'
 import { fileOptions } from './record-options.js'
 import { optionIn, parseStartOptions, type StartOptions, startCommandOf, valuesIn } from './start-options.js'
+
+const markFilesSchema = z.record(z.string(), z.object({ file: z.string() })).catch({})
 
 /** How to start a server. `takeover --json` and `restore --json` have these fields. */
 export interface StartAdvice {
@@ -57,9 +60,11 @@ function notesOf(record: StartOptions | undefined): string[] {
       'The options of the old server are not recorded. Add those that it had, such as --host, --port, TLS, --public-read, --images-config and --backup-to.',
     ]
   const valueOf = (name: string) => optionIn(record, name)?.value
+  const marks = markFilesSchema.parse(record.images?.['marks'])
   const files = [
     ...fileOptions.map((name) => [`--${name}`, valueOf(name)] as const),
     ['tokenFile in the image configuration', record.images?.['tokenFile']] as const,
+    ...Object.entries(marks).map(([name, { file }]) => [`the watermark ${name}`, file] as const),
   ]
   const notes = files.flatMap(([use, file]) =>
     typeof file === 'string' && !existsSync(file)

@@ -16,7 +16,14 @@ type State = Record<string, { readonly body?: Buffer; readonly isPublic: boolean
 test('no private version is ever read without a key', async () => {
   const random = printedRandom('steps')
   const newPlace = () => join(temporaryDirectory(), 'new')
-  let site = await aclSite(newPlace(), ['--disk', temporaryDirectory(), '--disk', temporaryDirectory(), '--workers', '2'])
+  let site = await aclSite(newPlace(), [
+    '--disk',
+    temporaryDirectory(),
+    '--disk',
+    temporaryDirectory(),
+    '--workers',
+    '2',
+  ])
   let state: State = Object.fromEntries(names.map((name) => [name, { isPublic: false }]))
   let uploads = 0
   const transcript: string[] = []

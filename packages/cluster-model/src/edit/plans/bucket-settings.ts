@@ -46,15 +46,23 @@ const rules: Readonly<Record<keyof PlainSettings, SettingRule>> = {
     gate: { feature: 'bucket-lifecycle', action: 'A lifecycle rule' },
   },
   publicVariants: {
-    describe: (name, { publicVariants }) => {
+    describe: (name, { publicVariants, requiredMark }) => {
       if (publicVariants === undefined)
         return `In bucket ${name}, variants have the access of their originals`
       const listed = describePublicVariants(publicVariants)
+      const marked = requiredMark === undefined ? '' : ` with the watermark ${requiredMark}`
       const variants =
-        listed === undefined ? 'no variant is public' : `anybody may get these variants: ${listed}`
+        listed === undefined ? 'no variant is public' : `anybody may get these variants${marked}: ${listed}`
       return `In bucket ${name}, the originals are private, and ${variants}`
     },
     gate: { feature: 'public-variants', action: 'Separating variants from their originals' },
+  },
+  requiredMark: {
+    describe: (name, { requiredMark }) =>
+      requiredMark === undefined
+        ? `Bucket ${name} requires no watermark`
+        : `In bucket ${name}, only signed requests get a variant without the watermark`,
+    gate: { feature: 'required-mark', action: 'A watermark' },
   },
   acceptedImages: {
     describe: (name, { acceptedImages: accepted }) =>
@@ -85,6 +93,9 @@ export function planSetSettings(model: ClusterModel, request: SettingsRequest): 
     const { gate } = rules[field]
     if (gate !== undefined && data[field] !== undefined) entry = requireFeature(model, entry, gate)
   }
+  // A mark leaves nothing behind that an earlier version would get wrong.
+  if (entry.requiredMark === undefined)
+    entry = { ...entry, requires: entry.requires?.filter((each) => each !== 'required-mark') }
   return {
     writes: writeBuckets(model, [[name, entry]], leavesReserve),
     done: fields.map((field) => rules[field].describe(name, entry)),

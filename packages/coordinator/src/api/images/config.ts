@@ -7,6 +7,7 @@ import { parseDuration, parseSize, nearestName, readSecret, withUnit } from '@ba
 import { availableParallelism } from 'node:os'
 import { dirname, resolve } from 'node:path'
 import * as z from 'zod'
+import { type Marks, markSchema, readMarks } from './marks.js'
 import { expectedRatio, readRatio } from './parameters.js'
 import { parseVariantText } from './parse-variant.js'
 import { type ImageLimits, imageLimits, type ImageOptions } from '../../core/index.js'
@@ -18,6 +19,8 @@ export interface ImageConfig {
   readonly qualities: readonly number[]
   /** Such as `16:9`. */
   readonly ratios: readonly string[]
+  readonly unlisted: 'refuse' | 'round'
+  readonly marks: Marks
   /** Undefined: the listener decides. */
   readonly strict: boolean | undefined
   readonly token: Secret | undefined
@@ -91,6 +94,10 @@ const schema = z.strictObject(
       .array(positiveInteger(qualityMessage).max(100, qualityMessage), 'must be a list such as [75]')
       .optional(),
     aspectRatios: z.array(ratioSchema, 'must be a list such as ["1:1", "16:9"]').optional(),
+    unlisted: z.enum(['refuse', 'round'], 'must be refuse or round').optional(),
+    marks: z
+      .record(nameSchema, markSchema, 'must be a map with entries such as "logo: { file: logo.png }"')
+      .optional(),
     strict: z.boolean('must be true or false').optional(),
     tokenFile: z.string(pathMessage).min(1, pathMessage).optional(),
     unresizable: z.enum(['refuse', 'original'], 'must be refuse or original').optional(),
@@ -118,7 +125,8 @@ export async function readImageConfig({ configFile, ...rest }: ImageOptions): Pr
   const locate = (problem: ConfigProblem) =>
     file !== undefined && isInFile(problem) ? file.locate(problem) : problem
   const { sizes, presets, problems } = parseVariants(options)
-  problems.push(...allowListProblems(options))
+  const { marks, problems: markProblems } = await readMarks(options.marks)
+  problems.push(...allowListProblems(options), ...markProblems)
   const token = await readSecret({ file: options.tokenFile, environment: undefined, noun: 'token' }).catch(
     (error: unknown) => void problems.push({ path: ['tokenFile'], message: messageOf(error) }),
   )
@@ -132,11 +140,25 @@ export async function readImageConfig({ configFile, ...rest }: ImageOptions): Pr
     width > sideMax ? [{ path: ['widths', index], message }] : [],
   )
   const warnings = [...(file?.warnings ?? []), ...tooWide.map(locate).map(showProblem)]
-  const { qualities = [], aspectRatios: ratios = [], strict } = options
-  return { sizes, widths, qualities, ratios, strict, token, unresizable, presets, describe, limits, warnings }
+  const { qualities = [], aspectRatios: ratios = [], unlisted = 'refuse', strict } = options
+  return {
+    sizes,
+    widths,
+    qualities,
+    ratios,
+    unlisted,
+    marks,
+    strict,
+    token,
+    unresizable,
+    presets,
+    describe,
+    limits,
+    warnings,
+  }
 }
 
-/** The settings of a file, in which `tokenFile` is an absolute path. Throws INVALID_OPTIONS. */
+/** The settings of a file, in which all paths are absolute. Throws INVALID_OPTIONS. */
 export async function readImageSettings(file: string): Promise<Record<string, unknown>> {
   return (await readSettings(file)).settings
 }
@@ -153,14 +175,21 @@ async function readSettings(file: string) {
   const invalid = error === undefined ? [] : schemaProblems(error, schema).map(locate)
   if (settings === undefined || problems.length > 0) throw configError([...problems, ...invalid], { file })
   if (settings.tokenFile !== undefined) settings.tokenFile = resolve(dirname(file), settings.tokenFile)
+  const { marks = {} } = settings
+  for (const [name, mark] of Object.entries(marks))
+    marks[name] = { ...mark, file: resolve(dirname(file), mark.file) }
   return { settings, warnings, locate }
 }
 
-function parseVariants({ sizes: named = {}, presets: listed = [] }: Settings) {
+function parseVariants({ sizes: named = {}, presets: listed = [], marks = {} }: Settings) {
   const problems: ConfigProblem[] = []
   const variantOf = (path: readonly PropertyKey[], text: string): Variant[] => {
     try {
-      return [parseVariantText(text)]
+      const variant = parseVariantText(text)
+      const { markName } = variant.edits ?? {}
+      if (markName !== undefined && !Object.hasOwn(marks, markName))
+        problems.push({ path, message: `there is no ${markName} under marks` })
+      return [variant]
     } catch (error) {
       problems.push({ path, message: messageOf(error) })
       return []

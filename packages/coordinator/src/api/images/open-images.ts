@@ -1,9 +1,11 @@
 // Assembles the image processing components. Only coordinators that process images load this file, and only their child processes
 // load sharp.
-import type { Closer } from '@backpack/cluster-model'
+import { bucketOfName, type Closer } from '@backpack/cluster-model'
 import { WorkerPool } from '@backpack/images'
 import { findBuiltFile } from '@backpack/system'
 import { readImageConfig, type ImageConfig } from './config.js'
+import { configError } from '../common/config-text.js'
+import { undecodableMarks, withMark } from './marks.js'
 import { readOriginal } from './read-original.js'
 import { VariantMaker } from './variant-maker.js'
 import { priorityOfUpload } from './upload-priority.js'
@@ -41,6 +43,8 @@ export async function openImages(
   core.served.restrictsVariants = config.widths !== undefined
   const pool = given ?? new WorkerPool(config.limits, findChildProgram)
   closers.push(() => pool.close())
+  const problems = await undecodableMarks(pool, config)
+  if (problems.length > 0) throw configError(problems, { file: options.configFile })
   const images = { config, pool, maker: new VariantMaker(core, pool, config.limits) }
   if (config.describe || config.presets.length > 0) core.variants.watchUploads(watchUploads(core, images))
   return images
@@ -83,14 +87,17 @@ export function watchUploads(core: Core, { config, pool, maker }: ImageContext):
     },
     stored(address, image, client = '') {
       if (presets.length === 0 || (describe && image === undefined)) return
-      core.variants.findOriginal(address).then(
-        (original) => {
-          // Nearly all browsers accept WebP. AVIF is generated on the first request for it.
-          for (const variant of mayBePicture(original.photo) ? presets : [])
+      core.variants
+        .findOriginal(address)
+        .then((original) => {
+          const required = bucketOfName(core.snapshot(), address.name)?.requiredMark
+          for (const preset of mayBePicture(original.photo) ? presets : []) {
+            const variant = withMark(config.marks, preset, required)
+            // Nearly all browsers accept WebP. AVIF is generated on the first request for it.
             maker.makeLater(original, variant.negotiates ? { ...variant, format: 'webp' } : variant, client)
-        },
-        (err: unknown) => core.log.info({ err, name: address.name }, 'variants were not pregenerated'),
-      )
+          }
+        })
+        .catch((err: unknown) => core.log.info({ err, name: address.name }, 'variants were not pregenerated'))
     },
   }
 }

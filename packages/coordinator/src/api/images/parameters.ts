@@ -27,6 +27,8 @@ interface Parameter<Value> {
   readonly aliases?: readonly string[]
   /** Values that imgix has and Backpack does not. */
   readonly unsupported?: readonly string[]
+  /** With any other value, the parameter counts as not implemented. */
+  readonly supported?: RegExp
   /** Whether the value is a list, which can also be given by repeating the parameter. */
   readonly isList?: boolean
 }
@@ -52,6 +54,8 @@ const parameters = {
   bg: { read: readColour },
   fill: { read: oneOf(['solid']), unsupported: ['blur', 'gen', 'generative', 'gradient'] },
   'fill-color': { read: readColour, aliases: ['fillcolor'] },
+  // At imgix it is the URL or the path of a file.
+  mark: { read: (text) => text, supported: /^[\w-]{1,32}$/ },
   fm: {
     read: readFormat,
     aliases: ['format'],
@@ -123,7 +127,8 @@ export function readParameters(query: QueryPairs): ReadParameters {
     const words = isList ? texts.flatMap((text) => text.split(/[, ]+/)).filter(Boolean) : texts.slice(0, 1)
     for (const word of words) if (lacking.includes(word)) unsupported.add(`${name}=${word}`)
     const rest = words.filter((word) => !lacking.includes(word))
-    if (rest.length > 0) values[name] = read(rest.join(','), name)
+    if (parameter.supported?.test(rest.join(',')) === false) unsupported.add(name)
+    else if (rest.length > 0) values[name] = read(rest.join(','), name)
   }
   if (given.some(([name]) => isImageParameter(name))) {
     for (const [name, text] of given) {

@@ -33,7 +33,7 @@ export interface ParsedQuery {
 }
 
 /** Every query with `fm=json` has this one variant, so no client can have a photo measured more than once. */
-const factsVariant: Variant = {
+export const factsVariant: Variant = {
   width: undefined,
   height: undefined,
   fit: 'max',
@@ -78,6 +78,7 @@ export function parseQuery(query: QueryPairs): ParsedQuery {
     padding: fit === 'fill' || fit === 'fillmax' ? visible(values['fill-color']) : undefined,
     background: visible(values.bg),
     blur: Math.round(values.blur ?? 0) || undefined,
+    markName: values.mark,
   }
   const edits = Object.values(all).some((value) => value !== undefined) ? all : undefined
   const quality = q === undefined ? undefined : Math.max(1, Math.round(q))

@@ -10,11 +10,15 @@ const editsHashLength = 24
 /** Equal for variants that produce the same bytes. */
 export function keyOf(variant: Variant): string {
   if (variant.isFacts === true) return `${recipe}-facts.json`
-  const { width = 0, height = 0, fit, quality = 0, format, negotiates, edits } = variant
+  const { width = 0, height = 0, fit, quality = 0, format, negotiates, edits, mark } = variant
   // An animation stays animated unless the format is requested explicitly, and AVIF output cannot be animated.
   const isProgressive = format === 'jpeg' && variant.isProgressive === true
   const ending = format === 'avif' && negotiates ? 'best' : isProgressive ? 'pjpg' : (format ?? 'plain')
-  const hash = edits && createHash('sha256').update(JSON.stringify(edits)).digest('hex')
+  const hash =
+    edits &&
+    createHash('sha256')
+      .update(JSON.stringify(edits) + (mark?.digest ?? ''))
+      .digest('hex')
   const suffix = hash === undefined ? '' : `-${hash.slice(0, editsHashLength)}`
   return `${recipe}-${width}x${height}-${fit}-${quality}${suffix}.${ending}`
 }

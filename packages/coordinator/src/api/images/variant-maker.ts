@@ -1,8 +1,10 @@
 // Provides a variant of a photo. It is read from a node of the photo's shard, or else generated once for all concurrent requests and
 // stored on those nodes.
-import type { Picture, Priority, Variant, Waiter, WorkerPool } from '@backpack/images'
+import type { ImageFacts, Picture, Priority, Variant, Waiter, WorkerPool } from '@backpack/images'
 import { ClusterError, codeOf, detailOf } from '@backpack/protocol'
 import type { StoredVariant } from '@backpack/store-client'
+import { LRUCache } from 'lru-cache'
+import { factsVariant } from './parse-variant.js'
 import { readOriginal } from './read-original.js'
 import { keyOf } from './variant-key.js'
 import type { ImageLimits, Core, Original } from '../../core/index.js'
@@ -15,6 +17,7 @@ const retryDelaysMs: Readonly<Record<string, number>> = {
 }
 const backgroundRetryDelayMs = 600_000
 const failuresMax = 10_000
+const ratiosMax = 10_000
 
 export interface VariantPicture extends Picture {
   /** Whether it had to be generated. */
@@ -56,6 +59,7 @@ export class VariantMaker {
   readonly #limits: ImageLimits
   readonly #inFlight = new Map<string, { priority: Priority; picture: Promise<VariantPicture | undefined> }>()
   readonly #failures = new Map<string, Failure>()
+  readonly #ratios = new LRUCache<string, number>({ max: ratiosMax })
 
   constructor(core: Core, pool: Pick<WorkerPool, 'run' | 'schedule'>, limits: ImageLimits) {
     this.#core = core
@@ -109,6 +113,21 @@ export class VariantMaker {
       if (codeOf(error) !== 'SIZE_REFUSED' || demand.isAnonymous?.() === true) throw error
       return this.get(original, variant, demand)
     })
+  }
+
+  /** The width of the upright original divided by its height. Undefined if it has gone or cannot be resized. Otherwise like get(). */
+  async ratioOf(original: Original, demand: Demand): Promise<number | undefined> {
+    const id = idOf(original, factsVariant)
+    const known = this.#ratios.get(id)
+    if (known !== undefined) return known
+    const facts = await this.get(original, factsVariant, demand).catch((error: unknown) => {
+      if (codeOf(error) === 'IMAGE_UNSUPPORTED' || codeOf(error) === 'IMAGE_TOO_LARGE') return undefined
+      throw error
+    })
+    if (facts === undefined) return undefined
+    const { width, height } = JSON.parse(facts.data.toString()) as ImageFacts
+    this.#ratios.set(id, width / height)
+    return width / height
   }
 
   /** Generates the variant in the background. Returns false if a recent attempt was unsuccessful. */

@@ -30,7 +30,9 @@ function outcomeOf(config: ImageConfig, url = ''): string {
   try {
     const target = parseTarget(pathname + search)
     const variant = parseRequest(config, target, parseQuery(searchParams))
-    return allowedVariant(config, pathname + search, variant) === undefined ? 'original' : 'variant'
+    if (variant === undefined) return 'original'
+    allowedVariant(config, pathname + search, variant).forRatio?.(4 / 3)
+    return 'variant'
   } catch (error) {
     return codeOf(error) ?? String(error)
   }
@@ -122,6 +124,8 @@ test('a parameter alone requests a variant, and a malformed one is rejected', as
 test.each([
   ['px=10&sat=-100&txt-size=3&page=2', 'px, sat, txt-size, page', 'SIZE_INVALID'],
   ['fill=blur&fm=blurhash&auto=format,enhance', 'fill=blur, fm=blurhash, auto=enhance', 'SIZE_INVALID'],
+  ['mark=logo.png&mark-w=9', 'mark, mark-w', 'SIZE_INVALID'],
+  ['mark=https://example.com/logo', 'mark', 'SIZE_INVALID'],
   ['H=400', 'H', 'SIZE_INVALID'],
   ['ar=1:1&crop=top', 'ar, crop', 'variant'],
   ['sat=0&t=1&cs=srgb&fbclid=x&txt-%0d%0ax=1', undefined, 'variant'],
@@ -154,11 +158,11 @@ test('the allow-list of the guide admits what next/image and unpic request, and 
   expect(outcomeOf(config, '/a?w=750&ar=16:9&fit=crop')).toBe('variant')
   expect(outcomeOf(config, '/a?size=thumb&auto=compress')).toBe('variant')
   expect(outcomeOf(config, '/a?size=thumb&blur=5')).toBe('SIZE_INVALID')
-  const refused = 'q=74 h=310 ar=5:1 blur=1 rect=0,0,9,9 rot=1 flip=h bg=red max-h=9 h=0.5 h=400&crop=top'
+  const refused = 'mark=logo blur=1 rect=0,0,9,9 rot=1 flip=h bg=red max-h=9 h=0.5 h=400&crop=top'
   for (const query of refused.split(' '))
     expect(outcomeOf(config, `/a?w=400&fit=crop&${query}`), query).toBe('SIZE_REFUSED')
-  for (const query of ['auto=compress', 'px=1', 'w=0.5'])
-    expect(outcomeOf(config, `/a?${query}`), query).toBe('SIZE_REFUSED')
+  for (const query of ['auto=compress', 'px=1', 'w=0.5', 'w=400&q=74', 'w=400&h=310&fit=crop'])
+    expect(outcomeOf({ ...config, unlisted: 'refuse' }, `/a?${query}`), query).toBe('SIZE_REFUSED')
 })
 
 test('an allow-list or a named variant that cannot work is an error', async () => {

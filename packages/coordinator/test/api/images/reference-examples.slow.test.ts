@@ -35,7 +35,13 @@ test('every parameter has a row, with an example that uses it', () => {
 })
 
 test('the examples have the stated results, and a stated default is the same as no value', async () => {
-  const { photos, get } = await smallImages({ sizes: { thumb: 'w=200&h=200&fit=crop' }, strict: true })
+  const logo = { file: join(temporaryDirectory(), 'logo.jpg') }
+  writeFileSync(logo.file, cat)
+  const { photos, get } = await smallImages({
+    marks: { logo },
+    sizes: { thumb: 'w=200&h=200&fit=crop' },
+    strict: true,
+  })
   await photos.put('cat.jpg', cat)
   for (const { name, url, defaultValue, result } of rows.filter(({ url }) => !isSigned(url))) {
     const response = await get(url)

@@ -125,17 +125,20 @@ function describeNamed(bucket: NamedBucket) {
 }
 
 function renderNamed(buckets: readonly NamedBucket[]): string[] {
-  const rows = buckets.flatMap(({ name, shards, access, cors, publicAccess, publicVariants, objectAcls }) => {
-    const origins = cors.flatMap((rule) => rule.origins).join(' ') || 'none'
-    const grants = publicAccess === undefined ? [] : describePublicAccess(publicAccess)
-    if (objectAcls !== undefined) grants.push('read the objects with the ACL public-read')
-    if (publicVariants !== undefined)
-      grants.push(`get only variants: ${describePublicVariants(publicVariants) ?? 'by signed link'}`)
-    return [
-      ...rowsOf([name, shards.map(({ id }) => id).join(','), origins], access),
-      ...grants.map((grant) => ['', '', '', '*', grant, '']),
-    ]
-  })
+  const rows = buckets.flatMap(
+    ({ name, shards, access, cors, publicAccess, publicVariants, requiredMark, objectAcls }) => {
+      const origins = cors.flatMap((rule) => rule.origins).join(' ') || 'none'
+      const grants = publicAccess === undefined ? [] : describePublicAccess(publicAccess)
+      if (objectAcls !== undefined) grants.push('read the objects with the ACL public-read')
+      if (publicVariants !== undefined)
+        grants.push(`get only variants: ${describePublicVariants(publicVariants) ?? 'by signed link'}`)
+      if (requiredMark !== undefined) grants.push(`public variants have the watermark ${requiredMark}`)
+      return [
+        ...rowsOf([name, shards.map(({ id }) => id).join(','), origins], access),
+        ...grants.map((grant) => ['', '', '', '*', grant, '']),
+      ]
+    },
+  )
   return rows.length === 0
     ? []
     : [...formatTable(['bucket', 'shards', 'origins', 'user', 'may', 'token'], rows), '']

@@ -169,6 +169,11 @@ const variantsCommand: SharedCommand = {
       type: 'string',
       describe: 'Publish only variants of the keys that begin with this prefix; can be repeated',
     },
+    mark: {
+      type: 'string',
+      describe:
+        'Draw this watermark, a name from `marks` in the image configuration, on every public variant. It stays until --no-mark or --off',
+    },
     'signed-only': {
       type: 'boolean',
       default: false,
@@ -180,6 +185,7 @@ const variantsCommand: SharedCommand = {
   },
   examples: [
     ['$0 bucket variants photos --widths 400,800 --qualities 75', 'Publish two widths'],
+    ['$0 bucket variants photos --widths 400,800 --mark logo', 'Publish them only with a watermark'],
     [
       "$0 bucket variants photos 'w=200&h=200&fit=crop' 'fm=jpg&q=90'",
       'Publish a thumbnail, and a full-size download without metadata',

@@ -15,7 +15,9 @@ import { addCorsHeaders, preflightResponse } from '../../auth/cors.js'
 import type { ResponseHeaders, ApiResponse, ApiRequest } from '../../common/messages.js'
 import { ApiError, apiStatuses } from '../../common/api-error.js'
 import { parseTarget, pathOf, subdomainOf, type Target } from '../../common/target.js'
+import { withMark } from '../marks.js'
 import type { ImageContext } from '../open-images.js'
+import type { Permitted } from './allow-list.js'
 import { keyOf } from '../variant-key.js'
 import type { Demand, VariantMaker, VariantPicture } from '../variant-maker.js'
 import { checkReader, type ImageRequest, readerOf, shardAddressOf } from './check-reader.js'
@@ -89,9 +91,15 @@ async function read(
   { request, target }: { request: ImageRequest; target: Target },
 ): Promise<ApiResponse> {
   const claimed = checkReader(core, images.config, request, target)
+  const markOfBucket = () => core.snapshot().buckets.get(target.bucket)?.requiredMark
+  const bucketMark = markOfBucket()
   const authorize = checkedAgain(core, () => {
     const present = checkReader(core, images.config, request, target)
-    if (present.right !== claimed.right || present.isPublicOnly !== claimed.isPublicOnly)
+    if (
+      present.right !== claimed.right ||
+      present.isPublicOnly !== claimed.isPublicOnly ||
+      markOfBucket() !== bucketMark
+    )
       throw new ClusterError(
         'COORDINATOR_BUSY',
         'The access to the photo has changed during the read: try again',
@@ -100,11 +108,14 @@ async function read(
   const reading = claimed.confirm === undefined ? claimed : await claimed.confirm()
   const parsed = parseRepeatedQuery(target)
   const requested = parseRequest(images.config, target, parsed)
-  const variant = permittedVariant(images.config, reading, { sent: request.target, variant: requested })
-  const choice = variant && negotiate(variant, request.headers.get('accept'))
+  const permitted = permittedVariant(images.config, reading, { sent: request.target, variant: requested })
+  const requiredMark = reading.right === 'public variants' ? bucketMark : undefined
+  const choiceOf = (variant: Variant) =>
+    negotiate(withMark(images.config.marks, variant, requiredMark), request.headers.get('accept'))
+  const choice = permitted && choiceOf(permitted.variant)
   const firstKey = choice && keyOf(choice.best ?? choice.usual)
   const asked = requestedHeaders(target, {
-    isVariant: variant !== undefined,
+    isVariant: choice !== undefined,
     // As in S3, any signature will do for a bucket that has no keys.
     isSigned: () =>
       reading.right === 'signed variant' ||
@@ -119,14 +130,23 @@ async function read(
       reading,
       version: target.query.get('v'),
       requested: asked?.headers,
+      downloadName: asked?.downloadName,
+      isMarked: choice?.usual.mark !== undefined,
     }
     const isStillThere = async () =>
       (await core.variants.findOriginal(reading)).photo.etag === original.photo.etag
     const stored = images.maker.prefetched(original)
-    const response =
-      choice !== undefined && stored !== undefined && !isTooLongForWebp(choice.usual, stored)
-        ? variantResponse(responseContext, stored, { negotiates: choice.usual.negotiates, isInterim: false })
-        : await serve(images, responseContext, choice && { choice, isStillThere })
+    const other = permitted?.forRatio && (await otherVariant(images.maker, permitted, responseContext))
+    let response: ApiResponse | undefined
+    if (other !== undefined) {
+      const withoutPrefetched = { ...responseContext, original: { ...original, prefetched: undefined } }
+      response = await serve(images, withoutPrefetched, { choice: choiceOf(other), isStillThere })
+    } else if (choice !== undefined && stored !== undefined && !isTooLongForWebp(choice.usual, stored))
+      response = variantResponse(responseContext, stored, {
+        negotiates: choice.usual.negotiates,
+        isInterim: false,
+      })
+    else response = await serve(images, responseContext, choice && { choice, isStillThere })
     if (response === undefined) continue
     Object.assign(response.headers, ignoredHeader(target, parsed, asked?.ignored))
     return ifAuthorized(response, authorize)
@@ -135,6 +155,17 @@ async function read(
     'COORDINATOR_BUSY',
     'The photo was overwritten repeatedly during the read: try again',
   )
+}
+
+/** The variant that suits the proportions of the original. Undefined if that is the one that was looked up. Throws SIZE_REFUSED. */
+async function otherVariant(
+  maker: VariantMaker,
+  { variant, forRatio }: Permitted,
+  { original, request }: ResponseContext,
+): Promise<Variant | undefined> {
+  const ratio = await maker.ratioOf(original, { client: request.client, isGone: request.hasEnded })
+  const suitable = ratio === undefined ? undefined : forRatio?.(ratio)
+  return suitable === variant ? undefined : suitable
 }
 
 interface FormatChoice {
@@ -187,9 +218,7 @@ async function serve(
     const svgHeaders = svgFallbackHeaders(error, wanted.choice.requested, request.headers.get('accept'))
     const mayFallBack = svgHeaders !== undefined || images.config.unresizable === 'original'
     if (codeOf(error) !== 'IMAGE_UNSUPPORTED' || !mayFallBack) throw error
-    // Anybody may add `dl`, so it names only variants.
-    const { 'content-disposition': _, ...requested } = given.requested ?? {}
-    return originalResponse({ ...responseContext, requested }, svgHeaders)
+    return originalResponse(responseContext, svgHeaders)
   }
 }
 

@@ -20,6 +20,7 @@ import { addCacheHeaders } from '@backpack/store-client'
 import type { ResponseHeaders, ApiResponse, ApiRequest } from '../../common/messages.js'
 import { type VariantPicture, mayHaveExif } from '../variant-maker.js'
 import type { ObjectReading, Reading } from './check-reader.js'
+import { attachmentNamed } from './requested-headers.js'
 import { type Photo, type Original, s3EtagOf, s3ModifiedAtMs } from '../../../core/index.js'
 
 /** How long an image may be cached while its AVIF variant is being generated. */
@@ -33,6 +34,10 @@ export interface ResponseContext<Right extends Reading = Reading> {
   readonly version: string | undefined
   /** The headers that the query asks for. */
   readonly requested: ResponseHeaders | undefined
+  /** The `dl` of the query. Anybody may add it, so it names only variants. */
+  readonly downloadName: string | undefined
+  /** Whether the variant has a watermark. */
+  readonly isMarked: boolean
 }
 
 export function variantResponse(
@@ -44,6 +49,9 @@ export function variantResponse(
   const { photo } = responseContext.original
   const etag = `"${photo.version}-${formatChecksum(checksum)}"`
   const headers = Object.assign(commonHeaders(responseContext, etag), responseContext.requested)
+  const { downloadName, isMarked } = responseContext
+  if (downloadName !== undefined)
+    headers['content-disposition'] ??= attachmentNamed(downloadName, contentType)
   if (negotiates) headers['Vary'] = 'Accept'
   if (isInterim) {
     const nowMs = Date.now()
@@ -54,10 +62,11 @@ export function variantResponse(
     )
   }
   let conditions = readConditionsOf(responseContext.request.headers)
-  // The date is that of the original, so it would also validate a cached variant that has the original's EXIF thumbnail.
-  if (conditions['if-modified-since'] !== undefined && mayHaveExif(picture))
+  // The date is that of the original, so it would also validate a cached variant that has the original's EXIF thumbnail, or
+  // another watermark.
+  if (conditions['if-modified-since'] !== undefined && (isMarked || mayHaveExif(picture)))
     conditions = { ...conditions, 'if-modified-since': undefined }
-  if (isUnchanged(conditions, { etag, modifiedAtMs: s3ModifiedAtMs(photo) })) return { status: 304, headers }
+  if (isUnchanged(conditions, validatorsOf(photo, etag))) return { status: 304, headers }
   headers['content-type'] = contentType
   headers['x-backpack-size'] = isNew ? 'made' : 'kept'
   return { status: 200, headers, body: data }
@@ -70,7 +79,7 @@ export async function originalResponse(
 ): Promise<ApiResponse | undefined> {
   const { request, original } = responseContext
   const { photo } = original
-  const validators = { etag: s3EtagOf(photo), modifiedAtMs: s3ModifiedAtMs(photo) }
+  const validators = validatorsOf(photo, s3EtagOf(photo))
   const common = Object.assign(commonHeaders(responseContext, validators.etag), responseContext.requested)
   if (isUnchanged(readConditionsOf(request.headers), validators)) return { status: 304, headers: common }
   const headers: ResponseHeaders = {
@@ -92,6 +101,10 @@ export async function originalResponse(
     return body && { status: 200, headers, body, sizeBytes: photo.sizeBytes }
   headers['content-range'] = formatContentRange(range, photo.sizeBytes)
   return { status: 206, headers, body, sizeBytes: range.end - range.start + 1 }
+}
+
+function validatorsOf(photo: Photo, etag: string): Validators {
+  return { etag, modifiedAtMs: s3ModifiedAtMs(photo), writtenAtMs: photo.modifiedAtMs }
 }
 
 /** Throws PRECONDITION_FAILED. */

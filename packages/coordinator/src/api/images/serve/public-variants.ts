@@ -6,20 +6,24 @@ import type { ImageConfig } from '../config.js'
 import { parseVariantText } from '../parse-variant.js'
 import { keyOf } from '../variant-key.js'
 import type { Reading } from './check-reader.js'
-import { allowedVariant, isListed } from './requested-variant.js'
+import { isListed, listedSubstitute, type Permitted } from './allow-list.js'
+import { allowedVariant } from './requested-variant.js'
 
 /** Undefined for the original, which takes an ObjectReading. Throws ACCESS_DENIED and SIZE_REFUSED. */
 export function permittedVariant(
   config: ImageConfig,
   { right, publicVariants }: Reading,
   { sent, variant }: { readonly sent: string; readonly variant: Variant | undefined },
-): Variant | undefined {
-  if (variant && publicVariants && isPublicVariant(config, publicVariants, variant)) return variant
-  if (right === 'object') return allowedVariant(config, sent, variant)
-  if (variant === undefined)
+): Permitted | undefined {
+  if (variant === undefined) {
+    if (right === 'object') return undefined
     throw new ClusterError('ACCESS_DENIED', 'The original is private: request a variant')
-  if (right === 'signed variant') return variant
-  throw variantNotPublic(publicVariants ?? noPublicVariants)
+  }
+  if (right === 'signed variant' || (publicVariants && isPublicVariant(config, publicVariants, variant)))
+    return { variant }
+  if (right === 'object') return allowedVariant(config, sent, variant)
+  const list = publicVariants ?? noPublicVariants
+  return listedSubstitute(list, variant, { unlisted: config.unlisted, refuse: () => refuseNotPublic(list) })
 }
 
 /** Whether the owner has not chosen this variant, by a list or a name, and no signature covers the request. */
@@ -42,13 +46,13 @@ function isPublicVariant({ sizes }: ImageConfig, allowed: PublicVariants, varian
   )
 }
 
-function variantNotPublic({ variants, widths, qualities, ratios }: PublicVariants): ClusterError {
+function refuseNotPublic({ variants, widths, qualities, ratios }: PublicVariants): never {
   const lists = Object.entries({ w: widths, q: qualities, ar: ratios }).flatMap(([name, values]) =>
     values.length === 0 ? [] : `${name}=${values.join('|')}`,
   )
   const named = variants.map((text) => (text.includes('=') ? text : `size=${text}`))
   const allowed = [...named, ...(widths.length === 0 ? [] : [lists.join(' with ')])].join(', ')
-  return new ClusterError('SIZE_REFUSED', `Without a valid signature, you can request only ${allowed}`)
+  throw new ClusterError('SIZE_REFUSED', `Without a valid signature, you can request only ${allowed}`)
 }
 
 /** The message of a decoder can quote the original, so a reader who may not see that gets none. */

@@ -5,18 +5,10 @@ import { LRUCache } from 'lru-cache'
 import { createHash, timingSafeEqual } from 'node:crypto'
 import type { Target } from '../../common/target.js'
 import type { ImageConfig } from '../config.js'
-import { affectsVariant, isHarmless, readParameters, readRatio } from '../parameters.js'
+import { affectsVariant, isHarmless, readParameters } from '../parameters.js'
 import { type ParsedQuery, parseQuery } from '../parse-variant.js'
+import { isListed, listedSubstitute, type Permitted } from './allow-list.js'
 
-export interface AllowList {
-  readonly widths: readonly number[]
-  readonly qualities: readonly number[]
-  /** Such as `16:9`. */
-  readonly ratios: readonly string[]
-}
-
-/** Libraries round a height, and then derive the heights for other widths from the rounded one. */
-const heightErrorMax = 1.5
 const ignoredNamesMax = 20
 /** A site requests all its photos with a few combinations of parameters. */
 const parsedQueries = new LRUCache<string, ParsedQuery>({ max: 1_000 })
@@ -34,15 +26,16 @@ export function parseRepeatedQuery({ parameters }: Target): ParsedQuery {
   return parsed
 }
 
-/** Returns `variant`, which is undefined for the original. `target` is as it was sent. Throws SIZE_REFUSED. */
-export function allowedVariant(
-  config: ImageConfig,
-  target: string,
-  variant: Variant | undefined,
-): Variant | undefined {
-  const { sizes, widths, qualities, ratios } = config
-  if (variant === undefined || widths === undefined || [...sizes.values()].includes(variant)) return variant
-  if (isListed({ widths, qualities, ratios }, variant) || isSigned(config, target)) return variant
+/** `target` is as it was sent. Throws SIZE_REFUSED. */
+export function allowedVariant(config: ImageConfig, target: string, variant: Variant): Permitted {
+  const { sizes, widths, qualities, ratios, unlisted } = config
+  if (widths === undefined || [...sizes.values()].includes(variant)) return { variant }
+  const list = { widths, qualities, ratios }
+  if (isListed(list, variant) || isSigned(config, target)) return { variant }
+  return listedSubstitute(list, variant, { unlisted, refuse: () => refuseUnlisted(config, variant) })
+}
+
+function refuseUnlisted({ sizes, widths = [], qualities, ratios }: ImageConfig, variant: Variant): never {
   if (variant.isFacts === true)
     throw new ClusterError(
       'SIZE_REFUSED',
@@ -51,7 +44,7 @@ export function allowedVariant(
   throw new ClusterError(
     'SIZE_REFUSED',
     `Without a valid signature, you can request only named sizes (${listOf([...sizes.keys()])}), and widths (${listOf(widths)}) ` +
-      `with qualities (${listOf(qualities)}) and aspect ratios (${listOf(ratios)})`,
+      `with qualities (${listOf(qualities)}) and aspect ratios (${listOf([...ratios, 'that of the original'])})`,
   )
 }
 
@@ -73,18 +66,6 @@ export function parseRequest(
   throw new ClusterError(
     'SIZE_INVALID',
     `size cannot be combined with other parameters, and must be one of: ${listOf([...sizes.keys()])}`,
-  )
-}
-
-/** Admits no edits: each would multiply the number of variants that an anonymous client can generate. */
-export function isListed({ widths, qualities, ratios }: AllowList, variant: Variant): boolean {
-  const { width = 0, height, quality, edits } = variant
-  return (
-    edits === undefined &&
-    widths.includes(width) &&
-    (quality === undefined || qualities.includes(quality)) &&
-    (height === undefined ||
-      ratios.some((ratio) => Math.abs(height - width / readRatio(ratio, 'ratio')) < heightErrorMax))
   )
 }
 

@@ -31,7 +31,9 @@ export function hasReadConditions(headers: RequestHeaders): boolean {
 
 /** Whether the client has this photo already. For a copy, the condition headers begin with `prefix`. Throws PreconditionFailed. */
 export function isUnchanged(photo: ListedPhoto, headers: RequestHeaders, prefix = ''): boolean {
-  const validators = { etag: s3EtagOf(photo), modifiedAtMs: s3ModifiedAtMs(photo) }
+  // The condition of a copy asks about the date itself, and validates no cache.
+  const writtenAtMs = prefix === '' ? photo.modifiedAtMs : undefined
+  const validators = { etag: s3EtagOf(photo), modifiedAtMs: s3ModifiedAtMs(photo), writtenAtMs }
   const outcome = evaluateConditions(readConditionsOf(headers, prefix), validators, 'lenient')
   if (outcome === 'failed') throw conditionFailed()
   return outcome === 'unchanged'

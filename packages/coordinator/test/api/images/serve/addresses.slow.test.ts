@@ -165,3 +165,17 @@ test('an original has its MD5 ETag, and is immutable at the address of its versi
   expect([headers.etag, headers['cache-control']]).toEqual([etag, 'max-age=31536000, immutable'])
   expect((await get('/photos/md5.txt', { 'If-None-Match': etag })).status).toBe(304)
 })
+
+test('a listed width in the proportions of the original is one variant, until the photo changes', async () => {
+  const { photos, get, made } = await smallImages({ widths: [40] })
+  await photos.put('a', await jpegOf(100, 150))
+  for (const query of ['w=40&h=60&fit=min', 'w=40&h=61&fit=min', 'w=40'])
+    expect(await shown(get(`/photos/a?${query}`)), query).toBe('jpeg 40x60')
+  expect(await shown(get('/photos/a?w=40&h=20&fit=min'))).toBe('403 SIZE_REFUSED')
+  // The other one is the measurement.
+  expect(await made()).toBe(2)
+  await photos.put('a', await jpegOf(100, 50))
+  expect(await shown(get('/photos/a?w=40&h=20&fit=min'))).toBe('jpeg 40x20')
+  const { headers } = await get('/photos/a?w=40&dl=cat.jpg', takesWebp)
+  expect(headers['content-disposition']).toBe('attachment; filename="cat.webp"')
+})
