@@ -84,8 +84,9 @@ test('no private version is ever read without a key', async () => {
 
   for (let round = 0; round < rounds; round++) {
     await changeSome()
-    const [then, time, backup] = [state, new Date().toISOString(), newPlace()]
+    const [then, backup] = [state, newPlace()]
     expect(await runHosted('backpack', ['backup', site.directory, backup])).toMatchObject({ code: 0 })
+    const time = new Date().toISOString()
     for (const from of [[], ['--from-backup', backup], []]) {
       await changeSome()
       await site.run('rewind', 'photos', '--to', time, '--yes', ...from)
