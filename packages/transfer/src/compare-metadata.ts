@@ -70,13 +70,16 @@ export function compareMetadata(
   const wouldExtendExpiry =
     present.expiresAtMs !== undefined && wanted.expiry !== undefined && 'afterMs' in wanted.expiry
   const keepsExpiry = wouldExtendExpiry || (wanted.expiry === undefined && !isExpiryRemoved)
+  const aclNote =
+    checks.ACL &&
+    `its ACL has changed, so it is ${wanted.attributes?.isPublic === true ? 'public' : 'private'} now`
   const given = Object.entries(wanted.attributes ?? {}).filter(([, value]) => value !== undefined)
   const metadata = {
     contentType: (isVague ? present.contentType : undefined) ?? wanted.contentType,
     headers: { ...retained, ...wanted.headers },
     expiry: keepsExpiry ? expiryOf(present) : wanted.expiry,
     attributes: wanted.attributes && { ...present.attributes, ...Object.fromEntries(given) },
-    note: wanted.note,
+    note: [wanted.note, aclNote].filter(Boolean).join('; ') || undefined,
   }
   return { differs: differs.join(', '), metadata }
 }

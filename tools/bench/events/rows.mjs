@@ -88,6 +88,15 @@ export const rows = {
     ]
   },
 
+  async acls(context, scope) {
+    const ours = await servers.startBackpack(join(context.work, 'acls'), scope)
+    const plain = await servers.startBackpack(join(context.work, 'plain'), scope)
+    await ours.administer('bucket', 'object-acls', bucket)
+    await plain.administer('bucket', 'allow', bucket, '*')
+    const gets = await measureGets(context, { ours, plain }, true)
+    return linesOf('acls', 'GET of a public object', [gets.ours, gets.plain], 'a public bucket')
+  },
+
   async origin(context, scope) {
     const { work, earlier } = context
     const subjects = {
@@ -143,15 +152,16 @@ function measureUploads(context, subjects, receiver) {
 }
 
 /** @template {Record<string, Subject>} Subjects @param {Context} context @param {Subjects} subjects */
-async function measureGets(context, subjects) {
+async function measureGets(context, subjects, isAnonymous = false) {
+  const acl = isAnonymous && { query: { 'x-amz-acl': 'public-read' } }
   const { work, runs, seconds } = context
   const objects = { folder: 'get', bytes: blobBytes, count: storedPhotos }
   for (const subject of Object.values(subjects)) {
-    const load = loadFor(work, subject, objects, { mode: 'put', connections, seconds: 60 })
+    const load = loadFor(work, subject, objects, { mode: 'put', connections, seconds: 60, ...acl })
     await measureLoad(context, subject, { ...load, settle: noWait })
   }
   return interleave(subjects, { runs, warmUp: true }, (subject, seed) => {
-    const load = loadFor(work, subject, objects, { mode: 'get', connections, seconds, seed })
+    const load = loadFor(work, subject, objects, { mode: 'get', connections, seconds, seed, isAnonymous })
     return measureLoad(context, subject, { ...load, settle: noWait })
   })
 }

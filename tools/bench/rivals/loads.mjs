@@ -14,7 +14,7 @@ const drainSeconds = 20
 /**
  * Objects of one size, with the numbers first … first + count − 1.
  * @typedef {{ folder: string, bytes: number, first?: number, count: number }} Objects
- * @typedef {{ mode: 'put' | 'get' | 'download' | 'list', connections: number, seconds: number, requestsMax?: number, seed?: number }} Plan
+ * @typedef {{ mode: 'put' | 'get' | 'download' | 'list', connections: number, seconds: number, requestsMax?: number, seed?: number, query?: Record<string, string>, isAnonymous?: boolean }} Plan
  */
 
 /**
@@ -27,8 +27,11 @@ export function loadOf(work, { port, role, group }, { folder, bytes, first = 0, 
   const names = range(count, first).map((number) => `${folder}/${hash('md5', `${number}`).slice(0, 16)}.jpg`)
   const method = mode === 'put' ? 'PUT' : 'GET'
   /** @param {string} name */
-  const objectTarget = (name) =>
-    role === 'bare' ? `/${name}` : presign({ port, method, path: `/${bucket}/${name}` })
+  const objectTarget = (name) => {
+    if (role === 'bare') return `/${name}`
+    const path = `/${bucket}/${name}`
+    return plan.isAnonymous ? path : presign({ port, method, path, query: plan.query ?? {} })
+  }
   /** @param {string} name */
   const pageTarget = (name) => {
     const query = { 'list-type': '2', 'max-keys': `${pageKeys}`, prefix: `${folder}/`, 'start-after': name }

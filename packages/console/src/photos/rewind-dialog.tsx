@@ -73,7 +73,8 @@ function describeLost({ unknown, unavailable, lacksOrigin, keptPrivate }: Rewind
     count === 0 ? '' : `The earlier state of ${countOf(count, 'object')} is unknown or no longer stored.`
   const unfetched =
     'Objects that were deleted or overwritten before they were fetched are only in the former origin.'
-  const withheld = keptPrivate && `A rewind does not make ${countOf(keptPrivate, 'object')} public again.`
+  const withheld =
+    keptPrivate && `This leaves ${countOf(keptPrivate, 'public or formerly public object')} private.`
   return [lost, lacksOrigin && unfetched, withheld].filter(Boolean).join(' ')
 }
 

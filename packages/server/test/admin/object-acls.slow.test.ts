@@ -2,6 +2,7 @@
 import { runHosted } from '@backpack/test-cluster/command-host'
 import { runCommand } from '@backpack/test-cluster/run-command'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
+import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { releaseFolder } from '../../../../tools/setup/releases.mjs'
@@ -129,7 +130,38 @@ test('a rewind from a backup keeps an object private if its latest version is no
   await send('DELETE', 'cat')
   await run('trash', 'empty', 'photos', '--yes')
   expect(await run('rewind', 'photos', '--to', before, '--from-backup', backup, '--yes')).toContain(
-    '1 object that was public',
+    '1 public or formerly public object',
   )
   expect([(await send('GET', 'cat')).status, await publicAmong('cat')]).toEqual([200, []])
+})
+
+test('a public replacement does not let a rewind publish the content that was made private', async () => {
+  const { run, send, put, publicAmong } = await aclSite()
+  const names = ['withdrawn', 'replaced']
+  for (const name of names) await put(name, open)
+  const before = new Date().toISOString()
+  await send('PUT', 'withdrawn?acl', closed)
+  for (const name of names) await put(name, open, Buffer.from('another'))
+  await run('rewind', 'photos', '--to', before, '--yes')
+  expect(await publicAmong(...names)).toEqual(['replaced'])
+})
+
+test('a backup has the ACL of a lost object, unless its deletion may have been forgotten', async () => {
+  const site = await aclSite()
+  const [earlier, backup] = [join(temporaryDirectory(), 'earlier'), join(temporaryDirectory(), 'backup')]
+  const run = async (...words: string[]) =>
+    expect(await runHosted('backpack', words)).toMatchObject({ code: 0 })
+  await site.put('other')
+  await run('backup', site.directory, earlier)
+  await site.put('cat', open)
+  await run('backup', site.directory, backup)
+  for (const safeBeforeMs of [0, Date.now()]) {
+    const directory = join(temporaryDirectory(), 'data')
+    await run('restore', earlier, directory)
+    writeFileSync(join(directory, 'store-1/tombstones.json'), JSON.stringify({ safeBeforeMs }))
+    const lacking = await aclSite(directory)
+    await lacking.run('rewind', 'photos', '--to', 'now', '--from-backup', backup, '--yes')
+    expect((await lacking.send('GET', 'cat')).status).toBe(200)
+    expect(await lacking.publicAmong('cat')).toEqual(safeBeforeMs === 0 ? ['cat'] : [])
+  }
 })

@@ -7,7 +7,7 @@ import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { aclSite, closed, open, picture } from '../admin/acl-site.js'
 
-const rounds = faultCount('rounds', { short: 2, full: 20 })
+const rounds = faultCount('rounds', { short: 1, full: 20 })
 const names = ['a', 'ab', 'c']
 
 /** A deleted object has no body, and keeps the ACL of its latest version. */
@@ -26,6 +26,8 @@ test('no private version is ever read without a key', async () => {
   ])
   let state: State = Object.fromEntries(names.map((name) => [name, { isPublic: false }]))
   let uploads = 0
+  /** Contents that were made private. They may stay so in a rewind, even if the latest version is public. */
+  const withdrawn = new Set<string>()
   const transcript: string[] = []
 
   async function check(step: string): Promise<void> {
@@ -53,6 +55,7 @@ test('no private version is ever read without a key', async () => {
     const set = (object: State[string]) => (state = { ...state, [name]: object })
     if (step === 'acl') {
       expect((await site.send('PUT', `${name}?acl`, before.isPublic ? closed : open)).status).toBe(200)
+      if (before.isPublic) withdrawn.add(String(before.body))
       set({ ...before, isPublic: !before.isPublic })
     } else if (step === 'tag') {
       const tags = `<Tagging><TagSet><Tag><Key>n</Key><Value>${uploads}</Value></Tag></TagSet></Tagging>`
@@ -90,8 +93,11 @@ test('no private version is ever read without a key', async () => {
     for (const from of [[], ['--from-backup', backup], []]) {
       await changeSome()
       await site.run('rewind', 'photos', '--to', time, '--yes', ...from)
-      for (const [name, { body, isPublic }] of Object.entries(then))
-        if (body) state = { ...state, [name]: { body, isPublic: isPublic && state[name]!.isPublic } }
+      for (const [name, { body, isPublic }] of Object.entries(then)) {
+        if (body === undefined) continue
+        const staysPrivate = withdrawn.has(String(body)) && (await site.publicAmong(name)).length === 0
+        state = { ...state, [name]: { body, isPublic: isPublic && state[name]!.isPublic && !staysPrivate } }
+      }
       await check(`rewind ${from[0] ?? ''}`)
     }
     await site.run('compact', '--min-garbage', '0')

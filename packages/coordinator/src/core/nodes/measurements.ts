@@ -41,6 +41,8 @@ export interface NodeFigures {
   readonly clockAheadMs?: number | undefined
   /** What the node's clock showed, in ms since 1970. Undefined for a 1.0.0 store. */
   readonly clockMs?: number | undefined
+  /** The node may have dropped the tombstones from before this time. */
+  readonly tombstonesSafeBeforeMs?: number | undefined
   /** The time in the highest version that the node has. Undefined before 1.2.0. */
   readonly highestVersionMs?: number | undefined
   /** Whether the node asks for the cluster's time. Undefined before 1.2.0. */

@@ -1,5 +1,7 @@
 // Counts the read calls of all stores. The coordinator that reads has never seen the names, and no disk has a page cache.
 // A read waits one second for the reports of the copies, and reads each of them after that. So these tests depend on a real deadline.
+import { aclFlags, allowUser, setObjectAcls } from '@backpack/cluster-model'
+import { Secret } from '@backpack/protocol'
 import { describe, expect, test } from 'vitest'
 import { dataOf, diskCluster } from './disk-cluster.js'
 
@@ -59,6 +61,25 @@ test('a GET takes one read while the other copy is down', async () => {
   const { cluster, disks, open, fill } = await diskCluster([2, 2])
   const names = await fill(count)
   await cluster.store('11').stop()
+  const { request } = await open()
+  const reads = await disks.readsOf(async () => {
+    for (const name of names) expect((await request(name)).body).toEqual(dataOf(name))
+  })
+  expect(reads).toBe(count)
+})
+
+test('an object that is public by its ACL takes one read', async () => {
+  const { cluster, disks, writer, open, fill } = await diskCluster([2, 2])
+  const acl = '0123456789abcdef'
+  await allowUser(cluster.tree, {
+    name: 'photos',
+    user: 'app',
+    token: new Secret('the token of the app'),
+    flags: aclFlags.write,
+  })
+  await setObjectAcls(cluster.tree, { name: 'photos', newId: acl, force: false })
+  const names = await fill(count)
+  for (const name of names) await writer.core.bucket('photos').retag(name, { acl })
   const { request } = await open()
   const reads = await disks.readsOf(async () => {
     for (const name of names) expect((await request(name)).body).toEqual(dataOf(name))

@@ -8,14 +8,16 @@ import {
 } from '@backpack/cluster-model'
 import { type Finding, showName } from '@backpack/command-line'
 import { publicPartOf } from '@backpack/coordinator/internal'
+import { parseStartOptions, readStartOptions } from '../../options/start-options.js'
 
 const check = 'public access'
 
 export async function examinePublic(snapshot: ClusterSnapshot, tree: ClusterTree): Promise<Finding[]> {
   const uploads = await readPrivateUploads(tree)
+  const started = parseStartOptions(await readStartOptions(tree))
   const findings: Finding[] = []
   for (const bucket of snapshot.buckets.values()) {
-    const { name, namespace, publicAccess, publicVariants } = bucket
+    const { name, namespace, publicAccess, publicVariants, requiredMark } = bucket
     const rights = describeAnonymousRights(bucket)
     if (rights.length === 0) continue
     findings.push({
@@ -23,6 +25,19 @@ export async function examinePublic(snapshot: ClusterSnapshot, tree: ClusterTree
       state: 'ok',
       says: showName(`Bucket ${name} is public: anybody may ${rights.join(' and ')}`),
     })
+    if (
+      started &&
+      requiredMark !== undefined &&
+      !Object.hasOwn(started.images?.['marks'] ?? {}, requiredMark)
+    )
+      findings.push({
+        check,
+        state: 'warn',
+        says: showName(
+          `The public variants of bucket ${name} fail, because the server has no watermark ${requiredMark}`,
+        ),
+        remedy: 'Add it under marks in the image configuration, and restart the server',
+      })
     if (publicVariants !== undefined && (publicAccess?.listings.length ?? 0) > 0) {
       findings.push({
         check,

@@ -83,6 +83,8 @@ function describeUnknown({ completeSinceMs }: RewindReport): string {
 
 function describeKeptPrivate({ keptPrivate }: RewindReport): string[] {
   if (keptPrivate === undefined) return []
-  const objects = `${countOf(keptPrivate, 'object')} that ${keptPrivate === 1 ? 'was' : 'were'} public then`
-  return [`${objects} will be private, because the latest version was private or is no longer known.`]
+  return [
+    `${countOf(keptPrivate, 'public or formerly public object')} will be private, and no later rewind undoes that.`,
+    'An object stays public only if it was public then, and its latest version is known to be public. If a disk is missing, bring it back first.',
+  ]
 }

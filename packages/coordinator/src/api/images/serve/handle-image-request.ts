@@ -25,7 +25,7 @@ import { type ResponseContext, originalResponse, variantResponse } from './image
 import type { Core, Original } from '../../../core/index.js'
 import { requestedHeaders } from './requested-headers.js'
 import { isAnonymousChoice, permittedVariant, withoutDecoderMessage } from './public-variants.js'
-import { ignoredHeader, parseRepeatedQuery, parseRequest } from './requested-variant.js'
+import { ignoredHeader, parseQueryFor, parseRequest } from './requested-variant.js'
 import { svgFallbackHeaders } from './svg-fallback.js'
 
 /** The original may be replaced while its variant is being generated. */
@@ -106,7 +106,7 @@ async function read(
       )
   })
   const reading = claimed.confirm === undefined ? claimed : await claimed.confirm()
-  const parsed = parseRepeatedQuery(target)
+  const parsed = parseQueryFor(images.config, target)
   const requested = parseRequest(images.config, target, parsed)
   const permitted = permittedVariant(images.config, reading, { sent: request.target, variant: requested })
   const requiredMark = reading.right === 'public variants' ? bucketMark : undefined

@@ -26,6 +26,16 @@ export function parseRepeatedQuery({ parameters }: Target): ParsedQuery {
   return parsed
 }
 
+/** On a server without watermarks, `mark` is one of the parameters of imgix that are not implemented. */
+export function parseQueryFor({ marks }: ImageConfig, target: Target): ParsedQuery {
+  if (marks.size > 0 || !target.query.get('mark')) return parseRepeatedQuery(target)
+  const parsed = parseRepeatedQuery({
+    ...target,
+    parameters: target.parameters.filter(([name]) => name !== 'mark'),
+  })
+  return { ...parsed, unsupported: [...parsed.unsupported, 'mark'] }
+}
+
 /** `target` is as it was sent. Throws SIZE_REFUSED. */
 export function allowedVariant(config: ImageConfig, target: string, variant: Variant): Permitted {
   const { sizes, widths, qualities, ratios, unlisted } = config

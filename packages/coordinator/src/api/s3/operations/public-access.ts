@@ -70,13 +70,16 @@ export function getBucketPolicyStatus(call: Call): ApiResponse {
 export async function getAcl(call: Call): Promise<ApiResponse> {
   const { key } = call.target
   const photo = key === '' ? undefined : await requireObject(call)
-  const acl = presentAcl(allowedBucket(call), photo)
+  const bucket = allowedBucket(call)
+  const acl = presentAcl(bucket, photo)
   const everybody = fields({ URI: allUsers })
   const grants = [
     grant('CanonicalUser', ownerFields, 'FULL_CONTROL'),
     acl === 'private' ? '' : grant('Group', everybody, 'READ'),
     acl === 'public-read-write' && key === '' ? grant('Group', everybody, 'WRITE') : '',
   ]
+  // The order has no meaning, but ceph/s3-tests expects the group first.
+  if (bucket.objectAcls !== undefined) grants.reverse()
   return xmlResponse('AccessControlPolicy', owner, element('AccessControlList', ...grants))
 }
 

@@ -73,7 +73,7 @@ export interface RewindReport extends RewindCounts, RewindSpace {
    * were fetched cannot be restored then, and the counts may lack them.
    */
   readonly lacksOrigin?: true
-  /** How many objects were public at that time but stay private, because their latest version was private or is unknown. */
+  /** How many objects end up private although they are public now, or were at that time. A rewind never publishes. */
   readonly keptPrivate?: number
   /** False if an object fits into no shard. Then rewind() refuses. */
   readonly hasSpace: boolean

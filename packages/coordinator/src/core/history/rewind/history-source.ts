@@ -8,7 +8,7 @@ import { readHistory } from '../versions/read-history.js'
 import { isUnfetchedErased, mayReplaceUnfetched, originLookupsAtOnce } from '../versions/unfetched.js'
 import type { BucketWriteScope } from '../../bucket/objects/bucket-scope.js'
 import type { RewindOptions } from '../../bucket/objects/rewind-types.js'
-import { lastPhotoOf } from './keep-private.js'
+import { laterStatesOf } from './keep-private.js'
 import { originBlobOf } from './origin-blob.js'
 import { type Change, type RewindSource, type SourceBlob, uploadsAmong } from './rewind-source.js'
 import { fetchedVersionOf } from '../../origin-reader.js'
@@ -42,7 +42,7 @@ export function historySource(
           if (choose === undefined && (origin ?? movedUntilMs) !== undefined) {
             const times = await scope.context.versions.times()
             const compare = async (object: ObjectHistory) => ({
-              lastPhoto: lastPhotoOf(object, history),
+              ...laterStatesOf(object, history),
               ...(await changeWithOrigin(scope, object, { times, signal })),
             })
             yield* pMapIterable(history, compare, { concurrency: originLookupsAtOnce })
@@ -50,11 +50,11 @@ export function historySource(
           }
           for await (const object of history) {
             const chosen = choose?.(object)
-            const lastPhoto = lastPhotoOf(object, history)
-            if (choose === undefined) yield { ...changeOf(scope, object, signal), lastPhoto }
+            const later = laterStatesOf(object, history)
+            if (choose === undefined) yield { ...changeOf(scope, object, signal), ...later }
             else if (chosen !== undefined) {
               const change = changeOf(scope, { ...object, earlier: chosen.version, isComplete: true }, signal)
-              yield { ...change, lastPhoto, isProtected: !chosen.mayReplace }
+              yield { ...change, ...later, isProtected: !chosen.mayReplace }
             }
           }
         },

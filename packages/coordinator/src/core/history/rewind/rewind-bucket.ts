@@ -15,7 +15,7 @@ import { EventGuard } from '../../bucket/objects/event-guard.js'
 import { applyChanges } from './apply-changes.js'
 import { decideObject, isWrite, type RewindRules } from './decide-object.js'
 import { type ChooseVersion, historySource } from './history-source.js'
-import { keepPrivate } from './keep-private.js'
+import { endsPrivate, keepPrivate } from './keep-private.js'
 import type { Change, Changes, RewindSource } from './rewind-source.js'
 import { RewindTally } from './rewind-tally.js'
 import { type SavedBucket, savedSource } from './saved-source.js'
@@ -153,8 +153,10 @@ async function readChanges(scope: BucketWriteScope, rewind: Rewind): Promise<Cho
     },
     async *[Symbol.asyncIterator]() {
       for await (const found of changes) {
-        const change = keepPrivate(bucket, rewind.restoreNewer === true ? withNewer(found) : found)
-        if (change.isKeptPrivate === true) keptPrivate++
+        const wanted = rewind.restoreNewer === true ? withNewer(found) : found
+        const change = keepPrivate(bucket, wanted)
+        const outcome = endsPrivate(bucket, wanted, change) ? decideObject(change, rewind) : undefined
+        if (isWrite(outcome) || outcome === 'unchanged') keptPrivate++
         yield change
       }
     },

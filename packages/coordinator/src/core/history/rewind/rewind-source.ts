@@ -1,6 +1,7 @@
 // Where a rewind finds the earlier state of a bucket. The plan, the rules and the writes know only this interface.
 import type { Photo, PhotoBody } from '../../bucket/objects/bucket.js'
 import type { PartsPointer } from '../../bucket/objects/photo-of.js'
+import type { ObjectVersion } from '../versions/history.js'
 
 export interface RewindSource {
   /** Each call reads the present state anew. */
@@ -28,8 +29,8 @@ export interface Change {
   readonly newer?: SourceBlob | undefined
   /** For an object that is deleted now: its latest version, if that is known for certain. */
   readonly lastPhoto?: Photo | undefined
-  /** Whether `earlier` was public, and has lost that ACL. */
-  readonly isKeptPrivate?: boolean
+  /** What the history of the bucket has of this name, with the newest first. */
+  readonly versions?: readonly ObjectVersion[]
   /** The version of a tombstone that the bucket has lost, and that kept the origin's object out. */
   readonly lostDeletion?: string | undefined
   /** Whether the current version must not be replaced, although it is older than the rewind. */

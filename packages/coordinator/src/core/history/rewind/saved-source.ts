@@ -18,7 +18,7 @@ import { walkNames } from '../../bucket/objects/list-names.js'
 import { type BlobFacts, photoOf, pointerIn } from '../../bucket/objects/photo-of.js'
 import type { RewindOptions } from '../../bucket/objects/rewind-types.js'
 import { hasSameContent } from './decide-object.js'
-import { lastPhotoFinder } from './keep-private.js'
+import { laterStatesFinder, withAcl } from './keep-private.js'
 import { type DamageCheck, damageCheck } from '../../bucket/find-damage.js'
 import {
   type Change,
@@ -31,6 +31,8 @@ import {
 const lookupsAtOnce = 256
 
 export interface SavedBucket {
+  /** Of the newest generation until the time of the rewind. */
+  readonly createdAtMs?: number
   /** The time of the rewind if the backup has exactly that state, or else Infinity. */
   readonly completeSinceMs: number
   /** Whether the rewind is to the present. Every saved version then counts, even if a wrong clock has dated it. */
@@ -63,7 +65,7 @@ interface Pair {
   readonly saved: SavedVersion | undefined
   /** The newest content that it has from after the time. */
   readonly newer?: SavedVersion | undefined
-  /** The newest version that it has of any time, apart from deletions. */
+  /** The newest version that it has of any time. */
   readonly last?: SavedVersion | undefined
   /** What the bucket lists. */
   readonly listed: BlobFacts | undefined
@@ -85,6 +87,13 @@ export function savedSource(
         ...(from.fetchedVersions ?? []),
         ...(origin ? [fetchedVersionOf(origin)] : []),
       ].sort()
+      const isAbsenceLoss =
+        objectAcls !== undefined && (await hasTombstonesSince(scope, from.createdAtMs ?? 0))
+      // If the bucket has lost a name, the backup has its latest known version.
+      const withSavedLast = (change: Change, { name, last }: Pair): Change =>
+        isAbsenceLoss && change.current.version === noVersion && last?.kind === 'blob'
+          ? { ...change, lastPhoto: blobOf(name, last).photo }
+          : change
       const compare = async (pair: Pair) => {
         signal?.throwIfAborted()
         const lost = await lostWriteOf(scope, pair, fetchedVersions)
@@ -100,13 +109,12 @@ export function savedSource(
           return unchanged
         },
         async *[Symbol.asyncIterator]() {
-          const findLast =
-            objectAcls && (await lastPhotoFinder(scope, { prefix, sinceMs: options.toMs, signal }))
+          const findLater =
+            objectAcls && (await laterStatesFinder(scope, { prefix, sinceMs: options.toMs, signal }))
           for await (const change of pMapIterable(pairsOf(scope, from, { prefix, toMs }), compare, {
             concurrency: lookupsAtOnce,
           }))
-            if (change !== undefined)
-              yield { ...change, lastPhoto: change.lastPhoto ?? (await findLast?.(change.name)) }
+            if (change !== undefined) yield { ...change, ...(await findLater?.(change.name)) }
         },
       }
     },
@@ -120,10 +128,12 @@ export function savedSource(
   }
 }
 
-/** If the bucket has no trace of a name, as after the loss of a shard, the backup has its latest known version. */
-function withSavedLast(change: Change, { name, last }: Pair): Change {
-  if (change.current.version !== noVersion || last?.kind !== 'blob') return change
-  return { ...change, lastPhoto: blobOf(name, last).photo }
+/** If so, a name of which the bucket has no trace was not deleted after that time. */
+async function hasTombstonesSince(scope: BucketWriteScope, sinceMs: number): Promise<boolean> {
+  const { nodeStats, isUp } = scope.context
+  await nodeStats.pollNow()
+  const nodes = bucketOf(scope).shards.flatMap((shard) => shard.nodes.filter(isUp))
+  return nodes.every(({ id }) => (nodeStats.of(id)?.tombstonesSafeBeforeMs ?? Infinity) < sinceMs)
 }
 
 async function* pairsOf(
@@ -142,7 +152,7 @@ async function* pairsOf(
     for (; present && compareCodePoints(present.name, name) < 0; present = await nextListed()) yield present
     const saved = versions.find(({ blob }) => timeOf(blob) <= toMs)
     const newer = versions.find(({ kind, blob }) => kind === 'blob' && timeOf(blob) > toMs)
-    const last = versions.find(({ kind }) => kind !== 'tombstone')
+    const [last] = versions
     yield { name, saved, newer, last, listed: present?.name === name ? present.listed : undefined }
     if (present?.name === name) present = await nextListed()
   }
@@ -219,7 +229,9 @@ async function repairOf(
   const earlier = [saved, newer]
     .map((each) => earlierOf(name, each))
     .find((blob) => hasContentOf(current, blob))
-  return { name, current: { ...current, isDamaged: true }, earlier: earlier ?? 'lost', isCertain: true }
+  // A repair leaves the ACL as it is.
+  const repaired = typeof earlier === 'object' ? withAcl(earlier, current.photo?.attributes?.acl) : 'lost'
+  return { name, current: { ...current, isDamaged: true }, earlier: repaired, isCertain: true }
 }
 
 function earlierOf(name: string, saved: SavedVersion | undefined): Change['earlier'] {
