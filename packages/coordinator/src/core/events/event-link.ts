@@ -38,6 +38,8 @@ interface EventLinkOptions {
 /** An event for no target, which shows whether the queue accepts events. The sender discards it. */
 export const probeEvent: QueuedEvent = { to: '0'.repeat(16), modelVersion: 0, body: '{}' }
 
+/** Each batch costs a sync. Small ones also split up the uploads that follow, which the stores would write together. */
+const gatherMs = 3
 const pushMsMax = 10_000
 const retryMsMax = 60_000
 
@@ -58,7 +60,7 @@ export class EventLink {
     this.#options = options
     const push = async (events: readonly QueuedEvent[]) =>
       (options.eventSink ?? (await this.queue())).push(events)
-    this.#batches = new TaskBatches({ push }, options.limits.pushesPerBatchMax)
+    this.#batches = new TaskBatches({ push }, options.limits.pushesPerBatchMax, gatherMs)
   }
 
   /** A failure to open it is not remembered. */

@@ -1,4 +1,5 @@
 import type { ReplicationQueue } from '@backpack/cluster-model'
+import { sleep } from '@backpack/system'
 
 interface Waiting<Item> {
   readonly tasks: readonly Item[]
@@ -10,10 +11,15 @@ interface Waiting<Item> {
 export class TaskBatches<Item> {
   readonly #queue: Pick<ReplicationQueue<Item>, 'push'>
   readonly #pushesPerBatchMax: number
+  readonly #gatherMs: number
+  /** Whether the last batch had company. A single writer never waits. */
+  #isBusy = false
   #waiting: Waiting<Item>[] = []
   #pushing = false
 
-  constructor(queue: Pick<ReplicationQueue<Item>, 'push'>, pushesPerBatchMax: number) {
+  /** Under load, a batch waits `gatherMs` for further tasks. */
+  constructor(queue: Pick<ReplicationQueue<Item>, 'push'>, pushesPerBatchMax: number, gatherMs = 0) {
+    this.#gatherMs = gatherMs
     this.#queue = queue
     this.#pushesPerBatchMax = pushesPerBatchMax
   }
@@ -29,6 +35,7 @@ export class TaskBatches<Item> {
   async #pushAll(): Promise<void> {
     this.#pushing = true
     while (this.#waiting.length > 0) {
+      if (this.#isBusy && this.#gatherMs > 0) await sleep(this.#gatherMs)
       const batch = this.#waiting.slice(0, this.#pushesPerBatchMax)
       this.#waiting = this.#waiting.slice(batch.length)
       try {
@@ -37,6 +44,7 @@ export class TaskBatches<Item> {
       } catch (error) {
         for (const { reject } of batch) reject(error)
       }
+      this.#isBusy = batch.length + this.#waiting.length > 2
     }
     this.#pushing = false
   }
