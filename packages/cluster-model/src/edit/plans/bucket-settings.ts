@@ -93,7 +93,7 @@ export function planSetSettings(model: ClusterModel, request: SettingsRequest): 
     const { gate } = rules[field]
     if (gate !== undefined && data[field] !== undefined) entry = requireFeature(model, entry, gate)
   }
-  // A mark leaves nothing behind that an earlier version would get wrong.
+  // A mark leaves nothing behind that 1.4.0 would get wrong.
   if (entry.requiredMark === undefined)
     entry = { ...entry, requires: entry.requires?.filter((each) => each !== 'required-mark') }
   return {

@@ -67,6 +67,13 @@ export const accessRoutes: Readonly<Record<string, AccessRoute>> = {
   'plain /-/metrics': { path: () => '/-/metrics', effect: 'none' },
   'plain /-/queue/parked': { path: () => '/-/queue/parked', effect: 'none' },
   'plain /-/alerts/test': { path: () => '/-/alerts/test', effect: 'none', admin: true },
+  'plain /-/events/failed': {
+    path: () => '/-/events/failed',
+    effect: 'none',
+    admin: true,
+    body: () => '{"bucket":"photos"}',
+    contentType: 'application/json',
+  },
   'plain /-/queue/retry': {
     path: () => '/-/queue/retry',
     effect: 'none',
