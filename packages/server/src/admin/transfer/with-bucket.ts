@@ -72,7 +72,7 @@ export async function withBucket<Result>(
         advice: `Turn them on with: ${programFor(model)} bucket object-acls ${args.bucket}`,
       })
     if (args.acls === false && hasAcls && !args.quiet)
-      printNote('The imported objects will be private. --acls takes their ACLs along.')
+      printNote('The imported objects will be private. `import --acls` takes their ACLs along.')
     const options = {
       takesAcls: args.acls === true,
       smallInFlightMax: Math.min(smallFactor * args.parallel, smallInFlightMax),
