@@ -1,7 +1,7 @@
 // The servers that are compared, and where they expect their disks.
 import { join } from 'node:path'
-import { range, required } from '../lists.mjs'
-import { startOneProcess, startShards } from '../rivals/backpack.mjs'
+import { required } from '../lists.mjs'
+import { diskOptions, startOneProcess, startShards } from '../rivals/backpack.mjs'
 import { startGarage } from '../rivals/garage.mjs'
 import { startSeaweedFs } from '../rivals/seaweedfs.mjs'
 import { freePort } from '../store/servers/child.mjs'
@@ -9,8 +9,8 @@ import { startNginx } from '../store/servers/nginx.mjs'
 /** @import { ProgramName, Scope } from '../types.js' */
 
 /**
- * Only Backpack has `stop`. It stops the processes that remember photos, and returns a function that starts them again.
- * @typedef {{ port: number, stop?: () => Promise<() => Promise<Running>> }} Running
+ * Only Backpack has `stop`, which stops the processes that remember photos, and returns a function that starts them again.
+ * @typedef {{ port: number, pids?: number[], stop?: () => Promise<() => Promise<Running>> }} Running
  * @typedef {(place: { work: string, checkout: string, paths: string[] }, scope: Scope) => Promise<Running>} Start
  * The disks are mounted at `<diskName>-1`, `<diskName>-2` and so on, in the contender's folder.
  * @typedef {{ label: string, role: 'server' | 'cluster' | 'rival' | 'files', shards: number, copies: number, diskName: string,
@@ -73,15 +73,9 @@ function serverKind(label, { shards, copies }) {
   /** @type {Start} */
   async function start(place, scope) {
     const { work, checkout, paths } = place
-    const options = [
-      ...paths.slice(0, copies).flatMap((path) => ['--disk', path]),
-      ...range(shards - 1, 1).flatMap((at) => [
-        '--grow',
-        paths.slice(at * copies, (at + 1) * copies).join(','),
-      ]),
-    ]
-    const { port, stop } = await startOneProcess({ work: join(work, 'data'), checkout, options }, scope)
-    return { port, stop: () => stop().then(() => () => start(place, scope)) }
+    const options = diskOptions(paths, copies)
+    const { port, pids, stop } = await startOneProcess({ work: join(work, 'data'), checkout, options }, scope)
+    return { port, pids, stop: () => stop().then(() => () => start(place, scope)) }
   }
   return { label, role: 'server', shards, copies, diskName: 'disk', programs: [], start }
 }

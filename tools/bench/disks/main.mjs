@@ -10,7 +10,7 @@ import { kinds } from './contenders.mjs'
 import { countedRows } from './counted-rows.mjs'
 import { checkMachine } from './disks.mjs'
 import { startSubject } from './subject.mjs'
-import { graceMs, readsPerSecond, throttledRows } from './throttled-rows.mjs'
+import { graceMs, throttledRows } from './throttled-rows.mjs'
 /** @import { Line, Report, Session } from '../types.js' */
 /** @import { Kind } from './contenders.mjs' */
 
@@ -29,6 +29,8 @@ const flags = {
   checkout: workspaceRoot,
   seconds: '5',
   photos: '3000',
+  'reads-per-second': '100',
+  runs: '1',
 }
 
 const usage = `Usage: npm run bench:disks -- [options]
@@ -40,10 +42,13 @@ SeaweedFS (weed) and Garage come from PATH, or else micromamba installs them fro
                     wide is backpack start with 24 disks, and runs only if it is named
   --checkout DIR    run the Backpack of this checkout instead, which must be built
   --seconds N       how long a rate is measured (${flags.seconds}); writes take about 30 s to pile up on a frozen disk
-  --photos N        photos in each shard; a load requests none twice, so longer ones need more (${flags.photos})`
+  --photos N        photos in each shard; a load requests none twice, so longer ones need more (${flags.photos})
+  --reads-per-second N
+                    what a throttled disk allows; lower it if the cores are the limit (${flags['reads-per-second']})
+  --runs N          rounds of the row rate, whose figure is their median (${flags.runs})`
 
-const footnote = `Reads are counted at the devices, after the page cache is emptied and Backpack is restarted. Throttled disks allow
-${readsPerSecond} reads a second. With a sick disk, rates leave out the first ${graceMs / 1000} s, and errors do not.
+const footnote = `Reads are counted at the devices, after the page cache is emptied and Backpack is restarted.
+With a sick disk, rates leave out the first ${graceMs / 1000} s, and errors do not.
 SeaweedFS and Garage keep two copies, and nginx one. The filer of SeaweedFS is not on the disks, and Garage's mapped database stays cached.
 With so few files, Garage and nginx soon have most folders and inodes cached. The throttle counts each block of ext4's inode
 readahead, so compare these two by their reads, not by their rates.`
@@ -68,6 +73,8 @@ await runBench({
       checkout,
       seconds: wholeNumber(values, 'seconds', 1, 120),
       photos: wholeNumber(values, 'photos', 300, 100_000),
+      readsPerSecond: wholeNumber(values, 'reads-per-second', 10, 1_000),
+      runs: wholeNumber(values, 'runs', 1, 40),
     }
   },
   programs({ contenders }) {
@@ -103,7 +110,7 @@ await runBench({
 
 /**
  * Adds to `report`. A row that fails does not stop the others.
- * @param {Session & { only: string[], checkout: string, photos: number, seconds: number, report: Required<Report> }} context
+ * @param {Session & { only: string[], checkout: string, photos: number, readsPerSecond: number, runs: number, seconds: number, report: Required<Report> }} context
  * @param {Kind} kind @param {Scope} scope
  */
 async function measureContender(context, kind, scope) {

@@ -3,6 +3,7 @@ import { hash } from 'node:crypto'
 import { join } from 'node:path'
 import { range } from '../lists.mjs'
 import { blobBody, blobName } from '../store/blobs.mjs'
+import { readCpu } from '../store/measure/process-cpu.mjs'
 import { mountDisks } from './disks.mjs'
 import { sendAll } from './load.mjs'
 /** @import { Scope, Session } from '../types.js' */
@@ -10,11 +11,13 @@ import { sendAll } from './load.mjs'
 
 const clientsPerDisk = 16
 const warmUpPhotosPerShard = 50
+/** Until Node has compiled the code of a request, that costs several times the CPU. */
+const warmUpRounds = 6
 
 /** @typedef {Awaited<ReturnType<typeof startSubject>>} Subject */
 
-/** @param {Session & { checkout: string, photos: number }} context @param {import('./contenders.mjs').Kind} kind @param {Scope} scope */
-export async function startSubject({ work, pool, checkout, photos }, kind, scope) {
+/** @param {Session & { checkout: string, photos: number, readsPerSecond: number, runs: number }} context @param {import('./contenders.mjs').Kind} kind @param {Scope} scope */
+export async function startSubject({ work, pool, checkout, photos, readsPerSecond, runs }, kind, scope) {
   const paths = range(kind.shards * kind.copies, 1).map((number) => join(work, `${kind.diskName}-${number}`))
   const disks = mountDisks(paths, scope)
   let running = await disks.inGroup(() => kind.start({ work, checkout, paths }, scope))
@@ -60,6 +63,10 @@ export async function startSubject({ work, pool, checkout, photos }, kind, scope
     scope,
     disks,
     clients,
+    readsPerSecond,
+    runs,
+    /** The CPU time of the server so far, if its processes are known. */
+    cpuUs: () => running.pids && readCpu(running.pids).totalUs,
     target,
     uploads,
     restart,
@@ -70,7 +77,7 @@ export async function startSubject({ work, pool, checkout, photos }, kind, scope
     /** Afterwards neither the server nor the kernel remembers a photo. */
     async forget() {
       await restart()
-      await warmUp()
+      for (let round = 0; round < warmUpRounds; round++) await warmUp()
       await disks.untilQuiet()
       await emptyCache()
     },

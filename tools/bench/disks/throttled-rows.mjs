@@ -2,6 +2,8 @@
 import { readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
+import { interleave, medianOf } from '../store/measure/interleave.mjs'
+import { readMachineBusyUs } from '../store/measure/process-cpu.mjs'
 import { runProgram } from '../store/servers/child.mjs'
 import { oneRead } from './counted-rows.mjs'
 import { runLoad } from './load.mjs'
@@ -9,7 +11,6 @@ import { runLoad } from './load.mjs'
 /** @import { Figure, Row } from './main.mjs' */
 /** @import { Subject } from './subject.mjs' */
 
-export const readsPerSecond = 100
 /** How long a server may take to notice a sick disk. */
 export const graceMs = 5_000
 /** The throttle allows a burst at first. */
@@ -30,8 +31,20 @@ const hasCopies = ({ copies }) => copies > 1
 export const throttledRows = {
   rate: {
     async measure(subject, seconds) {
-      const { ours, reads, failures } = await measureHealthy(subject, seconds)
-      const theirs = readsPerSecond * subject.disks.paths.length
+      const { subject: runs } = await interleave({ subject }, { runs: subject.runs }, () =>
+        measureHealthy(subject, seconds),
+      )
+      const [ours, reads, serverUs] = [
+        medianOf(runs, 'ours'),
+        medianOf(runs, 'reads'),
+        medianOf(runs, 'serverUs'),
+      ]
+      const notes = [
+        `${Math.round(medianOf(runs, 'machineUs'))} µs of the machine's CPU each`,
+        ...(Number.isNaN(serverUs) ? [] : [`${Math.round(serverUs)} µs in the server`]),
+        ...runs.flatMap(({ failures }) => failures),
+      ]
+      const theirs = subject.readsPerSecond * subject.disks.paths.length
       return [
         {
           work: 'throttled GETs',
@@ -40,7 +53,7 @@ export const throttledRows = {
           theirs,
           against: 'all disks',
           goal: { least: 0.85 },
-          notes: failures,
+          notes,
         },
         { work: 'GET, throttled', unit: 'reads', ours: reads, goal: oneRead },
       ]
@@ -51,7 +64,7 @@ export const throttledRows = {
     async measure(subject, seconds) {
       const window = windowOf(graceMs, seconds)
       await subject.forget()
-      subject.disks.throttle(readsPerSecond, 1)
+      subject.disks.throttle(subject.readsPerSecond, 1)
       return sickFigures('one disk at 1 read/s', subject, await runGets(subject, window), window)
     },
   },
@@ -60,7 +73,7 @@ export const throttledRows = {
     async measure(subject, seconds) {
       const window = windowOf(graceMs, seconds)
       await subject.forget()
-      subject.disks.throttle(readsPerSecond)
+      subject.disks.throttle(subject.readsPerSecond)
       // After a signal, the disk must thaw before the server can end.
       subject.scope.defer(subject.disks.heal)
       subject.disks.freeze()
@@ -114,11 +127,23 @@ async function runGets(subject, { toMs }, dropMs = dropEveryMs.usual) {
 async function measureHealthy(subject, seconds) {
   const window = windowOf(rampMs, seconds)
   await subject.forget()
-  subject.disks.throttle(readsPerSecond)
-  const before = subject.disks.readCount()
+  subject.disks.throttle(subject.readsPerSecond)
+  const count = () => ({
+    reads: subject.disks.readCount(),
+    serverUs: subject.cpuUs() ?? Number.NaN,
+    machineUs: readMachineBusyUs(),
+  })
+  const before = count()
   const gets = await runGets(subject, window)
-  const reads = (subject.disks.readCount() - before) / gets.length
-  return { ours: rateOf(gets, window), reads, failures: failureNotes(gets) }
+  const after = count()
+  const perGet = (/** @type {keyof typeof before} */ field) => (after[field] - before[field]) / gets.length
+  return {
+    ours: rateOf(gets, window),
+    reads: perGet('reads'),
+    serverUs: perGet('serverUs'),
+    machineUs: perGet('machineUs'),
+    failures: failureNotes(gets),
+  }
 }
 
 /** @type {Row['measure']} */
@@ -132,7 +157,7 @@ async function measureBackground(subject, seconds) {
   await subject.restart(async () => {
     for (const file of passFiles) writeFileSync(file, JSON.stringify(overdue))
     await subject.emptyCache()
-    disks.throttle(readsPerSecond)
+    disks.throttle(subject.readsPerSecond)
   })
   await subject.warmUp()
   const endsMs = performance.now() + window.toMs
@@ -187,7 +212,7 @@ async function backUpUntil({ work, checkout, disks }, endsMs) {
 }
 
 /** @param {string} work @param {Subject} subject @param {Outcome[]} gets @param {Window} window @returns {Figure[]} */
-function sickFigures(work, { disks }, gets, window) {
+function sickFigures(work, { disks, readsPerSecond }, gets, window) {
   const theirs = readsPerSecond * (disks.paths.length - 1)
   return [
     {

@@ -1,7 +1,7 @@
 // The servers that are compared.
 import { join } from 'node:path'
 import { workspaceRoot } from '../../setup/commands.mjs'
-import { startBareStore, startCluster, startWith } from './backpack.mjs'
+import { startBareStore, startCluster, startMachines, startOnDisks, startWith } from './backpack.mjs'
 import { startGarage } from './garage.mjs'
 import { startSeaweedFs, startWeedServer } from './seaweedfs.mjs'
 /** @import { ProgramName, Scope } from '../types.js' */
@@ -19,6 +19,30 @@ const programs = ['redis', 'zookeeper']
 
 /** @type {Record<string, Kind>} */
 export const kinds = {
+  two: {
+    label: '2 disks',
+    role: 'ours',
+    copies: 2,
+    memoryBytes: 0.3e9,
+    programs: [],
+    start: startOnDisks(2),
+  },
+  wide: {
+    label: '24 disks',
+    role: 'ours',
+    copies: 2,
+    memoryBytes: 0.7e9,
+    programs: [],
+    start: startOnDisks(24),
+  },
+  machines: {
+    label: 'two machines',
+    role: 'ours',
+    copies: 2,
+    memoryBytes: 0.7e9,
+    programs,
+    start: startMachines,
+  },
   one: { label: 'one shard', role: 'ours', copies: 2, memoryBytes: 0.7e9, programs, start: startCluster(1) },
   three: {
     label: 'three shards',
@@ -76,6 +100,7 @@ function serverKinds(group, suffix) {
   return {
     [`start${suffix}`]: ours(0.2e9),
     [`auto${suffix}`]: ours(0.4e9, 'auto'),
+    [`pair${suffix}`]: ours(0.5e9, '2'),
     [`eight${suffix}`]: ours(1e9, '8'),
     [`weed${suffix}`]: {
       ...shared,

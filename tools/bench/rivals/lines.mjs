@@ -5,7 +5,7 @@ import { compare, cpu, single, speed } from '../store/report/row.mjs'
 import { earlierKey, kinds } from './contenders.mjs'
 /** @import { Line, Runs } from '../types.js' */
 
-const goals = { rival: 1.25, bare: { most: 2 } }
+const goals = { rival: 1.25, bare: { most: 2 }, wide: { most: 2 } }
 const projectedCores = 8
 
 /** @param {string} key @param {import('./rows.mjs').Row} row @param {Record<string, Runs<'perSecond' | 'cpuUs' | 'busiestUs'>>} all */
@@ -32,7 +32,11 @@ export function linesOf(key, row, all) {
           runs: { ours },
         }),
       )
-    const { store, [earlierKey(name)]: earlier } = all
+    for (const { label: against, runs: theirs } of role === 'ours' ? rivals.slice(1) : [])
+      lines.push(compare({ ...heading, ...speed }, { ours, theirs }, against))
+    const { store, two, [earlierKey(name)]: earlier } = all
+    if (name === 'wide' && two !== undefined)
+      lines.push(compare({ ...heading, ...cpu, goal: goals.wide }, { ours, theirs: two }, '2 disks'))
     if (name === 'start' && store !== undefined)
       lines.push(compare({ ...heading, ...cpu, goal: goals.bare }, { ours, theirs: store }, 'a bare store'))
     if (earlier !== undefined)

@@ -14,7 +14,7 @@ const drainSeconds = 20
 /**
  * Objects of one size, with the numbers first … first + count − 1.
  * @typedef {{ folder: string, bytes: number, first?: number, count: number }} Objects
- * @typedef {{ mode: 'put' | 'get' | 'download' | 'list', connections: number, seconds: number, requestsMax?: number, seed?: number, query?: Record<string, string>, isAnonymous?: boolean }} Plan
+ * @typedef {{ mode: 'put' | 'get' | 'miss' | 'download' | 'list', connections: number, seconds: number, requestsMax?: number, seed?: number, query?: Record<string, string>, isAnonymous?: boolean }} Plan
  */
 
 /**
@@ -24,7 +24,10 @@ const drainSeconds = 20
 export function loadOf(work, { port, role, group }, { folder, bytes, first = 0, count }, plan) {
   const { mode, connections, seconds, requestsMax = mode === 'put' ? count : 1e9, seed = first } = plan
   // Names are in no order, so that neighbours in a listing were not uploaded together.
-  const names = range(count, first).map((number) => `${folder}/${hash('md5', `${number}`).slice(0, 16)}.jpg`)
+  const suffix = mode === 'miss' ? 'png' : 'jpg'
+  const names = range(count, first).map(
+    (number) => `${folder}/${hash('md5', `${number}`).slice(0, 16)}.${suffix}`,
+  )
   const method = mode === 'put' ? 'PUT' : 'GET'
   /** @param {string} name */
   const objectTarget = (name) => {

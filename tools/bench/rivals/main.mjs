@@ -26,16 +26,17 @@ const flags = {
 const usage = `Usage: npm run bench:rivals -- [options]
 SeaweedFS (weed) and Garage come from PATH, or else micromamba installs them from conda-forge.
   --only ROWS       some rows only (all: ${flags.only})
-  --contenders LIST some contenders only (all: ${flags.contenders}): clusters of
-                    one and of three shards and their rivals; backpack start with 1, auto and 8 workers and
-                    weed server, each also with TLS; and a bare store
+  --contenders LIST some contenders only (all: ${flags.contenders}):
+                    with two copies, backpack start on 2 disks, on 24 disks and on two machines, separate daemons
+                    with one and three shards, and their rivals; with one copy, backpack start with 1, auto, 2 and 8
+                    workers and weed server, each also with TLS; and a bare store
   --earlier DIR     also run the Backpack of this checkout, which must be built
   --runs N          rounds; a figure is the median over them (${flags.runs})
   --seconds N       length of one run; uploads also end after a fixed number (${flags.seconds})
   --names N         objects in the listed folder (${flags.names})
   --rest-seconds N  also print the memory at the start, after the load, and N seconds later (0: no)`
 
-const footnote = `The clusters and their rivals keep two copies, and the servers of the HTTP and HTTPS rows one. Only Backpack syncs them.
+const footnote = `The servers of the HTTP and HTTPS rows keep one copy, and all others two. Only Backpack syncs them.
 Medians over the runs; ratio: median of the ratios of each round (A B C A B C …) to the rival with the higher median.
 CPU is user and system time of all daemons by /proc, until they are quiet again, divided by requests.
 A projection is not measured: it assumes the same CPU per request on 8 cores, and clients on other machines.`

@@ -36,6 +36,7 @@ export const rows = {
   'put-serial': { ...put, work: 'PUT 20 KB, one by one', connections: 1, count: 2_000 },
   get: { ...get, work: 'GET 20 KB, 32 at once', connections: 32 },
   'get-serial': { ...get, work: 'GET 20 KB, one by one', connections: 1 },
+  miss: { ...get, work: 'a name that does not exist, 32 at once', mode: 'miss', connections: 32 },
   'large-put': { ...large, work: 'PUT 2 MB, 8 at once', mode: 'put', count: 100, warmUp: 100 },
   'large-get': {
     ...large,
@@ -53,7 +54,7 @@ export const rows = {
     connections: 8,
     count: 20_000,
     warmUp: 3_000,
-    warmUpAgain: 1_000,
+    warmUpAgain: 200,
   },
   ...serverRows('http'),
   ...serverRows('https'),

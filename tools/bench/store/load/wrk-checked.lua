@@ -2,6 +2,7 @@
 -- that no server has worked for a request that does not count.
 -- Arguments: host, nothing, file, mode, seed, requests at most, seconds at most, bytes of a body, keys in a listing.
 -- mode "get": any line, again and again; the response has these bytes. mode "list": the same, and it has these keys.
+-- mode "miss": as "get", and the status is 404.
 -- mode "put": each line once, in their order. No two bodies of different seeds or lines are equal, because some servers store
 -- equal blocks only once.
 -- mode "download": as "get", for bodies so large that wrk would be the bottleneck if it copied them for this script. It counts
@@ -60,10 +61,12 @@ local function count_keys(body)
 end
 
 function response(status, _, body)
-  local is_whole = mode == "put" or (mode == "get" and #body == bytes) or (mode == "list" and count_keys(body) == keys)
-  if not is_whole or not (status == 200 or (mode == "put" and status == 201)) then
+  local is_whole = mode == "put" or mode == "miss" or (mode == "get" and #body == bytes) or (mode == "list" and count_keys(body) == keys)
+  if not is_whole or not (status == (mode == "miss" and 404 or 200) or (mode == "put" and status == 201)) then
     if wrong == 0 then io.write(string.format("\nWRONG %d, %d bytes: %s\n", status, #body, body:match("^[ -~\n]*"):sub(1, 300):gsub("\n", ""))) end
     wrong = wrong + 1
+  elseif status == 404 then
+    missing = missing + 1
   end
   answered = answered + 1
   if answered == sent and is_over() then end_run() end

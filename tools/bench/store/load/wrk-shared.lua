@@ -9,6 +9,8 @@ local only_thread
 
 --- The responses that a script found to be wrong.
 wrong = 0
+--- The responses with 404 that a script has expected. wrk counts them as errors.
+missing = 0
 
 --- For a connection that has no more requests. TLS cannot write an empty one, so it gets one that never ends.
 no_request = wrk.scheme == "https" and "GET /" or ""
@@ -45,5 +47,5 @@ function done(summary, latency)
   io.write(string.format(
     '\nRESULT {"requests":%d,"durationUs":%d,"bytes":%d,"p50Us":%d,"p99Us":%d,"connect":%d,"read":%d,"write":%d,"timeout":%d,"status":%d,"response":%d}\n',
     summary.requests, summary.duration, summary.bytes, latency:percentile(50), latency:percentile(99),
-    errors.connect, errors.read, errors.write, errors.timeout, errors.status, only_thread:get("wrong")))
+    errors.connect, errors.read, errors.write, errors.timeout, errors.status - only_thread:get("missing"), only_thread:get("wrong")))
 end
