@@ -41,14 +41,14 @@ export function childDirectory(): string | undefined {
 export function forkWorker(
   file: string,
   args: readonly string[] = [],
-  { withPipe = false } = {},
+  { withPipe = false, threads }: { withPipe?: boolean; threads?: number | undefined } = {},
 ): ChildProcess {
   const needed = Object.entries(process.env).filter(([name]) =>
     /^(?:PATH|HOME|TMPDIR|NODE_OPTIONS|NODE_PATH|LD_\w+|FONTCONFIG_\w+)$/.test(name),
   )
   return fork(file, args, {
     cwd: childDirectory(),
-    env: { ...Object.fromEntries(needed), MALLOC_ARENA_MAX: '2' },
+    env: { ...Object.fromEntries(needed), MALLOC_ARENA_MAX: '2', UV_THREADPOOL_SIZE: threads?.toString() },
     execArgv: [],
     serialization: 'advanced',
     stdio: ['ignore', 'ignore', 'ignore', 'ipc', ...(withPipe ? (['pipe'] as const) : [])],

@@ -1,6 +1,7 @@
 // Reads the index logs of a store from the position that the name index has reached, and adds their records to it.
 import { join } from 'node:path'
 import { nodeDiskFiles } from '../engine/disk/disk-files.js'
+import { OperationQueue } from '../engine/disk/operation-queue.js'
 import type { IndexRecord } from '../engine/volume/index-format.js'
 import { IndexLogReader } from '../engine/volume/index-log-reader.js'
 import { indexFileName, volumeFileName } from '../engine/volume/volume-file.js'
@@ -8,7 +9,9 @@ import { inNeighbours, readAttributes } from './listed-attributes.js'
 import type { KnownVolume } from './name-folder.js'
 import type { NameTable } from './name-table.js'
 
-const readsAtOnce = 32
+/** The indexes share their threads, and a disk that hangs keeps one for each read. */
+const readsAtOnce = 4
+const readsPerStep = 32
 /** On a slow disk, the needles of one block are read in several steps, so that the worker keeps responding. */
 const readingMsMax = 5_000
 /** Listings wait at most this long, and one more block, for a volume that is being forgotten. */
@@ -30,6 +33,7 @@ export class LogFollower {
   readonly #places = new Map<number, Place>()
   /** How far forget() has come. */
   readonly #forgotten = new Map<number, Place>()
+  readonly #reads = new OperationQueue({ slots: () => readsAtOnce })
   #logBytes = 0
   #readBytes = 0
 
@@ -133,7 +137,9 @@ export class LogFollower {
     const found: string[] = []
     try {
       do {
-        const some = runs.splice(0, readsAtOnce).map((run) => readAttributes(file, run))
+        const some = runs
+          .splice(0, readsPerStep)
+          .map((run) => this.#reads.run(() => readAttributes(file, run)))
         for (const attributes of await Promise.all(some)) found.push(...attributes)
       } while (runs.length > 0 && performance.now() < untilMs)
       return found

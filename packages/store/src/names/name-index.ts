@@ -15,6 +15,7 @@ import { type ListEntry, type ListOptions, type NameLists, pageQueryOf, parseLin
 import { disown, identityPath, type KnownVolume, namesDirectory } from './name-folder.js'
 import type { NamesStatus } from './name-keeper.js'
 import type { PageQuery } from './name-page.js'
+import { NamesProcess } from './names-process.js'
 import { NamesWorker } from './names-worker.js'
 import type { PageFormat } from './page-text.js'
 
@@ -24,11 +25,11 @@ const listings = { max: 64, waitMs: 30_000 }
 const releaseMsMax = 30_000
 const listingTriesMax = 20
 /** A worker that has exited is restarted after a pause, which is longer if it has exited recently before. */
-const restartMs = { first: 1_000, again: 10_000 }
+const restartMs = { shared: 250, first: 1_000, again: 10_000 }
 const statusMsMax = 1_000
 const catchUpMsMax = 5_000
 
-export interface NameIndexContext extends Pick<StoreContext, 'options' | 'uuid' | 'volumes'> {
+export interface NameIndexContext extends Pick<StoreContext, 'options' | 'uuid' | 'volumes' | 'disk'> {
   readonly space: SpaceGuard
   readonly syncer: VolumeSyncer
 }
@@ -46,6 +47,8 @@ export class NameIndex implements NameLists {
   #reloadAtMs: number | undefined
   /** Why the last worker has ended. */
   #endCause: unknown
+  /** Once it may have disturbed the other stores, it keeps a process of its own. */
+  #isIsolated = false
   #starting: Promise<void> | undefined
   #worker: NamesWorker | undefined
   /** The length of each index log that the worker knows. */
@@ -199,7 +202,7 @@ export class NameIndex implements NameLists {
   }
 
   async #begin(): Promise<void> {
-    const { options, uuid, volumes } = this.#context
+    const { options, uuid, volumes, disk } = this.#context
     if (this.#missing !== undefined || this.#closed) return
     const file = findBuiltFile('names-worker.js', import.meta.url)
     if (file === undefined) this.#missing = 'the file of its worker is missing'
@@ -211,7 +214,9 @@ export class NameIndex implements NameLists {
     if (this.#closed) return
     this.#reportedLogBytes.clear()
     const orders = { path: this.#path, volumesPath: volumes.directory, uuid }
-    this.#worker = new NamesWorker(file, orders, {
+    const namesProcess = this.#isIsolated ? new NamesProcess(file) : NamesProcess.shared(file)
+    this.#worker = new NamesWorker(namesProcess, orders, {
+      isDiskSlow: () => disk.isSlow,
       onNote: ({ reason, missing }) => {
         if (missing) {
           this.#missing = reason
@@ -220,15 +225,17 @@ export class NameIndex implements NameLists {
         const what = missing ? 'there is no name index, so listings are refused' : 'the name index is behind'
         options.log.warn({ reason }, what)
       },
-      onEnd: (reason, isDamaged) => {
+      onEnd: ({ reason, isDamaged, isSuspect, wasShared }) => {
+        if (this.#closed) return
+        this.#isIsolated ||= isSuspect
         if (isDamaged) this.#removing = disown(this.#path).catch(() => undefined)
-        this.#end(reason)
+        this.#end(reason, wasShared)
       },
     })
     void this.#follow()
   }
 
-  #end(cause: unknown): void {
+  #end(cause: unknown, wasShared = false): void {
     const reason = messageOf(cause)
     this.#worker = undefined
     this.#endCause = cause
@@ -236,8 +243,10 @@ export class NameIndex implements NameLists {
     this.#context.options.log.warn({ reason }, 'the name index has stopped, and is restarting')
     const ended = { ref: false, signal: this.#closing.signal }
     const isAgain = performance.now() - this.#endedAtMs < 2 * restartMs.again
-    this.#endedAtMs = performance.now()
-    sleep(isAgain ? restartMs.again : restartMs.first, ended).then(
+    if (!wasShared) this.#endedAtMs = performance.now()
+    const ownPauseMs = isAgain ? restartMs.again : restartMs.first
+    // No sibling can list in place of stores that have shared a process.
+    sleep(wasShared ? restartMs.shared : ownPauseMs, ended).then(
       () => {
         this.#starting = undefined
         return this.#start()
@@ -268,8 +277,8 @@ export class NameIndex implements NameLists {
     }
     const isShort = this.#context.space.availableBytes <= 0
     this.#reportedIsShort = isShort
-    const response = worker.request({ kind: 'follow', volumes: grown, isShort })
-    return response.then(({ status }) => status).catch(() => worker.status)
+    await worker.request({ kind: 'follow', volumes: grown, isShort }).catch(() => undefined)
+    return worker.status
   }
 
   #unavailableError(cause?: unknown): StoreError {

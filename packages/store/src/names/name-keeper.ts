@@ -1,6 +1,7 @@
 // Keeps the name index up to date and serves listings. It runs in the worker. One loop makes all changes to the index.
 import { isDiskFull } from '@backpack/system'
 import type { ClassicLevel } from 'classic-level'
+import { OperationQueue } from '../engine/disk/operation-queue.js'
 import { ExpirySweeper } from './expiry-sweeper.js'
 import { LogFollower } from './log-follower.js'
 import {
@@ -20,6 +21,8 @@ const waitedBytesMax = 8 * 1024 * 1024
 const backlogBytesMax = 64 * 1024 * 1024
 /** A release that takes longer is answered as pending, so that the store can tell a slow index from a stuck one. */
 const releaseMsMax = 5_000
+/** The indexes share their threads, and a disk that hangs keeps one for each page. */
+const pagesAtOnce = 4
 /** After an error. */
 const retryMs = 10_000
 
@@ -58,6 +61,7 @@ export class NameKeeper {
   readonly location: NameLocation
   /** As the store last described them. */
   readonly #volumes = new Map<number, KnownVolume>()
+  readonly #pages = new OperationQueue({ slots: () => pagesAtOnce })
   #open: OpenIndex | undefined
   #waiters: Waiter[] = []
   #working: Promise<void> | undefined
@@ -103,9 +107,21 @@ export class NameKeeper {
    * `status`. Throws the errors of LevelDB.
    */
   async list(query: PageQuery): Promise<NamePage | undefined> {
-    await this.#reach([])
-    if (this.status.state !== 'ready') return undefined
-    await this.#reach([...this.#volumes.keys()])
+    // The loop rests only when it has read all that it can.
+    const isCurrent =
+      this.#working === undefined &&
+      this.#open?.sweeper.hasWork === false &&
+      this.#open.follower.next() === undefined &&
+      !this.#closed
+    if (!isCurrent) {
+      await this.#reach([])
+      if (this.status.state !== 'ready') return undefined
+      await this.#reach([...this.#volumes.keys()])
+    }
+    return this.#pages.run(() => this.#readPage(query))
+  }
+
+  async #readPage(query: PageQuery): Promise<NamePage | undefined> {
     const sweeper = this.#open?.sweeper
     if (sweeper === undefined || sweeper.mustRestore || this.#startsAgain) return undefined
     try {

@@ -48,7 +48,8 @@ interface Visitor {
   visit(key: string, entry: string, folder: string | undefined): boolean
 }
 
-const batchBytesMax = 1024 * 1024
+/** More than any batch has, so that only its number of names ends it. */
+const batchBytesMax = 2 ** 30
 const batchNamesMax = 2_000
 const expiredBatchNamesMax = 1_000
 /** After a folder it is cheaper to read some names too many than to seek to the next one. */
@@ -152,42 +153,52 @@ class HiddenNames implements Visitor {
 }
 
 async function scan(
-  { database, snapshot, query: { prefix, delimiter } }: Source,
+  source: Source,
   keySpace: number,
   { from, to }: NameRange,
   visitor: Visitor,
 ): Promise<void> {
+  const { prefix, delimiter } = source.query
   const space = String.fromCharCode(keySpace)
-  const nextSpace = String.fromCharCode(keySpace + 1)
+  const lt = to === undefined ? String.fromCharCode(keySpace + 1) : space + to
+  let batchNames = delimiter === undefined ? batchNamesMax : batchNamesInFolders
+  for (let next: string | undefined = from; next !== undefined && visitor.wanted() > 0; ) {
+    const limit = Math.min(batchNames, visitor.wanted())
+    const batch = await readBatch(source, { gte: space + next, lt, limit })
+    let skipped: string | undefined
+    for (const { 0: key, 1: value } of batch) {
+      if (skipped !== undefined && key.startsWith(skipped, 1)) continue
+      const folder = delimiter === undefined ? undefined : folderOf(key.slice(1), prefix, delimiter)
+      skipped = visitor.visit(key, verifiedEntry(key, value), folder) ? folder : undefined
+      if (visitor.wanted() === 0) return
+    }
+    const lastKey = batch[limit - 1]?.[0]
+    if (lastKey === undefined) return
+    batchNames = skipped === undefined ? Math.min(batchNamesMax, 4 * batchNames) : batchNamesInFolders
+    next = skipped === undefined ? `${lastKey.slice(1)}\0` : behind(skipped)
+  }
+}
+
+/** Each batch has its own iterator, because seek() would read the disk on the main thread. */
+async function readBatch(
+  { database, snapshot }: Source,
+  { gte, lt, limit }: { gte: string; lt: string; limit: number },
+): Promise<[string, string][]> {
   const iterator = database.iterator<string, string>({
-    gte: space + from,
-    lt: to === undefined ? nextSpace : space + to,
+    gte,
+    lt,
+    limit,
     keyEncoding: 'utf8',
     valueEncoding: 'utf8',
     highWaterMarkBytes: batchBytesMax,
     snapshot,
   })
-  let batchNames = delimiter === undefined ? batchNamesMax : batchNamesInFolders
-  let skipped: string | undefined
+  // LevelDB skips a block that it cannot read. classic-level reports that only if it is asked for an entry beyond the limit, which
+  // nextv() never does by itself. _nextv() is the method that abstract-level specifies for its implementations.
+  const inner = iterator as unknown as { _nextv(size: number): Promise<unknown> }
+  inner._nextv = inner._nextv.bind(inner, limit + 1)
   try {
-    while (visitor.wanted() > 0) {
-      const batch = await iterator.nextv(Math.min(batchNames, visitor.wanted()))
-      if (batch.length === 0) return
-      for (const [key, value] of batch) {
-        if (skipped !== undefined && key.startsWith(skipped, 1)) continue
-        const folder = delimiter === undefined ? undefined : folderOf(key.slice(1), prefix, delimiter)
-        skipped = visitor.visit(key, verifiedEntry(key, value), folder) ? folder : undefined
-        if (visitor.wanted() === 0) break
-      }
-      batchNames = skipped === undefined ? Math.min(batchNamesMax, 4 * batchNames) : batchNamesInFolders
-      if (skipped === undefined) continue
-      const next = behind(skipped)
-      if (next === undefined) break
-      iterator.seek(space + next)
-    }
-    // LevelDB skips a block that it cannot read, and classic-level reports that only when the iterator reaches its end.
-    iterator.seek(nextSpace)
-    await iterator.nextv(1)
+    return await iterator.nextv(limit)
   } finally {
     await iterator.close()
   }

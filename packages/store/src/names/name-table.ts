@@ -21,6 +21,7 @@ import {
   NameIndexDamaged,
 } from './name-entry.js'
 import { RecentDeletes } from './recent-deletes.js'
+import { removeStaleLock } from './stale-lock.js'
 
 export type NameDatabase = ClassicLevel<Buffer, Buffer>
 
@@ -84,7 +85,11 @@ export class NameTable {
       valueEncoding: 'buffer',
       writeBufferSize,
     })
-    await database.open()
+    await database.open().catch(async (error: Error) => {
+      if ((error.cause as { code?: unknown } | undefined)?.code !== 'LEVEL_LOCKED') throw error
+      await removeStaleLock(join(path, 'LOCK'))
+      await database.open()
+    })
     const table = new NameTable(database)
     try {
       // LevelDB follows the umask, which a library must not change. The directory protects the files that it creates later.
@@ -145,10 +150,12 @@ export class NameTable {
   async apply(piece: IndexPiece, volumeId: number, mark: Mark, read?: AttributesReader): Promise<boolean> {
     const changed = new Map<string, Change>()
     let versionMax = this.#versionMax
-    for (const record of recordsIn(piece)) {
+    const records = recordsIn(piece)
+    const stored = await this.#findAll(records.filter(({ version }) => version <= this.#versionMax))
+    for (const record of records) {
       const { name, version } = record
       const text = name.toString('latin1')
-      const present = changed.get(text)?.entry ?? (version > this.#versionMax ? undefined : this.#find(name))
+      const present = changed.get(text)?.entry ?? stored.get(record)
       const entry = entryOf(record, volumeId)
       if (version > versionMax) versionMax = version
       if (present !== undefined && !replaces(entry, present)) continue
@@ -190,9 +197,12 @@ export class NameTable {
 
   /** Lists those of these expired entries again that have not expired now. They must be the current ones. Returns the latest expiry of the rest. */
   async restoreExpired(entries: readonly (readonly [Buffer, Buffer])[]): Promise<number> {
+    const listed = await this.database.getMany(
+      entries.map(([key]) => keyOf(keySpaces.listed, key.subarray(1))),
+    )
     const batch = this.database.batch()
     let latestSeconds = 0
-    for (const [expiredKey, value] of entries) {
+    for (const [at, [expiredKey, value]] of entries.entries()) {
       const entry = decodeEntry(expiredKey, value)
       if (hasExpired(entry.expirySeconds)) {
         latestSeconds = Math.max(latestSeconds, entry.expirySeconds)
@@ -201,7 +211,7 @@ export class NameTable {
       const key = keyOf(keySpaces.listed, expiredKey.subarray(1))
       batch.del(expiredKey)
       // A listed entry of the name is a later upload.
-      if (this.database.getSync(key) === undefined) batch.put(key, encodeEntry(key, entry))
+      if (listed[at] === undefined) batch.put(key, encodeEntry(key, entry))
     }
     await this.#write(batch)
     return latestSeconds
@@ -215,11 +225,13 @@ export class NameTable {
 
   /** Forgets the tombstones that are only in this piece of a volume that is about to be removed. All its records must have been applied. */
   async forgetHidden(piece: IndexPiece, volumeId: number): Promise<void> {
+    const keys = recordsIn(piece)
+      .filter((record) => !isListed(entryOf(record, volumeId)))
+      .map(({ name }) => keyOf(keySpaces.hidden, name))
+    const values = await this.database.getMany(keys)
     const batch = this.database.batch()
-    for (const record of recordsIn(piece)) {
-      if (isListed(entryOf(record, volumeId))) continue
-      const hidden = keyOf(keySpaces.hidden, record.name)
-      const value = this.database.getSync(hidden)
+    for (const [at, hidden] of keys.entries()) {
+      const value = values[at]
       if (value !== undefined && decodeEntry(hidden, value).volumeId === volumeId) batch.del(hidden)
     }
     if (batch.length > 0) await this.#write(batch)
@@ -232,14 +244,19 @@ export class NameTable {
     this.marks.delete(volumeId)
   }
 
-  #find(name: Buffer): NameEntry | undefined {
-    let newest: NameEntry | undefined
+  /** Returns the newest entry for the name of each record. A synchronous lookup would make all indexes wait for this disk. */
+  async #findAll(records: readonly IndexRecord[]): Promise<Map<IndexRecord, NameEntry>> {
+    const newest = new Map<IndexRecord, NameEntry>()
     for (const space of [keySpaces.hidden, keySpaces.listed, keySpaces.expired]) {
       if (space === keySpaces.expired && this.#expiredToSeconds === 0) continue
-      const key = keyOf(space, name)
-      const value = this.database.getSync(key)
-      const entry = value && decodeEntry(key, value)
-      if (entry !== undefined && (newest === undefined || compareRank(entry, newest) > 0)) newest = entry
+      const keys = records.map(({ name }) => keyOf(space, name))
+      const values = await this.database.getMany(keys)
+      for (const [at, record] of records.entries()) {
+        const value = values[at]
+        if (value === undefined) continue
+        const [entry, known] = [decodeEntry(keys[at] as Buffer, value), newest.get(record)]
+        if (known === undefined || compareRank(entry, known) > 0) newest.set(record, entry)
+      }
     }
     return newest
   }

@@ -1,34 +1,53 @@
-// The process of the name index. LevelDB sometimes takes a second for one write, and ends its process when a table is damaged. Neither
-// may hold up the store.
+// The process of the name indexes. LevelDB sometimes takes a second for one write, and ends its process when a table is damaged. Neither
+// may hold up a store.
 import { messageOf } from '@backpack/protocol'
-import type { NamesResponse, NamesNote, NamesRequest, WorkerOrders } from './names-worker.js'
 import { NameKeeper } from './name-keeper.js'
+import {
+  batchedPerTurn,
+  type NamesNote,
+  type NamesRequest,
+  type NamesResponse,
+  type SentRequest,
+} from './names-messages.js'
 import { textOfPage } from './page-text.js'
 
 type Outcome = Omit<NamesResponse, 'id' | 'status'>
 
-const orders = JSON.parse(process.argv[2] as string) as WorkerOrders
+/** By the id of the index. */
+const keepers = new Map<number, NameKeeper>()
 /** Without waiting for LevelDB, whose lock the next store needs. */
 const end = () => process.kill(process.pid, 'SIGKILL')
+const send = batchedPerTurn(sendNow)
 
-function send(message: NamesResponse | NamesNote, onSent: () => void = () => undefined): void {
-  process.send?.(message, undefined, undefined, onSent)
+function sendNow(messages: (NamesResponse | NamesNote)[], onSent: () => void = () => undefined): void {
+  process.send?.(messages, undefined, undefined, onSent)
 }
 
 async function start(): Promise<void> {
   // The package is optional: some platforms have no binary of it.
   const { ClassicLevel } = await import('classic-level')
-  const onFailure = (reason: string) => send({ reason, missing: false })
-  const keeper = new NameKeeper({ ...orders, Level: ClassicLevel, onFailure })
-  process.prependListener('disconnect', () => keeper.location.returnHome())
-  process.on('message', (message: NamesRequest & { readonly id: number }) => {
-    const respond = (about: Outcome) => send({ ...about, id: message.id, status: keeper.status })
-    handle(keeper, message).then(respond, (error: unknown) => respond({ error: messageOf(error) }))
+  process.prependListener('disconnect', () => {
+    for (const { location } of keepers.values()) location.returnHome()
+  })
+  process.on('message', (requests: readonly SentRequest[]) => {
+    if (requests.length === 0) sendNow([])
+    for (const { id, indexId, request } of requests) {
+      if (request.kind === 'open') {
+        const onFailure = (reason: string) => send({ indexId, reason, missing: false })
+        keepers.set(indexId, new NameKeeper({ ...request.orders, Level: ClassicLevel, onFailure }))
+      }
+      const respond = (about: Outcome) => send({ id, status: keepers.get(indexId)?.status, ...about })
+      handle(indexId, request).then(respond, (error: unknown) => respond({ error: messageOf(error) }))
+    }
   })
 }
 
-async function handle(keeper: NameKeeper, request: NamesRequest): Promise<Outcome> {
+async function handle(indexId: number, request: NamesRequest): Promise<Outcome> {
+  const keeper = keepers.get(indexId)
+  if (keeper === undefined) throw new Error('The store is closed')
   switch (request.kind) {
+    case 'open':
+      return {}
     case 'follow':
       keeper.follow(request.volumes, request)
       return {}
@@ -43,6 +62,7 @@ async function handle(keeper: NameKeeper, request: NamesRequest): Promise<Outcom
       return {}
     case 'close':
       await keeper.close()
+      keepers.delete(indexId)
       return {}
   }
 }
@@ -51,4 +71,4 @@ async function handle(keeper: NameKeeper, request: NamesRequest): Promise<Outcom
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => undefined)
 process.on('disconnect', end)
 if (!process.connected) end()
-start().catch((error: unknown) => send({ reason: messageOf(error), missing: true }, end))
+start().catch((error: unknown) => sendNow([{ reason: messageOf(error), missing: true }], end))

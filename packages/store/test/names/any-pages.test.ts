@@ -1,7 +1,9 @@
 // Any needles in any order, and any pages of them, against a model that sorts an array.
 import { ClassicLevel } from 'classic-level'
 import fc from 'fast-check'
-import { expect, test } from 'vitest'
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, onTestFinished, test } from 'vitest'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { parseLines } from '../../src/names/list-options.js'
 import { type PageQuery, readPage } from '../../src/names/name-page.js'
@@ -127,4 +129,22 @@ test('any pages of any needles match a sorted array', async () => {
     },
   )
   await fc.assert(anyTable, { numRuns: 60, seed: 5 })
+})
+
+test('a full page fails if LevelDB has skipped a block that it cannot read', async () => {
+  const records = Array.from({ length: 500 }, (_, at) =>
+    recordOf({ name: `photo-${at}`, version: 1n, kind: 'photo', dataChecksum: 0 }),
+  )
+  const table = await filledTable(records, 1)
+  const { database } = table
+  onTestFinished(() => database.close())
+  await database.compactRange(Buffer.of(0), Buffer.of(255))
+  const file = join(
+    database.location,
+    readdirSync(database.location).find((name) => name.endsWith('.ldb')) as string,
+  )
+  writeFileSync(file, readFileSync(file).fill(0xff, 0, 16), { flag: 'r+' })
+  await expect(readPage(table, { prefix: '', delimiter: undefined, after: '', limit: 5 })).rejects.toThrow(
+    'Corruption',
+  )
 })

@@ -3,22 +3,37 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
-import { type NamesNote, NamesWorker } from '../../src/names/names-worker.js'
+import type { NamesNote } from '../../src/names/names-messages.js'
+import { NamesProcess, type ProcessEnd } from '../../src/names/names-process.js'
+import { NamesWorker } from '../../src/names/names-worker.js'
 
-function startWorker(code: string) {
+function startProcess(code: string): NamesProcess {
   const file = join(temporaryDirectory(), 'worker.mjs')
   writeFileSync(file, code)
+  return new NamesProcess(file)
+}
+
+function workerIn(namesProcess: NamesProcess, { isDiskSlow = false } = {}) {
   const notes: NamesNote[] = []
-  const orders = { path: '', volumesPath: '', uuid: '' }
-  let end: (reason: string) => void
-  const ended = new Promise<string>((resolve) => {
-    end = resolve
-  })
-  const worker = new NamesWorker(file, orders, {
-    onNote: (note) => notes.push(note),
-    onEnd: ({ message }) => end(message),
-  })
-  return { worker, notes, ended }
+  let onEnd: (end: ProcessEnd) => void
+  const end = new Promise<ProcessEnd>((resolve) => (onEnd = resolve))
+  const worker = new NamesWorker(
+    namesProcess,
+    { path: '', volumesPath: '', uuid: '' },
+    {
+      isDiskSlow: () => isDiskSlow,
+      onNote: (note) => notes.push(note),
+      onEnd: (facts) => onEnd(facts),
+    },
+  )
+  return { worker, notes, end, ended: end.then(({ reason }) => reason.message) }
+}
+
+const startWorker = (code: string) => workerIn(startProcess(code))
+
+function controlTicks(): void {
+  vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] })
+  onTestFinished(() => void vi.useRealTimers())
 }
 
 test('when the worker fails, pending and later requests are rejected', async () => {
@@ -30,17 +45,36 @@ test('when the worker fails, pending and later requests are rejected', async () 
 })
 
 test('a platform without LevelDB is noted before the worker exits', async () => {
-  const { notes, ended } = startWorker("process.send({ reason: 'no binary', missing: true })")
+  const { notes, ended } = startWorker("process.send([{ reason: 'no binary', missing: true }])")
   await ended
   expect(notes).toEqual([{ reason: 'no binary', missing: true }])
 })
 
 test('an unresponsive worker is terminated', async () => {
+  controlTicks()
   const { worker, ended } = startWorker("process.on('message', () => {})")
-  vi.useFakeTimers({ toFake: ['setTimeout'] })
-  onTestFinished(() => void vi.useRealTimers())
   const requested = worker.request({ kind: 'release', volumeId: 1 })
   vi.runAllTimers()
   await expect(requested).rejects.toThrow('did not respond')
   expect(await ended).toContain('did not respond')
+})
+
+test('a slow disk ends the shared process only when another store waits, and only its store is suspected', async () => {
+  controlTicks()
+  const shared = startProcess(
+    "process.on('message', (all) => process.send(all.filter(({ request }) => request.kind !== 'release')))",
+  )
+  const [slow, healthy] = [workerIn(shared, { isDiskSlow: true }), workerIn(shared)]
+  const passSeconds = async (seconds: number) => {
+    for (let left = seconds; left > 0; left--) {
+      await healthy.worker.request({ kind: 'follow', volumes: [], isShort: false })
+      vi.advanceTimersByTime(1_000)
+    }
+  }
+  slow.worker.request({ kind: 'release', volumeId: 1 }).catch(() => undefined)
+  await passSeconds(10)
+  healthy.worker.request({ kind: 'release', volumeId: 1 }).catch(() => undefined)
+  await expect(passSeconds(5)).rejects.toThrow('a slow disk held up')
+  expect(await slow.end).toMatchObject({ isSuspect: true, isDamaged: false })
+  expect(await healthy.end).toMatchObject({ isSuspect: false, isDamaged: false })
 })

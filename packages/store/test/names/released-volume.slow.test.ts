@@ -23,13 +23,13 @@ test('a long release goes on in steps, with listings in between, and looks up on
   expect(await list()).toEqual(['a', 'c'])
   let nowMs = performance.now()
   const clock = vi.spyOn(performance, 'now').mockImplementation(() => (nowMs += 60_000))
-  const lookups = vi.spyOn(ClassicLevel.prototype, 'getSync')
+  const lookups = vi.spyOn(ClassicLevel.prototype, 'getMany')
   onTestFinished(() => void vi.restoreAllMocks())
   expect(await keeper.release(1)).toBe(false)
   expect(await list()).toEqual(['a', 'c'])
   clock.mockRestore()
   expect(await keeper.release(1)).toBe(true)
-  expect(lookups.mock.calls.map(([key]) => String(key))).toEqual(['Hb'])
+  expect(lookups.mock.calls.flatMap(([keys]) => keys.map(String))).toEqual(['Hb'])
 })
 
 test('a store repeats a pending release until it is done, and then removes the volume', async () => {

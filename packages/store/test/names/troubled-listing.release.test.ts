@@ -13,21 +13,10 @@ import { Store, type StoreOptions } from '../../src/index.js'
 import { DaemonProcess } from '../helpers/daemon-process.js'
 import { openStore } from '../helpers/open-store.js'
 import { patientRedis, startRedis } from '../helpers/redis-server.js'
+import { workersOf } from './workers-of.js'
 import { namesIn } from './names-in.js'
 
 const photo = Buffer.from('photo')
-
-/** The processes that maintain the index of this store, of those with the given pids or of all. */
-function workersOf(path: string, pids: readonly (number | string)[] = readdirSync('/proc')): number[] {
-  const isWorker = (pid: number | string) => {
-    try {
-      return readFileSync(`/proc/${pid}/cmdline`, 'utf8').includes(join(path, 'names'))
-    } catch {
-      return false
-    }
-  }
-  return pids.filter(isWorker).map(Number)
-}
 
 function inOrder(names: Iterable<string>): string[] {
   return [...names].sort((a, b) => Buffer.compare(Buffer.from(a), Buffer.from(b)))

@@ -9,7 +9,7 @@ import type { PageOptions, PhotoPage } from './bucket.js'
 import { findName, liveIn, lookUp, versionIn } from '../../consistency/find-name.js'
 import { hasAttributes, type MergedLine, type MergedPage, readMergedPage } from './merge-pages.js'
 import type { NameQuery } from './node-pages.js'
-import { pageLimitsOf, sharesIn } from './page-limits.js'
+import { averagedShares, pageLimitsOf, sharesIn } from './page-limits.js'
 import { type BlobFacts, blobOfEntry, type LinePage, listedPhotoOfLine, type PhotoLine } from './photo-of.js'
 import { revealListing } from '../../consistency/reveal-version.js'
 
@@ -93,7 +93,10 @@ async function listLines(scope: BucketScope, query: NameQuery, count: number): P
     const page = await readMergedPage(scope, { ...query, after }, limits)
     if (shardCount > 1 && page.next !== undefined) {
       shares = sharesIn(page.lines) ?? shares
-      if (count >= pageLinesMax / 2) pageShares.set(bucketOf(scope), shares)
+      // A further round shows that the shares have changed.
+      const earlier = round === 0 ? pageShares.get(bucketOf(scope)) : undefined
+      if (count >= pageLinesMax / 2 && shares !== undefined)
+        pageShares.set(bucketOf(scope), averagedShares(earlier, shares))
     }
     const verify = verifierOf(scope, query.prefix, page)
     for (let at = 0; at < page.lines.length && found.length < count; ) {

@@ -1,4 +1,4 @@
-// Decides how many names a listing requests of each shard: a little more than the shard had in the last page. Pure.
+// Decides how many names a listing requests of each shard: a little more than the shard had in the last pages. Pure.
 import type { Shard } from '@backpack/cluster-model'
 
 /** By shard id: the fraction of the names of a page that were in that shard. */
@@ -23,10 +23,15 @@ interface PagePlan {
 export function pageLimitsOf({ wanted, shardCount, shares, round }: PagePlan): PageLimits {
   return ({ id }) => {
     const expected = wanted * (shares === undefined ? 1 / shardCount : (shares.get(id) ?? 0))
-    // Three standard deviations, if names are spread at random.
-    const limit = Math.ceil(expected + 3 * Math.sqrt(expected)) + spareNames * 4 ** round
+    // With the spare names, this is about three standard deviations of a small share, if names are spread at random.
+    const limit = Math.ceil(expected + 1.5 * Math.sqrt(expected)) + spareNames * 4 ** round
     return Math.min(limit, wanted + spareNames, limitMax)
   }
+}
+
+/** One page shows the shares only roughly, so the earlier pages count for half. */
+export function averagedShares(earlier: PageShares | undefined, latest: PageShares): PageShares {
+  return new Map([...latest].map(([id, share]) => [id, (share + (earlier?.get(id) ?? share)) / 2]))
 }
 
 /** Undefined if there are too few lines to tell. */
