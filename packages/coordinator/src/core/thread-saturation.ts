@@ -4,8 +4,8 @@ import { cpus } from 'node:os'
 
 const spanMs = 3_600_000
 const busyRatioMin = 0.9
-/** More than a machine with two cores can have, where `--workers auto` starts none. */
-const idleCoresMin = 1.5
+/** Workers need this share of the cores to be idle, or this many cores of a large machine. */
+const idleMin = { share: 1 / 8, cores: 1.5 }
 
 /** All are totals since some start. */
 export interface CpuSample {
@@ -37,7 +37,8 @@ export class ThreadSaturation {
     const rateOf = (name: keyof CpuSample) => (sample[name] - last[name]) / lengthMs
     // A process that was paused or waits for a disk is active too, but uses no CPU.
     if (!(Math.min(rateOf('activeMs'), rateOf('cpuMs')) >= busyRatioMin)) return
-    if (Math.min(rateOf('idleMs'), countCores() - rateOf('cpuMs')) >= idleCoresMin)
+    const cores = countCores()
+    if (Math.min(rateOf('idleMs'), cores - rateOf('cpuMs')) >= Math.min(idleMin.share * cores, idleMin.cores))
       this.#periods.push({ endedAtMs: sample.atMs, lengthMs })
   }
 }

@@ -1,3 +1,4 @@
+import { usableCores } from '@backpack/system'
 import type { Core } from '../../core/index.js'
 
 /** The response to `GET /-/cluster`. */
@@ -6,6 +7,10 @@ export async function describeCluster({ status, served }: Core) {
     ...(await status.describe()),
     allowsAnyVariant: served.allowsAnyVariant,
     /** Of this coordinator. */
-    load: { workers: served.workers?.count ?? 1, saturatedSeconds: status.saturatedSeconds },
+    load: {
+      workers: served.workers?.count ?? 1,
+      saturatedSeconds: status.saturatedSeconds,
+      cores: usableCores(),
+    },
   }
 }
