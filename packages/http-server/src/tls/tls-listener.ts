@@ -1,8 +1,9 @@
 // Puts TLS in front of an HTTP server. A new certificate is used without a restart. An invalid one is logged, and the previous
 // one stays.
+import { constants } from 'node:crypto'
 import { realpath } from 'node:fs/promises'
 import type { Socket } from 'node:net'
-import { createServer, type Server, type TLSSocket } from 'node:tls'
+import { createServer, DEFAULT_CIPHERS, type Server, type TLSSocket } from 'node:tls'
 import { ClusterError, isShortage, messageOf } from '@backpack/protocol'
 import type { DaemonLog } from '@backpack/system'
 import type { ServerLimits } from '../server-limits.js'
@@ -11,6 +12,12 @@ import { FileWatch } from './file-watch.js'
 
 /** RFC 9325, 3.1.1 forbids older versions. */
 const minVersion = 'TLSv1.2'
+const fastestCipher = 'TLS_AES_128_GCM_SHA256'
+/** Node prefers AES-256, while browsers prefer AES-128, which costs less CPU. A list from --tls-cipher-list keeps its order. */
+const ciphers =
+  DEFAULT_CIPHERS === constants.defaultCoreCipherList
+    ? [...new Set([fastestCipher, ...DEFAULT_CIPHERS.split(':')])].join(':')
+    : DEFAULT_CIPHERS
 /** After a shortage has prevented a reload. */
 const retryMs = 1_000
 
@@ -49,7 +56,7 @@ export class TlsListener {
     this.#certificate = certificate
     this.#watch = context.watchesFiles ? new FileWatch(() => void this.reread(), context.log) : undefined
     const { cert, key } = certificate
-    this.#server = createServer({ cert, key, minVersion, ALPNProtocols: ['http/1.1'] })
+    this.#server = createServer({ cert, key, minVersion, ciphers, ALPNProtocols: ['http/1.1'] })
     this.#server.on('secureConnection', (socket) => {
       const connection = connectionOf(socket)
       const handshake = this.#handshakes.get(connection)
@@ -111,7 +118,7 @@ export class TlsListener {
       this.#refused = undefined
       const { cert, key } = certificate
       if (!cert.equals(this.#certificate.cert) || !key.equals(this.#certificate.key)) {
-        this.#server.setSecureContext({ cert, key, minVersion })
+        this.#server.setSecureContext({ cert, key, minVersion, ciphers })
         this.#certificate = certificate
         log.info({ ends: new Date(certificate.endsAtMs).toISOString() }, 'the certificate was reloaded')
         this.#warnIfExpired()
