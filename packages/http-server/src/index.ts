@@ -20,7 +20,7 @@ export { type Endpoint, listen, type Listener, type ListenerOptions, type Listen
 export { makeApp } from './make-app.js'
 export { MetricsRegistry } from './metrics/metrics-registry.js'
 export { ResponseCounts } from './metrics/response-counts.js'
-export { hasEnded } from './connections/connection-times.js'
+export { hasEnded, watchAbandonment } from './connections/connection-times.js'
 export { Departures, type Requester } from './connections/departures.js'
 export { isForeignWrite } from './requests/foreign-write.js'
 export {

@@ -152,6 +152,10 @@ export class HttpNodeClient implements NodeClient {
     return result.outcome === 'on disk' ? this.lookUpOnDisk(node, name, variantKey) : result
   }
 
+  lacks(node: StoreNode, name: string): boolean {
+    return this.#lookups.lacks(node, name)
+  }
+
   peek(node: StoreNode, name: string, variantKey?: string): Promise<PeekResult> {
     return this.#lookups.peek(node, name, variantKey)
   }

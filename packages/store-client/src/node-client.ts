@@ -192,6 +192,8 @@ export interface NodeClient extends AsyncDisposable {
    * asks for that variant of it.
    */
   lookUp(node: StoreNode, name: string, variantKey?: string): Promise<HeadResult>
+  /** True if the node is a store of this process, and lookUp() would find nothing now. False says nothing. */
+  lacks(node: StoreNode, name: string): boolean
   /** The first step of lookUp(), which the node serves from memory. Stores up to 1.3.0 read their disk, and do the whole lookup. */
   peek(node: StoreNode, name: string, variantKey?: string): Promise<PeekResult>
   /** The second step. */

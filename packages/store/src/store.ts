@@ -232,25 +232,39 @@ export class Store implements AsyncDisposable {
     return blob === undefined || blob.deleted ? undefined : blob.info
   }
 
-  /** Returns a blob to read from, or undefined if there never was one. A deleted blob is returned too, with `deleted` set. */
-  async openBlob(name: string, { withData = true } = {}): Promise<BlobHandle | undefined> {
+  /**
+   * Returns a blob to read from, or undefined if there never was one. A deleted blob is returned too, with `deleted` set. Once
+   * `isAbandoned` returns true, a read that still waits for the disk throws ABORTED.
+   */
+  async openBlob(
+    name: string,
+    {
+      withData = true,
+      isAbandoned,
+    }: { withData?: boolean | undefined; isAbandoned?: (() => boolean) | undefined } = {},
+  ): Promise<BlobHandle | undefined> {
     this.#state.requireReadable()
     const nameBytes = encodeName(name)
     const hot = this.hotReader
     const recent = hot?.find(nameBytes, { withData })
-    const found = recent ?? (await this.#findCold(nameBytes, withData))
+    const found = recent ?? (await this.#findCold(nameBytes, withData, isAbandoned))
     if (found === undefined) return undefined
     const info = infoOfNeedle(name, found.needle, found.entry)
     const onDamage = (entry: NeedleLocation) => this.#finder.noteDamage(entry)
     const find = () => this.#finder.find(nameBytes, { withData: false })
-    return new BlobHandle(info, found, { memory: this.downloads, hot, disk: this.disk, onDamage, find })
+    const disk = {
+      forClient: <Result>(read: () => Promise<Result>) => this.disk.forClient(read, isAbandoned),
+    }
+    return new BlobHandle(info, found, { memory: this.downloads, hot, disk, onDamage, find })
   }
 
   /** The prefix of the newest needle, for lookups. It may be a tombstone, or of a later format. Throws like openBlob(). */
-  findNeedle(name: string): FoundNeedle | Promise<FoundNeedle | undefined> {
+  findNeedle(name: string, isAbandoned?: () => boolean): FoundNeedle | Promise<FoundNeedle | undefined> {
     this.#state.requireReadable()
     const nameBytes = encodeName(name)
-    return this.hotReader?.find(nameBytes, { withData: false }) ?? this.#findCold(nameBytes, false)
+    return (
+      this.hotReader?.find(nameBytes, { withData: false }) ?? this.#findCold(nameBytes, false, isAbandoned)
+    )
   }
 
   /** @internal Like findNeedle(), but returns only the location if the needle would have to be read from the disk. */
@@ -268,9 +282,13 @@ export class Store implements AsyncDisposable {
     return this.#finder.isUnknown(lastLookup.bytes)
   }
 
-  async #findCold(name: Buffer, withData: boolean): Promise<FoundNeedle | undefined> {
+  async #findCold(
+    name: Buffer,
+    withData: boolean,
+    isAbandoned?: () => boolean,
+  ): Promise<FoundNeedle | undefined> {
     if (this.#finder.isUnknown(name)) return undefined
-    const found = await this.disk.forClient(() => this.#finder.find(name, { withData }))
+    const found = await this.disk.forClient(() => this.#finder.find(name, { withData }), isAbandoned)
     if (found === undefined) return undefined
     const { entry, volume, needle } = found
     if (needle.dataVerified) this.hotReader?.noteRead(name, entry)

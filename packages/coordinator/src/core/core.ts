@@ -22,7 +22,6 @@ import type {
   InternalOptions,
   PageOptions,
   PartUploads,
-  PhotoRange,
   TrashOptions,
   WriteConditions,
 } from './bucket/objects/bucket.js'
@@ -61,7 +60,13 @@ import { whileOpen } from './consistency/closed-buckets.js'
 import { listPhotoLines, listPhotos } from './bucket/objects/list-names.js'
 import { findOrphans, type OrphanedUpload, removeOrphan } from './bucket/multipart/orphaned-uploads.js'
 import { putInParts } from './bucket/multipart/put-in-parts.js'
-import { getPhoto, headPhoto, layoutOfPhoto, type PhotoLayout } from './bucket/objects/read-photo.js'
+import {
+  getPhoto,
+  type ReadOptions,
+  headPhoto,
+  layoutOfPhoto,
+  type PhotoLayout,
+} from './bucket/objects/read-photo.js'
 import { allowTags, retagObject, type TagChanges } from './bucket/objects/retag-object.js'
 import type { RewindCallbacks, RewindOptions, RewindReport } from './bucket/objects/rewind-types.js'
 import type { History, HistoryOptions, ObjectVersion } from './history/versions/history.js'
@@ -137,7 +142,7 @@ export interface CoreBucket extends Omit<Bucket<BucketBody, InternalOptions>, 'g
   model(): NamedBucket
   /** The name of a photo in the stores. Throws NAME_INVALID and NAME_TOO_LONG. */
   storedName(name: string): string
-  open: Bucket['get']
+  open(name: string, options?: ReadOptions): ReturnType<Bucket['get']>
   /** See listPhotoLines() and listIfComplete(). */
   listLines(options: PageOptions, mayBePartial?: boolean): Promise<LinePage>
   /** See layoutOfPhoto(). */
@@ -344,8 +349,8 @@ class BucketPhotos implements CoreBucket {
     )
   }
 
-  open(name: string, options?: { readonly range?: PhotoRange | undefined }) {
-    return getPhoto(this.#scope, name, options?.range)
+  open(name: string, options?: ReadOptions) {
+    return getPhoto(this.#scope, name, options)
   }
 
   head(name: string) {

@@ -28,3 +28,12 @@ export function timesOf(socket: Socket): Readonly<ConnectionTimes> | undefined {
 export function hasEnded(socket: Socket): boolean {
   return socket.destroyed || times.get(socket)?.endedAtMs !== undefined
 }
+
+/** A client that ends its side within this time after its request still waits for the response. */
+const halfCloseMs = 250
+
+/** Call it when a read begins. The function tells whether its client has given up. Writes need the stricter Requester.hasLeft(). */
+export function watchAbandonment(socket: Socket): () => boolean {
+  const begunAtMs = performance.now()
+  return () => socket.destroyed || (times.get(socket)?.endedAtMs ?? 0) > begunAtMs + halfCloseMs
+}

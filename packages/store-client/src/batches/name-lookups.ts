@@ -1,5 +1,5 @@
 // Looks up a name on stores. Most of them do not have it, and that result costs far less in a batch than as the response to a HEAD.
-// If this process has many stores, each reports it without any request.
+// A store of this process reports it without any request.
 //
 // A batch is as slow as its slowest lookup. So the first request asks only for what the store has in memory, and lookups that need the
 // disk have batches and connections of their own.
@@ -29,8 +29,6 @@ interface BlobFacts {
 
 const missing: HeadResult = { outcome: 'missing' }
 const onDisk: PeekResult = { outcome: 'on disk' }
-/** With fewer, asking directly is no faster than a batch. */
-const manyStores = 3
 const knownMissing = Promise.resolve(missing)
 
 export interface NameLookupsContext {
@@ -53,18 +51,21 @@ export class NameLookups {
     this.#context = context
   }
 
-  peek(node: StoreNode, name: string, variantKey = ''): Promise<PeekResult> {
+  lacks(node: StoreNode, name: string): boolean {
     const { fences, directStores } = this.#context
-    const fence = fences.ofRead(node, `/${name}`)
-    const hasMany = (directStores?.size ?? 0) >= manyStores
-    if (hasMany && directStoreOf(directStores, node)?.lacks(name, fence) === true) return knownMissing
+    return directStoreOf(directStores, node)?.lacks(name, fences.ofLookup(node, name)) === true
+  }
+
+  peek(node: StoreNode, name: string, variantKey = ''): Promise<PeekResult> {
+    if (this.lacks(node, name)) return knownMissing
+    const fence = this.#context.fences.ofLookup(node, name)
     const record = { name, contentType: variantKey, checksum: 0, fence, status: onDiskStatus }
     const alone = () => this.#lookUpAlone(node, record)
     return this.#inMemory.request(node, { recordOf: () => record, alone, signal: undefined })
   }
 
   async lookUpOnDisk(node: StoreNode, name: string, variantKey = ''): Promise<HeadResult> {
-    const fence = this.#context.fences.ofRead(node, `/${name}`)
+    const fence = this.#context.fences.ofLookup(node, name)
     const record = { name, contentType: variantKey, checksum: 0, fence, status: 0 }
     const alone = () => this.#lookUpAlone(node, record)
     const result = await this.#onDisk.request(node, { recordOf: () => record, alone, signal: undefined })

@@ -31,6 +31,13 @@ export interface StoreRequest extends TransportRequest {
   readonly mayRepeat?: 'freely' | 'rarely' | undefined
   /** The wait for a free connection is not the node's silence, because slow clients of this process may hold all of them. */
   readonly mayQueue?: boolean | undefined
+  /** Asked while the request waits for the node's disk. If it returns true, the request fails with AbandonedRequest. */
+  readonly isAbandoned?: (() => boolean) | undefined
+}
+
+/** It has no code, so that no caller takes it for a failure of the node. */
+export class AbandonedRequest extends Error {
+  override readonly name = 'AbandonedRequest'
 }
 
 /** How many further periods of silence a request may wait for a node that is busy with others. */
@@ -188,6 +195,11 @@ export class Exchange implements TransportHandler, RequestController {
   #onSilence(): void {
     const { node } = this
     const current = this.diskWatch?.(node, this.#sentAtMs ?? 0)
+    // Without a verdict, the node may be down, and only the timeout would show that.
+    if (current !== undefined && !this.#hasHead && this.request.isAbandoned?.() === true)
+      return this.abort(
+        new AbandonedRequest('The client closed its connection while the request was waiting'),
+      )
     // A response that has begun cannot move to another node.
     if (current === 'outrun' && !this.#hasHead) return this.abort(diskSlowError(node, current))
     const verdict = (this.#verdict = current ?? this.#verdict)

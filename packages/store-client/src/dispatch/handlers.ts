@@ -3,6 +3,7 @@ import { ReusedBuffers } from '@backpack/system'
 import { Readable } from 'node:stream'
 import type { NodeResponse, ResponseHeaders } from '../node-client.js'
 import {
+  bodyBuffers,
   ownBytesOf,
   type RequestController,
   type ResponseChunk,
@@ -14,8 +15,9 @@ import { StreamedBody } from './streamed-body.js'
 const readAheadBytes = 64 * 1024
 /** A larger body is passed on as it arrives. */
 const wholeBodyBytesMax = 256 * 1024
-const bodyBuffers = new ReusedBuffers({ freeBytesMax: 8 * 1024 * 1024, freeMax: 32 })
 export const batchBuffers = new ReusedBuffers()
+/** For the head of the response that passes a whole body on. */
+const headRoomBytes = 1024
 const noHeaders = {}
 const noop = (): void => undefined
 const nothing = Buffer.alloc(0)
@@ -47,9 +49,12 @@ export class StreamHandler implements ResponseHandler {
     this.#buffersSmall = buffersSmall
   }
 
-  onHead({ status, headers, bodyBytes }: ResponseHead, controller: RequestController): Buffer | undefined {
+  onHead(
+    { status, headers, bodyBytes, body: offered }: ResponseHead,
+    controller: RequestController,
+  ): Buffer | undefined {
     if (this.#buffersSmall && bodyBytes !== undefined && bodyBytes <= wholeBodyBytesMax) {
-      const bytes = bodyBuffers.take(bodyBytes)
+      const bytes = offered ?? bodyBuffers.take(headRoomBytes + bodyBytes).subarray(headRoomBytes)
       this.#whole = { status, headers, body: new WholeBody(bytes) }
       return bytes
     }
@@ -100,7 +105,16 @@ export class WholeBody extends Readable {
     bodyBuffers.giveBack(this.#bytes)
   }
 
-  /** The same for a caller that keeps the bytes. The underlying memory must not expose other photos to it. */
+  /** Like moveTo(), but returns the head and the body in the body's own memory. Undefined if that has no room. Give it to `bodyBuffers` afterwards. */
+  takeWithHead(head: string): Buffer | undefined {
+    const { buffer, byteOffset, length } = this.#bytes
+    if (byteOffset < head.length) return undefined
+    const bytes = Buffer.from(buffer, byteOffset - head.length, head.length + length)
+    bytes.write(head, 'latin1')
+    return bytes
+  }
+
+  /** Like moveTo(), for a caller that keeps the bytes. The underlying memory must not expose other photos to it. */
   copyOut(): Buffer {
     const own = Buffer.allocUnsafeSlow(this.length)
     this.moveTo(own, 0)

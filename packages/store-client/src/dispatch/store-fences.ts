@@ -78,9 +78,17 @@ export class StoreFences {
   }
 
   /** Only requests about buckets depend on the model. */
-  ofRead({ url }: StoreNode, path: string): Fence | undefined {
-    if (!(inBucket.test(path) || aboutBuckets.test(path)) || this.#clocks.get(url) === undefined)
-      return undefined
+  ofRead(node: StoreNode, path: string): Fence | undefined {
+    return inBucket.test(path) || aboutBuckets.test(path) ? this.#withModel(node) : undefined
+  }
+
+  /** Like ofRead(), for a stored name. */
+  ofLookup(node: StoreNode, name: string): Fence | undefined {
+    return name.startsWith('-/') ? this.#withModel(node) : undefined
+  }
+
+  #withModel({ url }: StoreNode): Fence | undefined {
+    if (this.#clocks.get(url) === undefined) return undefined
     const model = this.#options.model?.()
     return model === undefined ? undefined : { model }
   }

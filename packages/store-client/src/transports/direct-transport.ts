@@ -3,6 +3,7 @@
 import { type Fence, trimHeaderValue } from '@backpack/protocol'
 import { ReusedBuffers } from '@backpack/system'
 import {
+  bodyBuffers,
   isSendableHeader,
   type RequestController,
   type ResponseHead,
@@ -40,7 +41,10 @@ export interface DirectCall {
   onOver: () => void
   /** For TransportBody.outgoing(). */
   noteProgress(isWaiting: boolean): void
-  writeHead(status: number, headers: Readonly<Record<string, string | string[]>>): void
+  /** Returns memory for the whole body, which then needs no copy. The store must not use it after write(). */
+  takeMemory(bytes: number): Buffer
+  /** `body` is what a single write() is going to get. */
+  writeHead(status: number, headers: Readonly<Record<string, string | string[]>>, body?: Buffer): void
   /** Copies the bytes. If it returns false, no others may follow before `onTaken` is called, which a failed call never does. */
   write(bytes: Buffer, onTaken?: () => void): boolean
   /** May be called before the last chunk has been taken. */
@@ -112,6 +116,8 @@ class Call implements DirectCall, RequestController {
   #head: ResponseHead | undefined
   /** The handler's buffer for the body. */
   #destination: Buffer | undefined
+  /** What takeMemory() has returned. */
+  #memory: Buffer | undefined
   #sentBytes = 0
   /** Set while the handler has paused the response. */
   #onTaken: (() => void) | undefined
@@ -136,12 +142,18 @@ class Call implements DirectCall, RequestController {
     if (!this.isOver && this.#head === undefined) this.#handler.onProgress(isWaiting)
   }
 
-  writeHead(status: number, headers: Readonly<Record<string, string | string[]>>): void {
+  takeMemory(bytes: number): Buffer {
+    this.#memory = bodyBuffers.take(bytes)
+    return this.#memory
+  }
+
+  writeHead(status: number, headers: Readonly<Record<string, string | string[]>>, body?: Buffer): void {
     if (this.isOver) return
     const hasNoBody = this.method === 'HEAD' || status === 204 || status === 304
     const length = hasNoBody ? 0 : headers['content-length']
     const bodyBytes = length === undefined ? undefined : Number(length)
-    this.#head = { status, headers, bodyBytes, bytes: undefined }
+    const offered = !hasNoBody && body?.buffer === this.#memory?.buffer ? body : undefined
+    this.#head = { status, headers, bodyBytes, bytes: undefined, body: offered }
     this.#destination = this.#handler.onHead(this.#head, this)
   }
 
@@ -154,8 +166,11 @@ class Call implements DirectCall, RequestController {
       this.fail(new Error('The store sent more than it had announced'))
       return true
     }
-    if (this.#destination !== undefined) this.#destination.set(bytes, at)
-    else if (!this.#offer(bytes, onTaken)) return false
+    if (this.#destination === bytes) return true
+    this.#destination?.set(bytes, at)
+    const isTaken = this.#destination !== undefined || this.#offer(bytes, onTaken)
+    if (bytes === this.#head?.body) bodyBuffers.giveBack(bytes)
+    if (!isTaken) return false
     if (this.#sentBytes < bodyBytes) this.#handler.onProgress(true)
     return true
   }

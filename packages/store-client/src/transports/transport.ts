@@ -1,6 +1,7 @@
 // What carries a request to a store and its response back. A transport does not sign, and has no deadline for the response: dispatch/
 // does both for all of them. test/transports/transports.test.ts is the contract for any HTTP server, and test/http/transports.slow.test.ts of the
 // store package that for a real store.
+import { ReusedBuffers } from '@backpack/system'
 import type { ResponseHeaders } from '../node-client.js'
 import type { OpenProxied } from './load-proxy.js'
 
@@ -70,7 +71,12 @@ export interface TransportHandler extends ResponseHandler {
   onUnsupported(cause: Error): void
 }
 
+/** The memory of whole responses. A buffer passes from a store to a client's socket without a copy. */
+export const bodyBuffers = new ReusedBuffers({ freeBytesMax: 16 * 1024 * 1024, freeMax: 64 })
+
 export interface ResponseHead {
+  /** The whole body, if it is in `bodyBuffers` already. A handler that returns it from onHead() owns its memory. */
+  readonly body?: Buffer | undefined
   readonly status: number
   /** Names in lower case. */
   readonly headers: ResponseHeaders

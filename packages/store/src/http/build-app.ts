@@ -16,7 +16,7 @@ import { StoreError } from '../errors.js'
 import { formatVersion } from '../engine/volume/blob-version.js'
 import type { Store } from '../store.js'
 import { admitRequest, kindOfRequest, rejectionOf } from './admit-request.js'
-import { responseCatalogue, errorResponseOf, sendCode } from './response-codes.js'
+import { responseCatalogue, errorResponseOf, sendCode, loggedOnce } from './response-codes.js'
 import { registerBatchRoute } from './routes/batch-route.js'
 import { blobRoute, registerBlobRoutes, versionHeader } from './routes/blob-routes.js'
 import { isAboutBlobs, isReservedTarget, undeleteTarget } from './blob-target.js'
@@ -134,9 +134,6 @@ function routeOf(target: string): string {
   if (target.startsWith(variantsTarget)) return variantsRoute
   return isReservedTarget(target) ? target : blobRoute
 }
-
-/** These describe the state of the store, not a failed request. Every read could get them, so the state is logged only once. */
-const loggedOnce: ReadonlySet<string> = new Set(['STORE_IN_DOUBT', 'STORE_MISPLACED'])
 
 function handleError(
   thrown: FastifyError,

@@ -21,6 +21,9 @@ export const responseCatalogue = {
 
 export type ResponseCode = keyof typeof responseCatalogue
 
+/** These describe the state of the store, not a failed request. Every read could get them, so the state is logged only once. */
+export const loggedOnce: ReadonlySet<string> = new Set(['STORE_IN_DOUBT', 'STORE_MISPLACED'])
+
 /** Sends the JSON format that all error responses have. */
 export function sendCode(reply: FastifyReply, code: ResponseCode, error: string): FastifyReply {
   return reply.code(responseCatalogue[code]).send({ error, code })
@@ -34,6 +37,14 @@ export interface ErrorResponse {
   readonly retryAfterSeconds: number | undefined
   /** The current version, if it is the reason. */
   readonly version: bigint | undefined
+}
+
+export const blobMissing: ErrorResponse = {
+  status: responseCatalogue.NOT_FOUND,
+  code: 'NOT_FOUND',
+  error: 'There is no blob of this name',
+  retryAfterSeconds: undefined,
+  version: undefined,
 }
 
 /** `statusOf` returns the status of an error that is not from the store. The text of such an error is shown only below 500. */

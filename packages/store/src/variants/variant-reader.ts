@@ -116,7 +116,7 @@ export class VariantReader {
     if (recent !== undefined) return { volume, entry, needle: recent }
     if (memory?.isOnlyCached === true && !disk.isPrompt) return 'later'
     const read = () => whileOpen(file, () => readNeedle(file, entry, { name, withData }))
-    const needle = await disk.forClient(read).catch(asUnreadable)
+    const needle = await disk.forClient(read, memory?.isAbandoned).catch(asUnreadable)
     if (typeof needle === 'string') {
       if (needle !== 'name') this.damagedReads++
       return undefined
@@ -135,6 +135,6 @@ function allocate(bytes: number): Buffer {
 }
 
 function asUnreadable(error: unknown): 'unreadable' {
-  if (error instanceof StoreError && error.code === 'DISK_SLOW') throw error
+  if (error instanceof StoreError && (error.code === 'DISK_SLOW' || error.code === 'ABORTED')) throw error
   return 'unreadable'
 }

@@ -54,6 +54,8 @@ export interface VariantMemory {
   readonly take: (bytes: number) => Buffer
   /** @internal A variant that would have to be read from the disk is left for later. */
   readonly isOnlyCached?: boolean | undefined
+  /** @internal See Store.openBlob(). */
+  readonly isAbandoned?: (() => boolean) | undefined
 }
 
 export interface Sizes {

@@ -1,11 +1,13 @@
 // One contract for the store client against a real store, whether it connects to the port or calls the store in its own process.
-import { attributeHeaders, crc32, formatChecksum, noVersion, Secret } from '@backpack/protocol'
+import { attributeHeaders, crc32, formatChecksum, noVersion, Secret, uncached } from '@backpack/protocol'
 import { HttpNodeClient, StoredVariants, StoreFences, StoreRequests } from '@backpack/store-client'
+import { SimulatedDisks } from '@backpack/test-cluster/simulated-disks'
 import { until } from '@backpack/test-cluster/until'
 import { randomBytes, randomUUID } from 'node:crypto'
 import { Readable } from 'node:stream'
 import { buffer } from 'node:stream/consumers'
-import { describe, expect, onTestFinished, test } from 'vitest'
+import { describe, expect, onTestFinished, test, vi } from 'vitest'
+import { slotsPerStore } from '../../src/engine/disk/thread-share.js'
 import { memoryLog, runDaemon, type RunOptions } from '../helpers/daemon.js'
 import { FaultyDisk } from '../helpers/faulty-disk.js'
 import { flipBit, volumePath } from '../helpers/volume-on-disk.js'
@@ -79,6 +81,44 @@ describe.each(['socket', 'direct'])('over the %s transport', (transport) => {
     const read = async (path: string) => buffer((await get(path)).body)
     return { daemon, node, client, requests, state, written, optionsOf, put, get, read }
   }
+
+  test('reads that the caller has given up leave the queue of the disk, and the others stay', async () => {
+    const disks = new SimulatedDisks()
+    const { daemon, node, client, put, written } = await start({ storeOptions: { files: disks.files } })
+    disks.recoverAtEnd()
+    for (const { sizeBytes, data } of sizes) await put(`/${sizeBytes}`, data)
+    const { disk } = daemon.store
+    const reads = vi.spyOn(disk, 'forClient')
+    disks.at(daemon.path).hang()
+    const wanted = Array.from({ length: slotsPerStore() + 2 }, () => daemon.store.get(`${small.length}`))
+    const leaving = new AbortController()
+    for (const { sizeBytes } of sizes)
+      for (const method of ['get', 'head'] as const)
+        client[method](node, `/${sizeBytes}`, leaving.signal).catch(() => undefined)
+    await until(() => reads.mock.calls.length === wanted.length + 2 * sizes.length, 'all reads wait')
+    const { stalledMs } = disk.report()
+    await until(() => disk.report().stalledMs > stalledMs + 300, 'an end no longer counts as a half-close')
+
+    leaving.abort()
+
+    await expect
+      .poll(() => reads.mock.settledResults.slice(wanted.length).map(({ type }) => type))
+      .toEqual(Array(2 * sizes.length).fill('rejected'))
+    disks.at(daemon.path).recover()
+    for (const read of await Promise.all(wanted)) expect(read?.data.equals(small)).toBe(true)
+    expect(written.join()).not.toContain('request failed')
+  })
+
+  test('a name that is missing from a bucket is known without a request, or on the fast path', async () => {
+    const { node, client, put, get, written } = await start()
+    expect(client.lacks(node, inBucket.slice(1))).toBe(transport === 'direct')
+    expect(await get(inBucket)).toMatchObject({ status: 404, headers: { 'cache-control': uncached } })
+    expect(written.map((line) => JSON.parse(line))).toContainEqual(
+      expect.objectContaining({ status: 404, lane: transport === 'direct' ? 'direct' : 'fast' }),
+    )
+    await put(inBucket, small)
+    expect(client.lacks(node, inBucket.slice(1))).toBe(false)
+  })
 
   test.each(withHeaders)(
     'stores and reads $sizeBytes bytes with $headers, cold and hot',

@@ -135,6 +135,12 @@ function isConditionOnMissing(thrown: unknown): boolean {
 
 const keyMissing = 'The specified key does not exist.'
 
+/** It has no stack trace, which would cost more than the lookup. */
 export function noSuchKey(key: string): ApiError {
-  return new ApiError('NoSuchKey', keyMissing, { Key: key })
+  const { stackTraceLimit } = Error
+  // Unlike an assignment, this does not throw under --frozen-intrinsics.
+  Reflect.set(Error, 'stackTraceLimit', 0)
+  const error = new ApiError('NoSuchKey', keyMissing, { Key: key })
+  Reflect.set(Error, 'stackTraceLimit', stackTraceLimit)
+  return error
 }

@@ -11,10 +11,10 @@ import {
   type HeaderLine,
   type ListenerOptions,
   type RequestRules,
+  watchAbandonment,
 } from '@backpack/http-server'
 import { ClusterError } from '@backpack/protocol'
-import { ReusedBuffers } from '@backpack/system'
-import { forwardBody, type RawClient, sinkOf, WholeBody } from '@backpack/store-client'
+import { bodyBuffers, forwardBody, type RawClient, sinkOf, WholeBody } from '@backpack/store-client'
 import { type Server, STATUS_CODES } from 'node:http'
 import { Readable } from 'node:stream'
 import { type Core, UploadMoved } from '../../core/index.js'
@@ -70,7 +70,6 @@ export class FastPath {
   readonly core: Core
   readonly connections: FastPathConnections
   readonly #rules: RequestRules
-  readonly #memory = new ReusedBuffers({ freeBytesMax: 8 * 1024 * 1024, freeMax: 64 })
   readonly #keepAlive: string
   #second = 0
   #date = ''
@@ -133,16 +132,13 @@ export class FastPath {
     body?: Buffer | WholeBody,
   ): void {
     const head = this.head(status, headers, this.connections.isDraining)
-    const bytes = this.#memory.take(head.length + (body?.length ?? 0))
-    bytes.write(head, 'latin1')
-    if (body instanceof WholeBody) body.moveTo(bytes, head.length)
-    else body?.copy(bytes, head.length)
+    const bytes = joined(head, body)
     const onEncrypted = (error?: Error | null) => {
-      if (!error && !connection.socket.destroyed) this.#memory.giveBack(bytes)
+      if (!error && !connection.socket.destroyed) bodyBuffers.giveBack(bytes)
       onSent?.()
     }
     this.connections.write(connection, bytes, connection.isTls ? onEncrypted : onSent)
-    if (!connection.isTls && connection.socket.writableLength === 0) this.#memory.giveBack(bytes)
+    if (!connection.isTls && connection.socket.writableLength === 0) bodyBuffers.giveBack(bytes)
   }
 
   /** With `closes`, the response announces the end of the connection. */
@@ -280,6 +276,7 @@ export class ApiHandler implements FastPathHandler {
       body,
       requester,
       hasEnded: () => hasEnded(connection.socket),
+      isAbandoned: watchAbandonment(connection.socket),
     }
     this.#fastPath.schedule(connection, () => void this.#serve(connection, api, request, held))
   }
@@ -320,6 +317,17 @@ export class ApiHandler implements FastPathHandler {
       sinkOf(client, () => sent.destroy()),
     )
   }
+}
+
+/** Returns a buffer of `bodyBuffers`. */
+function joined(head: string, body: Buffer | WholeBody | undefined): Buffer {
+  const inPlace = body instanceof WholeBody ? body.takeWithHead(head) : undefined
+  if (inPlace !== undefined) return inPlace
+  const bytes = bodyBuffers.take(head.length + (body?.length ?? 0))
+  bytes.write(head, 'latin1')
+  if (body instanceof WholeBody) body.moveTo(bytes, head.length)
+  else body?.copy(bytes, head.length)
+  return bytes
 }
 
 /** The chunked transfer coding. A stream of bytes has no empty chunk, which would end it. */

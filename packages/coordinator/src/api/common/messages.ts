@@ -18,6 +18,8 @@ export interface ApiRequest {
   readonly requester?: Requester | undefined
   /** For a GET or HEAD: whether the client has closed the connection, or its own side of it. */
   readonly hasEnded?: (() => boolean) | undefined
+  /** Like `hasEnded`, but false for a client that has ended its side together with its request, and still waits. */
+  readonly isAbandoned?: (() => boolean) | undefined
 }
 
 /** A client that waits for 100 Continue gets it when its body is first requested. */

@@ -1,5 +1,5 @@
 // Carries a request and its response through node:http.
-import { endUnread, expectsContinue, hasEnded } from '@backpack/http-server'
+import { endUnread, expectsContinue, hasEnded, watchAbandonment } from '@backpack/http-server'
 import { announcedBytes } from '@backpack/protocol'
 import { forwardBody, sinkOf, WholeBody } from '@backpack/store-client'
 import { logFailure } from '@backpack/system'
@@ -37,6 +37,7 @@ export async function serveHttp(
     body: bodyOf(core, response, client),
     requester: method === 'GET' || method === 'HEAD' ? undefined : core.departures.ofRequest(request),
     hasEnded: () => hasEnded(socket),
+    isAbandoned: watchAbandonment(socket),
   })
   const { onSent } = result
   if (response.destroyed) onSent?.()

@@ -38,8 +38,7 @@ export async function damageCheck(
       reported === undefined ||
       name === prefix ||
       reported.some((each) => each === stored || (folder !== undefined && each.startsWith(folder)))
-    if (isSuspect)
-      return !(await limit(() => isReadable(async () => (await getPhoto(scope, name, undefined))?.body)))
+    if (isSuspect) return !(await limit(() => isReadable(async () => (await getPhoto(scope, name))?.body)))
     return pointer !== undefined && !(await limit(() => isWhole(scope, pointer)))
   }
 }

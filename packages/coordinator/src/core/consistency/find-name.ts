@@ -4,6 +4,7 @@
 import { copyEntryOf, type ServerNode, type Shard } from '@backpack/cluster-model'
 import { ClusterError, msOfVersion, pathOfName } from '@backpack/protocol'
 import { type HeadResult, isOutrun, type NodeBlob } from '@backpack/store-client'
+import { setImmediate as nextTurn } from 'node:timers/promises'
 import { orderNodes } from '../nodes/node-order.js'
 import { mayBeSuperseded } from './completeness.js'
 import type { LeaseUse } from './read-leases.js'
@@ -41,6 +42,7 @@ export interface NameLookup extends ShardResponses<HeadResult> {
 /** A read queues the copies that it finds missing. A write is about to replace or delete them. Reads and conditions recheck nodes that count as down. */
 type Purpose = 'read' | 'write' | 'condition'
 
+const missing: HeadResult = { outcome: 'missing' }
 const roundsMax = 4
 /** A write with an older version has ended, unless it is unusually slow. */
 const inFlightMs = 10_000
@@ -142,7 +144,42 @@ function reveal(
   return isFromOne ? revealFromOne(context, revealed) : revealVersion(context, revealed, own)
 }
 
+/** Whether all nodes of the shard are stores of this process, and have just reported that they lack the name. */
+export function isAbsentFrom(
+  { nodes: client, isUp, currentCopies }: ConsistencyContext,
+  shard: Shard,
+  name: string,
+): boolean {
+  for (const node of shard.nodes) if (!client.lacks(node, name) || !isUp(node)) return false
+  return shard.nodes.length > 0 && !currentCopies.awaitsOwner(shard)
+}
+
+/** On one server, this sends requests only to the shard that has the name. */
 async function queryNodes(
+  context: ConsistencyContext,
+  lookup: Lookup,
+  options: LookupOptions,
+): Promise<ShardResponses<HeadResult>> {
+  const absences: NodeResponse<HeadResult>[] = []
+  const shards: Shard[] = []
+  for (const shard of lookup.shards) {
+    if (!isAbsentFrom(context, shard, lookup.name)) shards.push(shard)
+    else for (const node of shard.nodes) absences.push({ shard, node, result: missing })
+  }
+  if (shards.length === 0) {
+    // Otherwise a caller that polls for a name would block the event loop.
+    await nextTurn()
+    return { responses: absences, unreachable: [], isComplete: true, cause: undefined }
+  }
+  const { responses, unreachable, isComplete, cause } = await sendQueries(
+    context,
+    { ...lookup, shards },
+    options,
+  )
+  return { responses: responses.concat(absences), unreachable, isComplete, cause }
+}
+
+async function sendQueries(
   context: ConsistencyContext,
   lookup: Lookup,
   { leaseUse, read }: LookupOptions,

@@ -11,7 +11,7 @@ import type { Readable } from 'node:stream'
 import { orderNodes } from '../nodes/node-order.js'
 import { bucketOf, hasShards } from './current-bucket.js'
 import type { ConsistencyContext, ConsistencyScope } from './consistency-context.js'
-import { agrees, areAllUp, firstNodesInSync } from './find-name.js'
+import { agrees, areAllUp, firstNodesInSync, isAbsentFrom } from './find-name.js'
 import { queryNode } from '../nodes/node-health.js'
 import { revealFromOne } from './reveal-version.js'
 
@@ -38,10 +38,13 @@ export async function readChecked<Read extends Fetched>(
 ): Promise<{ readonly shard: Shard; readonly read: Read } | undefined> {
   const { context } = scope
   const { isUp, health, leases, places } = context
-  const { shards } = bucketOf(scope)
+  const { shards: all } = bucketOf(scope)
+  const shards = all.filter((shard) => !isAbsentFrom(context, shard, name))
   const shardId = shards.length === 1 ? shards[0]?.id : places.get(name)?.shardId
   const own = shards.find(({ id }) => id === shardId)
   if (own === undefined || !areAllUp(context, shards)) return undefined
+  // Then the name is probably missing, and a lookup costs less than a fetch.
+  if (own.nodes.some((node) => context.nodes.lacks(node, name))) return undefined
   const from = orderNodes(own.nodes, name, isUp)[0] as ServerNode
   const isAlone = shards.length === 1
   const isInSync = isAlone && leases.areInSync(name, shards, 'renew')
@@ -70,7 +73,7 @@ export async function readChecked<Read extends Fetched>(
     isNewest && confirmed === undefined ? revealFromOne(context, { shard: own, name, version }) : undefined
   if (revealing !== undefined) isNewest = (await revealing.then(() => true, ignoreNodeFailure)) === true
   // During the requests, the bucket may have gained a shard, or a store may have reported a configuration in which it has.
-  if (!isNewest || !hasShards(scope, shards) || context.model.isBehind) {
+  if (!isNewest || !hasShards(scope, all) || context.model.isBehind) {
     read.body?.destroy()
     return undefined
   }

@@ -32,6 +32,8 @@ export interface WantedNeedle extends ShardBlob {
   readonly range?: { readonly start: number; readonly end: number } | undefined
   /** A node that has another ETag is skipped. */
   readonly etag?: string | undefined
+  /** See StoreRequest. */
+  readonly isAbandoned?: (() => boolean) | undefined
 }
 
 export interface OpenBlob {
@@ -180,14 +182,14 @@ export async function readNeedle(
 async function readNeedleAt(
   stores: StoreRequests,
   node: ServerNode,
-  { name, versionMin = '', range, etag }: WantedNeedle,
+  { name, versionMin = '', range, etag, isAbandoned }: WantedNeedle,
 ): Promise<(OpenBlob & { readonly outcome: 'found' }) | { readonly outcome: 'deleted' } | typeof missing> {
   const headers: Record<string, string> = {}
   if (range !== undefined) headers['Range'] = `bytes=${range.start}-${range.end}`
   if (etag !== undefined) headers['If-Match'] = etag
   const path = pathOfName(name)
   const mayRepeat = range === undefined && etag === undefined ? 'freely' : undefined
-  const response = await stores.request(node, { method: 'GET', path, headers, mayRepeat })
+  const response = await stores.request(node, { method: 'GET', path, headers, mayRepeat, isAbandoned })
   const { status, body } = response
   if (status === 404 || status === 410 || status === 412) {
     await drain(response)

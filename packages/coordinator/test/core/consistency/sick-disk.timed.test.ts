@@ -85,3 +85,18 @@ test('a disk that is four times as slow as its sibling gets far fewer reads', as
   await Promise.all(Array.from({ length: 16 }, client))
   expect(diskOf('11').reads).toBeLessThan(0.6 * diskOf('12').reads)
 })
+
+test('the reads of clients that disconnect leave the queue of a busy disk, and its node stays up', async () => {
+  const { cluster, writer, fill, diskOf } = await diskCluster([1], limits)
+  const { core, request } = writer
+  const names = await fill(50)
+  const { disk } = cluster.store('11').store
+  const readsBefore = diskOf('11').reads
+  diskOf('11').readMs = 150
+
+  await Promise.allSettled(names.map((name) => request(name, { signal: AbortSignal.timeout(1_000) })))
+
+  await until(() => disk.isPrompt, 'the queue is empty')
+  expect(diskOf('11').reads - readsBefore).toBeLessThan(40)
+  expect(core.status.figures().nodes.map(({ isUp }) => isUp)).toEqual([true])
+})

@@ -172,6 +172,7 @@ async function readOrThrow(
   try {
     return await readNeedle(volume.file, entry, wanted)
   } catch (cause) {
+    if (cause instanceof StoreError && cause.code === 'ABORTED') throw cause
     throw new StoreError('READ_FAILED', `Volume ${volume.id} could not be read`, { cause, location: entry })
   } finally {
     volume.file.release()

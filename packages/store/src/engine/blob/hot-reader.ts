@@ -118,10 +118,10 @@ export class HotReader {
     return entry !== undefined && entry.lengthBytes > hotNeedleBytesMax
   }
 
-  /** Whether the blob is live, and small enough for read(). */
-  isSmall(name: Buffer): boolean {
+  /** Whether the blob is live, and its needle has at most this size. */
+  fitsIn(name: Buffer, needleBytesMax: number): boolean {
     const entry = this.#table.find(name)
-    return entry !== undefined && !entry.tombstone && entry.lengthBytes <= hotNeedleBytesMax
+    return entry !== undefined && !entry.tombstone && entry.lengthBytes <= needleBytesMax
   }
 
   /** Whether the blob is too large for readCold(). */
@@ -197,6 +197,7 @@ export class HotReader {
   async readCold(
     name: Buffer,
     headRoomBytes: number,
+    { isAbandoned, allocate }: { isAbandoned?: () => boolean; allocate?: (bytes: number) => Buffer } = {},
   ): Promise<{ bytes: Buffer; header: NeedleHeader } | undefined> {
     const entry = this.#table.find(name)
     if (entry === undefined || entry.tombstone || !isReadWhole(entry.lengthBytes)) return undefined
@@ -204,9 +205,10 @@ export class HotReader {
     if (volume === undefined || entry.offsetBytes >= volume.committedBytes || !volume.acquire())
       return undefined
     try {
-      const bytes = Buffer.allocUnsafe(headRoomBytes + entry.lengthBytes)
-      const read = await this.#disk.forClient(() =>
-        readFully(volume.file, bytes.subarray(headRoomBytes), entry.offsetBytes),
+      const bytes = (allocate ?? Buffer.allocUnsafe)(headRoomBytes + entry.lengthBytes)
+      const read = await this.#disk.forClient(
+        () => readFully(volume.file, bytes.subarray(headRoomBytes), entry.offsetBytes),
+        isAbandoned,
       )
       const needle = bytes.subarray(0, headRoomBytes + read)
       const header = readNeedleHeader(needle, headRoomBytes, {

@@ -1,4 +1,5 @@
 // Runs a bounded number of disk operations at a time, and the others in the order of their arrival.
+import { StoreError } from '../../errors.js'
 
 /** The weight of the newest operation in the average. */
 const newestWeight = 1 / 32
@@ -11,11 +12,19 @@ export interface OperationQueueOptions {
   readonly dueTick?: (running: number) => number
 }
 
+/** Whether nobody waits for the result of an operation any more. */
+export type AbandonmentCheck = (() => boolean) | undefined
+
+interface WaitingOperation {
+  readonly start: () => void
+  readonly reject: (error: Error) => void
+  readonly isAbandoned: AbandonmentCheck
+}
+
 export class OperationQueue {
   readonly #options: OperationQueueOptions
   readonly #running = new Set<{ readonly dueTick: number }>()
-  #waiting: (() => void)[] = []
-  #postponed: (() => void)[] = []
+  readonly #waiting: WaitingOperation[] = []
   /** When an operation last ended, or the first one began, on the clock of performance.now(). */
   #progressAtMs = 0
   /** The average time from the end of one operation to that of the next, while any is in flight. */
@@ -31,7 +40,7 @@ export class OperationQueue {
   }
 
   get waiting(): number {
-    return this.#waiting.length + this.#postponed.length
+    return this.#waiting.length
   }
 
   get hasFreeSlot(): boolean {
@@ -49,19 +58,25 @@ export class OperationQueue {
   }
 
   /** With `isUrgent`, the operation gets the next free slot. */
-  run<Result>(operation: () => Promise<Result>, isUrgent = false): Promise<Result> {
+  run<Result>(
+    operation: () => Promise<Result>,
+    { isUrgent = false, isAbandoned }: { isUrgent?: boolean; isAbandoned?: AbandonmentCheck } = {},
+  ): Promise<Result> {
     if (this.hasFreeSlot) return this.#start(operation)
-    return new Promise((resolve) => {
-      const start = () => resolve(this.#start(operation))
-      if (isUrgent) this.#waiting.unshift(start)
-      else this.#waiting.push(start)
+    return new Promise((resolve, reject) => {
+      const waiting = { start: () => resolve(this.#start(operation)), reject, isAbandoned }
+      if (isUrgent) this.#waiting.unshift(waiting)
+      else this.#waiting.push(waiting)
     })
   }
 
-  /** The operations that wait now run only while no later one waits. */
-  postponeWaiting(): void {
-    this.#postponed = this.#postponed.concat(this.#waiting)
-    this.#waiting = []
+  /** The abandoned operations that have not begun reject with ABORTED. */
+  dropAbandoned(): void {
+    for (const waiting of this.#waiting.splice(0)) {
+      if (waiting.isAbandoned?.() === true)
+        waiting.reject(new StoreError('ABORTED', 'The client disconnected'))
+      else this.#waiting.push(waiting)
+    }
   }
 
   async #start<Result>(operation: () => Promise<Result>): Promise<Result> {
@@ -76,8 +91,7 @@ export class OperationQueue {
       const nowMs = performance.now()
       this.operationMs += (Math.min(nowMs - this.#progressAtMs, gapMsMax) - this.operationMs) * newestWeight
       this.#progressAtMs = nowMs
-      while (this.waiting > 0 && running.size < this.#options.slots())
-        (this.#waiting.shift() ?? this.#postponed.shift())?.()
+      while (this.waiting > 0 && running.size < this.#options.slots()) this.#waiting.shift()?.start()
     }
   }
 }

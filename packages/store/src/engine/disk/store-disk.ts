@@ -7,7 +7,7 @@ import { type DaemonLog, sleep } from '@backpack/system'
 import { StoreError } from '../../errors.js'
 import { ClientWaits } from './client-waits.js'
 import type { DiskFile, DiskFiles } from './disk-files.js'
-import { OperationQueue } from './operation-queue.js'
+import { type AbandonmentCheck, OperationQueue } from './operation-queue.js'
 import { claimThreads, slotsPerStore } from './thread-share.js'
 import { quickBytesMax } from './whole-io.js'
 
@@ -47,6 +47,8 @@ export class StoreDisk {
   /** They also pass through `#reads`, where small reads would otherwise wait behind all of them. */
   readonly #largeReads = new OperationQueue({ slots: () => Math.ceil(slotsPerStore() / 2) })
   readonly #writes = new OperationQueue({ slots: slotsPerStore, dueTick: () => this.#dueIn(writeTicks) })
+  /** Set while forClient() begins a read. */
+  #isAbandoned: AbandonmentCheck
   #timer: NodeJS.Timeout | undefined
   #tick = 0
   /** On the clock of performance.now(). */
@@ -81,15 +83,27 @@ export class StoreDisk {
     }
   }
 
-  /** Runs a read for which a client waits. Throws DISK_SLOW. */
-  async forClient<Result>(read: () => Promise<Result>): Promise<Result> {
+  /**
+   * Runs a read for which a client waits. If the client gives up, the operation that `read` has begun before its first `await` leaves the
+   * queue. Throws DISK_SLOW and ABORTED.
+   */
+  async forClient<Result>(read: () => Promise<Result>, isAbandoned?: AbandonmentCheck): Promise<Result> {
     if (this.isSlow && this.#reads.waiting + this.#largeReads.waiting >= waitingReadsMax)
       throw new StoreError('DISK_SLOW', 'The disk is slow, and too many reads wait for it')
     const startedAtMs = performance.now()
     try {
-      return await read()
+      return await this.#begin(read, isAbandoned)
     } finally {
       this.clients.noteWait(performance.now() - startedAtMs)
+    }
+  }
+
+  #begin<Result>(read: () => Promise<Result>, isAbandoned: AbandonmentCheck): Promise<Result> {
+    this.#isAbandoned = isAbandoned
+    try {
+      return read()
+    } finally {
+      this.#isAbandoned = undefined
     }
   }
 
@@ -118,6 +132,8 @@ export class StoreDisk {
 
   #onTick(): void {
     this.#tick++
+    this.#largeReads.dropAbandoned()
+    this.#reads.dropAbandoned()
     const isReadOverdue = this.#reads.isOverdue(this.#tick)
     if (isReadOverdue) this.#testsLeft = promptReadsMin
     if (this.#testsLeft > 0 && !this.#isTesting) void this.#test()
@@ -130,9 +146,6 @@ export class StoreDisk {
 
   #beginSlowness(operation: 'read' | 'write'): void {
     this.#slowSinceMs = performance.now()
-    // Most of these now go to another copy. Those that come later have none.
-    this.#reads.postponeWaiting()
-    this.#largeReads.postponeWaiting()
     this.#log.warn({ operation }, 'the disk is slow or hangs')
   }
 
@@ -171,8 +184,10 @@ export class StoreDisk {
     return {
       read: (buffer, position) => {
         const read = () => file.read(buffer, position)
-        if (buffer.length > quickBytesMax) return this.#largeReads.run(() => reads.run(read))
-        return reads.run(read, buffer === testBuffer)
+        const options = { isUrgent: buffer === testBuffer, isAbandoned: this.#isAbandoned }
+        if (buffer.length > quickBytesMax)
+          return this.#largeReads.run(() => reads.run(read, options), options)
+        return reads.run(read, options)
       },
       readSync: (buffer, position) => file.readSync(buffer, position),
       write: (buffers, position) => writes.run(() => file.write(buffers, position)),

@@ -191,7 +191,7 @@ export class RequestAccess {
     if (!this.#isClosed(reserved)) return publicPermit
     if (this.#clusterSecret === undefined) throw unsigned('Only signed links are served here')
     this.#checkSignature(this.#clusterSecret, request)
-    return { ...publicPermit, personal: true }
+    return { target, checksum: undefined, personal: true }
   }
 
   /**

@@ -33,6 +33,7 @@ export async function headBatch(
   context: HeadContext,
   records: readonly ReceivedRecord[],
   buffers: ReusedBuffers,
+  isAbandoned?: () => boolean,
 ): Promise<BatchReadRequest> {
   const { store } = context
   // The batch was admitted with its fence before its body arrived. Unlike other batches, it serves clients, so it waits as their reads do.
@@ -53,7 +54,12 @@ export async function headBatch(
     return buffer
   }
   const responses = records.map((record, place) =>
-    headOne(context, record, place, { reserve, take, isOnlyCached: record.status === onDiskStatus }),
+    headOne(context, record, place, {
+      reserve,
+      take,
+      isAbandoned,
+      isOnlyCached: record.status === onDiskStatus,
+    }),
   )
   const { bytes, memory } = encodeBatch(await Promise.all(responses), buffers)
   for (const buffer of taken) variantBuffers.giveBack(buffer)
@@ -78,7 +84,8 @@ async function headOne(
       variantKey === '' ? undefined : await store.variants.readWithOriginal(name, variantKey, memory)
     if (both === 'later' && isOnlyCached) return { status: onDiskStatus, place }
     const known = typeof both === 'object' ? both : undefined
-    const found = known ?? (await (isOnlyCached ? store.findInMemory(name) : store.findNeedle(name)))
+    const found =
+      known ?? (await (isOnlyCached ? store.findInMemory(name) : store.findNeedle(name, memory.isAbandoned)))
     if (found === undefined) return { status: responseCatalogue.NOT_FOUND, place }
     store.lineage.requireVerified(found.entry)
     const { needle } = found

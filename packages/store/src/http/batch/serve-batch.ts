@@ -35,6 +35,7 @@ export async function serveBatch(
   { target, permit, fence, buffer }: AdmittedBatch,
   buffers: ReusedBuffers,
   done: () => void,
+  isAbandoned: () => boolean,
 ): Promise<BatchResponse> {
   const records = recordsIn(buffer, permit)
   if (target === batchTarget) {
@@ -45,7 +46,7 @@ export async function serveBatch(
   }
   context.access.requireReader()
   const read = target === batchHeadTarget ? headBatch : readBatch
-  const body = await read(context, records, buffers)
+  const body = await read(context, records, buffers, isAbandoned)
   done()
   return { chunks: body.chunks, sizeBytes: body.sizeBytes, onTaken: body.release }
 }

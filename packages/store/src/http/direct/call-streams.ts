@@ -6,14 +6,13 @@ import type { HttpLimits } from '../http-limits.js'
 
 /** The client whose share of the upload memory a call uses. A local coordinator has the same one on the port. */
 export const directClient = '127.0.0.1'
-const socket = { remoteAddress: directClient, destroyed: false }
 
 export class CallRequest extends Readable {
   readonly method: string
   readonly headers: DirectCall['headers']
   readonly rawHeaders: readonly string[] = []
   readonly httpVersion = '1.1'
-  readonly socket = socket
+  readonly socket = { remoteAddress: directClient, destroyed: false }
   /** Stands for a valid signature. See AccessRequest. */
   readonly direct: Pick<DirectCall, 'checksum'>
   url: string

@@ -1,4 +1,4 @@
-// The daemon's entry for clients in the same process. Small reads, plain PUTs and batches have their own handlers here, which share
+// The daemon's entry for clients in the same process. The frequent calls have their own handlers here, which share
 // admitRequest() and the engine's calls with the fast path. Every other call goes to the routes. A call gets the same checks, metrics
 // and log lines as a request from the port. Only the signature is left out, because whoever holds this object also holds the store.
 import { faultOfHead, faultStatuses } from '@backpack/http-server'
@@ -15,6 +15,7 @@ import type { HttpLimits } from '../http-limits.js'
 import type { DaemonMetrics } from '../metrics.js'
 import type { RequestLog } from '../request-log.js'
 import { CallRequest, CallResponse } from './call-streams.js'
+import { takeQuery } from './direct-queries.js'
 import { DirectReads, type Respond } from './direct-reads.js'
 import { DirectWrites } from './direct-writes.js'
 
@@ -37,6 +38,7 @@ export class DirectCalls implements DirectStore {
   readonly #calls = new Set<DirectCall>()
   readonly #reads: DirectReads | undefined
   readonly #writes: DirectWrites | undefined
+  readonly #takeQuery: (call: DirectCall) => boolean
   #onIdle: (() => void) | undefined
 
   constructor(context: DirectCallsContext) {
@@ -49,6 +51,7 @@ export class DirectCalls implements DirectStore {
       route: (call: DirectCall) => this.#route(call),
       respond: this.#respond,
     }
+    this.#takeQuery = (call) => reader !== undefined && takeQuery(shared, call)
     this.#reads = reader && new DirectReads({ ...shared, reader })
     this.#writes = reader && new DirectWrites(shared)
   }
@@ -88,7 +91,7 @@ export class DirectCalls implements DirectStore {
     if (fault !== undefined) {
       const body = Buffer.from(JSON.stringify({ error: fault.error, code: fault.code }))
       this.#respond(call, faultStatuses[fault.code], { 'content-type': 'application/json' }, body)
-    } else if (!tryShortcut(shortcut, call)) this.#route(call)
+    } else if (!tryShortcut(shortcut, call) && !this.#takeQuery(call)) this.#route(call)
   }
 
   #route(call: DirectCall): void {
@@ -97,6 +100,7 @@ export class DirectCalls implements DirectStore {
     const request = new CallRequest(call)
     const response = new CallResponse(call, limits)
     call.onOver = () => {
+      request.socket.destroyed = true
       request.destroy()
       response.onCallOver()
       this.#count(call, response.statusCode)
@@ -108,7 +112,7 @@ export class DirectCalls implements DirectStore {
   readonly #respond: Respond = (call, status, headers, body) => {
     this.#count(call, status)
     headers['content-length'] = String(body?.length ?? 0)
-    call.writeHead(status, headers)
+    call.writeHead(status, headers, body)
     if (body !== undefined) call.write(body)
     call.end()
     // A caller that has paused needs nothing more from the store.

@@ -1,9 +1,9 @@
-// Serves a direct GET or HEAD of a small, live blob as the fast path does, and a GET of a recent blob of up to 256 KiB. Everything
+// Serves a direct GET or HEAD of a small, live blob as the fast path does, and a GET of a blob of up to 256 KiB. Everything
 // else, including every error, is left to the routes.
 import { type Fence, fenceHeader, parseFence } from '@backpack/protocol'
 import type { DirectCall } from '@backpack/store-client'
 import type { NamePlace } from '../../engine/blob/hot-chunks.js'
-import type { HotReader } from '../../engine/blob/hot-reader.js'
+import { type HotReader, hotNeedleBytesMax } from '../../engine/blob/hot-reader.js'
 import { scheduleLargeRead } from '../../engine/disk/long-reads.js'
 import type { TableEntry } from '../../engine/key-map/table-segments.js'
 import type { Store } from '../../store.js'
@@ -27,10 +27,10 @@ export interface DirectReadsContext {
   readonly respond: Respond
 }
 
-/** The caller gets a copy, which does not count towards the store's memory for downloads. */
+/** The caller gets the memory, which does not count towards the store's memory for downloads. */
 const needleBytesMax = 256 * 1024
 /** All stores share it, because a response is copied out of it at once. */
-const scratch = Buffer.allocUnsafeSlow(headRoomBytes + needleBytesMax)
+const scratch = Buffer.allocUnsafeSlow(headRoomBytes + hotNeedleBytesMax)
 
 export class DirectReads {
   readonly #context: DirectReadsContext
@@ -49,10 +49,13 @@ export class DirectReads {
     const place = { bytes: name, start: 0, end: name.length }
     const header = reader.read(name, place, scratch, headRoomBytes)
     if (header !== undefined) this.#send(call, { bytes: scratch, header }, startedAtMs)
-    else if (reader.isSmall(name)) void this.#serveCold(call, name, startedAtMs)
-    else if (call.method === 'GET' && this.#findWhole(place) !== undefined)
-      scheduleLargeRead(() => this.#serveWhole(call, place, startedAtMs))
-    else return false
+    else if (reader.fitsIn(name, hotNeedleBytesMax)) void this.#serveCold(call, name, startedAtMs)
+    else if (call.method !== 'GET' || !reader.fitsIn(name, needleBytesMax)) return false
+    else {
+      const recent = this.#findWhole(place)
+      if (recent === undefined) void this.#serveCold(call, name, startedAtMs)
+      else scheduleLargeRead(() => this.#serveWhole(call, place, startedAtMs), recent.lengthBytes)
+    }
     return true
   }
 
@@ -65,9 +68,10 @@ export class DirectReads {
   #serveWhole(call: DirectCall, name: NamePlace, startedAtMs: number): void {
     const { reader, route } = this.#context
     const entry = !call.isOver && this.#mayServe(call) ? this.#findWhole(name) : undefined
-    const header = entry && reader.chunks.readFirst(entry, name, scratch, headRoomBytes)?.header
-    if (header === undefined) route(call)
-    else this.#send(call, { bytes: scratch, header }, startedAtMs)
+    const bytes = entry && tryTakeMemory(call, headRoomBytes + entry.lengthBytes)
+    const header = entry && bytes && reader.chunks.readFirst(entry, name, bytes, headRoomBytes)?.header
+    if (bytes === undefined || header === undefined) route(call)
+    else this.#send(call, { bytes, header }, startedAtMs)
   }
 
   #mayServe({ headers }: DirectCall): boolean {
@@ -81,7 +85,12 @@ export class DirectReads {
 
   async #serveCold(call: DirectCall, name: Buffer, startedAtMs: number): Promise<void> {
     const { reader, route } = this.#context
-    const needle = await reader.readCold(name, headRoomBytes).catch(() => undefined)
+    const needle = await reader
+      .readCold(name, headRoomBytes, {
+        isAbandoned: () => call.isOver,
+        allocate: (bytes) => call.takeMemory(bytes),
+      })
+      .catch(() => undefined)
     if (needle === undefined) route(call)
     else this.#send(call, needle, startedAtMs)
   }
@@ -96,6 +105,15 @@ export class DirectReads {
       response.headersOf(bytes, headRoomBytes, header),
       bytes.subarray(start, start + header.dataLength),
     )
+  }
+}
+
+/** If the memory cannot be allocated, the routes report the shortage. */
+function tryTakeMemory(call: DirectCall, bytes: number): Buffer | undefined {
+  try {
+    return call.takeMemory(bytes)
+  } catch {
+    return undefined
   }
 }
 

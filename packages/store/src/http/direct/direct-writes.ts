@@ -85,10 +85,12 @@ export class DirectWrites {
       release()
       this.#buffers.giveBack(batch.buffer)
     }
-    const response = await serveBatch(this.#context, batch, this.#buffers, done).catch((error: Error) => {
-      done()
-      this.#fail(call, error)
-    })
+    const response = await serveBatch(this.#context, batch, this.#buffers, done, () => call.isOver).catch(
+      (error: Error) => {
+        done()
+        this.#fail(call, error)
+      },
+    )
     if (response === undefined) return
     const { chunks, onTaken } = response
     const body = chunks.length === 1 ? chunks[0] : Buffer.concat(chunks)

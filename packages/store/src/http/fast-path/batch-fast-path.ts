@@ -1,6 +1,11 @@
 // The fast path for batches. The body is read from the socket into reused buffers, because node:http allocates memory for every chunk,
 // which would cost more than storing the photos. Anything unusual goes to node:http.
-import { clientOfAddress, type FastPathConnection, headWithBody } from '@backpack/http-server'
+import {
+  clientOfAddress,
+  type FastPathConnection,
+  headWithBody,
+  watchAbandonment,
+} from '@backpack/http-server'
 import { batchBytesMax, batchHeadTarget, batchReadTarget, batchTarget, fenceHeader } from '@backpack/protocol'
 import { type DaemonLog, ReusedBuffers } from '@backpack/system'
 import type { Store } from '../../store.js'
@@ -170,7 +175,13 @@ export class BatchFastPath {
       this.#buffers.giveBack(buffer)
     }
     try {
-      const { chunks, sizeBytes, onTaken } = await serveBatch(this.#context, arriving, this.#buffers, done)
+      const { chunks, sizeBytes, onTaken } = await serveBatch(
+        this.#context,
+        arriving,
+        this.#buffers,
+        done,
+        watchAbandonment(connection.socket),
+      )
       this.#send(connection, arriving, {
         status: 200,
         chunks: [response.batchHead(sizeBytes), ...chunks],

@@ -1,5 +1,5 @@
 // The reads of the fast path that take longer than a few microseconds: blobs that are large, or may not be in the page cache.
-import type { FastPathConnection, FastPathMethod } from '@backpack/http-server'
+import { type FastPathConnection, type FastPathMethod, watchAbandonment } from '@backpack/http-server'
 import type { TableEntry } from '../../engine/key-map/table-segments.js'
 import { HotChunks, type NamePlace } from '../../engine/blob/hot-chunks.js'
 import { type HotReader, hotNeedleBytesMax } from '../../engine/blob/hot-reader.js'
@@ -110,6 +110,7 @@ export class FastPathReads {
     const nameBytes = Buffer.from(name.subarray(nameStart, nameEnd))
     const text = parsed.nameText()
     const fence = parsed.own?.fence
+    const isAbandoned = watchAbandonment(connection.socket)
     begin(connection)
     if (admitRequest(store, 'read', fence) === 'wait') await store.lineage.verdictAwaited
     if (admitRequest(store, 'read', fence) !== 'admitted') {
@@ -119,11 +120,19 @@ export class FastPathReads {
     if (method === 'GET' && text !== undefined && reader.isChunked(nameBytes)) {
       const sendChunk = (needle: FastPathNeedle, onTaken: () => void) =>
         send(connection, needle, { method, request, onTaken })
-      const hasResponded = await sendLarge({ ...this.#context, connection, name: text, send: sendChunk })
+      const hasResponded = await sendLarge({
+        ...this.#context,
+        connection,
+        name: text,
+        send: sendChunk,
+        isAbandoned,
+      })
+      if (!hasResponded && isAbandoned()) connection.socket.destroy()
       finish(connection, hasResponded ? undefined : request)
       return
     }
-    const read = await reader.readCold(nameBytes, headRoomBytes).catch(() => undefined)
+    const read = await reader.readCold(nameBytes, headRoomBytes, { isAbandoned }).catch(() => undefined)
+    if (read === undefined && isAbandoned()) connection.socket.destroy()
     if (connection.socket.destroyed) return
     const responding = read && this.#mayWait(read.bytes, { method, request })
     if (read !== undefined && responding !== undefined) {

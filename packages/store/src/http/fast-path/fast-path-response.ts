@@ -129,11 +129,16 @@ export class FastPathResponse {
   }
 
   /** The response to a PUT that failed. With `closes`, the connection ends after it. */
-  refused({ status, code, error, retryAfterSeconds }: ErrorResponse, closes = false): Buffer {
+  refused(
+    { status, code, error, retryAfterSeconds }: ErrorResponse,
+    closes = false,
+    cacheControl?: string,
+  ): Buffer {
     const body = JSON.stringify({ error, code })
+    const caching = cacheControl === undefined ? '' : `Cache-Control: ${cacheControl}\r\n`
     const retry = retryAfterSeconds === undefined ? '' : `Retry-After: ${retryAfterSeconds}\r\n`
     const text =
-      `HTTP/1.1 ${status} ${STATUS_CODES[status]}\r\n${retry}Content-Type: application/json; charset=utf-8` +
+      `HTTP/1.1 ${status} ${STATUS_CODES[status]}\r\n${retry}${caching}Content-Type: application/json; charset=utf-8` +
       `\r\nContent-Length: ${Buffer.byteLength(body)}\r\nDate: ${this.#dates.format(Date.now())}` +
       `\r\nConnection: ${closes ? 'close' : `keep-alive\r\nKeep-Alive: timeout=${this.#keepAliveSeconds}`}\r\n\r\n${body}`
     return Buffer.from(text, 'utf8')

@@ -4,7 +4,13 @@
 import { type BodyReader, type FastPathConnection, FastPathConnections } from '@backpack/http-server'
 import type { Server } from 'node:http'
 import type { Socket } from 'node:net'
-import { daemonSignatureHeader, fenceHeader, metadataToSign } from '@backpack/protocol'
+import {
+  daemonSignatureHeader,
+  fenceHeader,
+  metadataToSign,
+  missingCacheControl,
+  uncached,
+} from '@backpack/protocol'
 import type { DaemonLog } from '@backpack/system'
 import { StoreError } from '../../errors.js'
 import type { Store } from '../../store.js'
@@ -17,6 +23,7 @@ import { type PendingResponse, FastPathReads } from './fast-path-reads.js'
 import { headRoomBytes, type FastPathNeedle, FastPathResponse } from './fast-path-response.js'
 import { FastPathUploads } from './fast-path-uploads.js'
 import type { DaemonMetrics } from '../metrics.js'
+import { blobMissing } from '../response-codes.js'
 import type { RequestLog } from '../request-log.js'
 import type { Permit, RequestAccess } from '../auth/request-access.js'
 import { NamesFastPath } from './names-fast-path.js'
@@ -150,7 +157,13 @@ export class FastPath {
     const place = { start: request.nameStart, end: request.nameEnd }
     const header = reader.read(request.name, place, scratch, headRoomBytes)
     if (header === undefined) {
-      reads.serve(connection, bytes, request)
+      const cacheControl = permit.personal === true ? uncached : missingCacheControl
+      if (method === 'GET' && isMissingObject(store, request))
+        this.#write(connection, response.refused(blobMissing, false, cacheControl), blobMissing.status, {
+          method,
+          request: bytes,
+        })
+      else reads.serve(connection, bytes, request)
       return
     }
     this.#send(connection, response, { bytes: scratch, header }, { method, request: bytes })
@@ -216,5 +229,15 @@ export class FastPath {
 
   close(): void {
     this.#connections.close()
+  }
+}
+
+/** A name that is missing from a bucket must not cost a coordinator's connection its fast path. The routes report any error. */
+function isMissingObject(store: Store, request: StoreRequest): boolean {
+  const name = request.nameText()
+  try {
+    return name?.startsWith('-/') === true && store.lacks(name)
+  } catch {
+    return false
   }
 }

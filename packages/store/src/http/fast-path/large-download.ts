@@ -17,6 +17,7 @@ export interface DownloadContext {
 export interface LargeResponse extends DownloadContext {
   readonly connection: FastPathConnection
   readonly name: string
+  readonly isAbandoned: () => boolean
   /** Sends the head and what there is of the data. `onTaken` is called when the kernel has it, or the client is gone. */
   readonly send: (needle: FastPathNeedle, onTaken: () => void) => void
 }
@@ -26,9 +27,9 @@ export interface LargeResponse extends DownloadContext {
  * nothing was sent.
  */
 export async function sendLarge(response: LargeResponse): Promise<boolean> {
-  const { store, name, connection } = response
+  const { store, name, connection, isAbandoned } = response
   const startedAtMs = performance.now()
-  const blob = await store.openBlob(name, { withData: false }).catch(() => undefined)
+  const blob = await store.openBlob(name, { withData: false, isAbandoned }).catch(() => undefined)
   if (blob === undefined || !isPlain(blob.needle.bytes, 0, blob.needle.header)) return false
   const memory = store.downloads.tryLend(blob.partBytes(0))
   if (memory === undefined) return false

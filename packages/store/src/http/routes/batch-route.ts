@@ -1,7 +1,7 @@
 // POST /-/blobs stores many small photos that came in one body, POST /-/blobs/read returns them in one, and POST /-/blobs/head reports
 // which exist. So one request, one signature, one write and one sync serve them all. docs/design/formats/batch.md has the format. Most
 // batches go through batch-fast-path.ts instead.
-import { type BodyReader, clientOfAddress } from '@backpack/http-server'
+import { type BodyReader, clientOfAddress, watchAbandonment } from '@backpack/http-server'
 import { batchHeadTarget, batchReadTarget, batchTarget } from '@backpack/protocol'
 import { historyTargets } from '@backpack/store-client'
 import { type DaemonLog, ReusedBuffers } from '@backpack/system'
@@ -58,7 +58,12 @@ export function registerBatchRoute(app: FastifyInstance, { store, bodies, log, a
       )
       try {
         const names = await receiveBatch({ request, reply, bodies }, sizeBytes)
-        const { chunks, release } = await read({ store, log }, names, buffers)
+        const { chunks, release } = await read(
+          { store, log },
+          names,
+          buffers,
+          watchAbandonment(request.raw.socket),
+        )
         // The client may have gone meanwhile.
         if (reply.raw.closed) release()
         else reply.raw.once('close', release)

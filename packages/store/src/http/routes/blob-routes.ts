@@ -1,5 +1,5 @@
 // PUT, GET, HEAD and DELETE of a blob through fastify. These routes can do everything, unlike the fast path.
-import { type BodyReader, clientOfAddress, expectsContinue } from '@backpack/http-server'
+import { type BodyReader, clientOfAddress, expectsContinue, watchAbandonment } from '@backpack/http-server'
 import {
   type BlobHeaders,
   metadataOfUpload,
@@ -27,7 +27,7 @@ import { blobBytesMax, wholeChecksumBytesMax } from '../../engine/volume/needle-
 import type { BodySource } from '../../engine/blob/incoming/body-receiver.js'
 import type { Preconditions } from '../../engine/blob/put-rules.js'
 import type { Store } from '../../store.js'
-import { sendCode } from '../response-codes.js'
+import { blobMissing, sendCode } from '../response-codes.js'
 import { decodeTarget } from '../blob-target.js'
 import { contentTypeFor } from '../guess-content-type.js'
 import { parseLink } from '../auth/redirect-link.js'
@@ -41,7 +41,7 @@ import { mayWait, type RangeOrder, type RangePart, readRangePart, sendRange } fr
 /** Every target that is not reserved is routed here. A name may contain anything, so fastify's router must not interpret it. */
 export const blobRoute = '/blob'
 export const versionHeader = 'X-Backpack-Version'
-const noBlob = 'There is no blob of this name'
+const noBlob = blobMissing.error
 const noBlobNorLink =
   'There is no blob of this name. The name looks like a redirect link, which a store serves only with --redirect-token-file'
 
@@ -236,6 +236,7 @@ async function openPresent(store: Store, request: FastifyRequest, reply: Fastify
   // The data of a recent large blob is read into a reused buffer.
   const blob = await store.openBlob(name, {
     withData: withData && store.hotReader?.isRecentLarge(name) !== true,
+    isAbandoned: watchAbandonment(request.raw.socket),
   })
   if (blob === undefined) {
     await sendCode(

@@ -39,18 +39,9 @@ export function registerLeaseRoutes(
 ): void {
   app.get(leaseTarget, () => ({ remainingMs: store.leases.remainingMs }))
 
-  app.post(leaseTarget, async (request, reply) => {
-    access.requireReader()
-    const { after, term, model } = parsedQuery(grantQuery, request)
+  app.post(leaseTarget, (request, reply) => {
     endUnread(request.raw, reply.raw)
-    const { leases, fences } = store
-    if (model !== undefined) {
-      fences.learn({ model })
-      await fences.olderWrites
-      await fences.saved()
-    }
-    const report = term === undefined ? leases.grant(after) : leases.report(after)
-    return { ...report, model: fences.report().model, disk: store.disk.report() }
+    return grantBody({ store, access }, request.query)
   })
 
   app.get(bucketDigestsTarget, () => store.fences.digests)
@@ -60,4 +51,21 @@ export function registerLeaseRoutes(
     endUnread(request.raw, reply.raw)
     return { model: store.fences.digests.model }
   })
+}
+
+/** For a request that admitRequest() has not rejected. Throws INVALID_OPTIONS and SIGNATURE_REQUIRED. */
+export async function grantBody(
+  { store, access }: { store: Store; access: RequestAccess },
+  query: unknown,
+): Promise<object> {
+  access.requireReader()
+  const { after, term, model } = parsedQuery(grantQuery, { query })
+  const { leases, fences } = store
+  if (model !== undefined) {
+    fences.learn({ model })
+    await fences.olderWrites
+    await fences.saved()
+  }
+  const report = term === undefined ? leases.grant(after) : leases.report(after)
+  return Object.assign(report, { model: fences.report().model, disk: store.disk.report() })
 }

@@ -51,7 +51,7 @@ const overriding = new Map(standard.map((name) => [`response-${name.toLowerCase(
 const knownParameter = /^(?:x-amz-.*|response-.*|x-id|versionId|partNumber|v)$/is
 
 export async function getObject(call: Call): Promise<ApiResponse> {
-  const { method, headers } = call.request
+  const { method, headers, isAbandoned } = call.request
   const { key } = call.target
   refuseVariantLink(call)
   const overrides = overridesOf(call)
@@ -62,7 +62,7 @@ export async function getObject(call: Call): Promise<ApiResponse> {
     throw new ApiError('InvalidRequest', 'Specify either a range or a partNumber, not both')
   if (partNumber !== undefined) return getPart(call, partNumber, overrides)
   if (method === 'GET' && !hasReadConditions(headers))
-    return responseOf(call, found(await bucket.open(key, { range: requested }), call), overrides)
+    return responseOf(call, found(await bucket.open(key, { range: requested, isAbandoned }), call), overrides)
   for (let attempt = 0; attempt < attemptsMax; attempt++) {
     const photo = found(await bucket.head(key), call)
     if (isUnchanged(photo, headers))
@@ -70,7 +70,7 @@ export async function getObject(call: Call): Promise<ApiResponse> {
     const range = allowsRange(headers.get('if-range'), s3EtagOf(photo), 'lenient') ? requested : undefined
     if (method === 'HEAD')
       return responseOf(call, { photo, range: range && requireRange(range, photo.sizeBytes) }, overrides)
-    const open = found(await bucket.open(key, { range }), call)
+    const open = found(await bucket.open(key, { range, isAbandoned }), call)
     if (open.photo.etag === photo.etag) return responseOf(call, open, overrides)
     open.body.destroy()
   }

@@ -1,6 +1,7 @@
 // Reads a photo of a bucket: from the shard where it was a moment ago, or else from where a lookup in all shards finds it.
 import type { ServerNode, Shard } from '@backpack/cluster-model'
 import { attributeHeaders, ClusterError, codeOf, requireRange } from '@backpack/protocol'
+import { AbandonedRequest } from '@backpack/store-client'
 import { type BucketScope, prefixOf, storedNameOf } from './bucket-scope.js'
 import { requireEveryNode, requireEveryShard } from '../../consistency/query-shards.js'
 import type { OpenPhoto, Photo, PhotoRange } from './bucket.js'
@@ -51,21 +52,35 @@ export async function layoutOfPhoto(scope: BucketScope, photoName: string): Prom
   return { photo, parts: pointer && (await placedParts(scope, pointer)) }
 }
 
+export interface ReadOptions {
+  readonly range?: PhotoRange | undefined
+  /** Once it returns true, a read that still waits for a store throws BODY_TOO_SLOW. */
+  readonly isAbandoned?: (() => boolean) | undefined
+}
+
 /** See Bucket.get(). */
 export async function getPhoto(
   scope: BucketScope,
   photoName: string,
-  range: PhotoRange | undefined,
+  options?: ReadOptions,
 ): Promise<OpenPhoto | undefined> {
+  const { range, isAbandoned } = options ?? {}
   const name = storedNameOf(scope, photoName)
-  const fetch = (shard: Shard, node: ServerNode) => readNeedle(scope.context, { shard, name }, [node])
-  const checked = range === undefined ? await readChecked(scope, name, fetch) : undefined
-  if (checked !== undefined) return wholeOf(scope, photoName, { shard: checked.shard, name }, checked.read)
-  for (let tries = 0; tries < triesMax; tries++) {
-    const open = await (range === undefined
-      ? findWhole(scope, photoName)
-      : findRange(scope, photoName, range))
-    if (open !== 'replaced') return open
+  const fetch = (shard: Shard, node: ServerNode) =>
+    readNeedle(scope.context, { shard, name, isAbandoned }, [node])
+  try {
+    const checked = range === undefined ? await readChecked(scope, name, fetch) : undefined
+    if (checked !== undefined)
+      return await wholeOf(scope, photoName, { shard: checked.shard, name }, checked.read)
+    for (let tries = 0; tries < triesMax; tries++) {
+      const open = await (range === undefined
+        ? findWhole(scope, photoName, fetch)
+        : findRange(scope, photoName, range))
+      if (open !== 'replaced') return open
+    }
+  } catch (error) {
+    // In S3 this is RequestTimeout. It counts as the client's failure, and a client that still listens retries it.
+    throw error instanceof AbandonedRequest ? new ClusterError('BODY_TOO_SLOW', error.message) : error
   }
   throw new ClusterError(
     'COORDINATOR_BUSY',
@@ -143,14 +158,20 @@ export async function fetchMissing(scope: BucketScope, name: string, lookup: Nam
 }
 
 /** If a node must read its disk for the lookup, it gets a GET instead, so that the same read yields the version and the data. */
-async function findWhole(scope: BucketScope, photoName: string): Promise<OpenPhoto | 'replaced' | undefined> {
+async function findWhole(
+  scope: BucketScope,
+  photoName: string,
+  fetch: (shard: Shard, node: ServerNode) => Promise<OpenBlob | undefined>,
+): Promise<OpenPhoto | 'replaced' | undefined> {
   const { context } = scope
   const name = storedNameOf(scope, photoName)
   const opened = new Map<OpenBlob, Shard>()
+  let isOver = false
   try {
     const live = await lookUpLive(scope, name, async (shard, node) => {
-      const read = await readNeedle(context, { shard, name }, [node]).catch(ignoreRefusal)
-      if (read !== undefined) opened.set(read, shard)
+      const read = await fetch(shard, node).catch(ignoreRefusal)
+      if (isOver) read?.body.destroy()
+      else if (read !== undefined) opened.set(read, shard)
       return read && { outcome: 'found', blob: read.blob }
     })
     if (live === undefined) return undefined
@@ -165,6 +186,7 @@ async function findWhole(scope: BucketScope, photoName: string): Promise<OpenPho
     opened.delete(read)
     return await wholeOf(scope, photoName, wanted, read)
   } finally {
+    isOver = true
     for (const { body } of opened.keys()) body.destroy()
   }
 }
