@@ -71,7 +71,7 @@ export async function readPage(
     const hidden = new HiddenNames(query)
     const { names, entries, expiredToSeconds } = await readListed(source, range, hidden, onExpired)
     const covered = names.length < query.limit ? range : { ...range, to: endOf(query, names, entries) }
-    if (hidden.wanted() > 0) await scan(source, keySpaces.hidden, covered, hidden)
+    if (hidden.wanted() > 0 && table.mayHaveHidden) await scan(source, keySpaces.hidden, covered, hidden)
     if (hidden.wanted() > 0 && table.expiredToSeconds !== 0)
       await scan(source, keySpaces.expired, covered, hidden)
     const unchangedMs = Math.min(

@@ -67,6 +67,8 @@ export class NameTable {
   readonly database: NameDatabase
   readonly marks = new Map<number, Mark>()
   readonly recentDeletes = new RecentDeletes()
+  /** False until a name is deleted. Listings then need not search for hidden entries. */
+  mayHaveHidden = false
   #versionMax = 0n
   #volumeIdMax = 0
   #expiredToSeconds = 0
@@ -111,6 +113,8 @@ export class NameTable {
       this.#volumeIdMax = volumeIdMax
       this.#expiredToSeconds = expiredToSeconds
     }
+    const hidden = { gte: Buffer.of(keySpaces.hidden), lt: Buffer.of(keySpaces.hidden + 1), limit: 1 }
+    this.mayHaveHidden = (await this.database.keys(hidden).all()).length > 0
     const space = { gte: Buffer.of(keySpaces.mark), lt: Buffer.of(keySpaces.mark + 1) }
     for await (const [key, value] of this.database.iterator(space))
       this.marks.set(key.readUInt32BE(1), decodeJson(key, value) as Mark)
@@ -161,6 +165,7 @@ export class NameTable {
       if (present !== undefined && !replaces(entry, present)) continue
       const revives = present !== undefined && isListed(entry) && !isListed(present)
       if (!isListed(entry) || hasExpired(entry.expirySeconds)) this.recentDeletes.note(text)
+      if (!isListed(entry)) this.mayHaveHidden = true
       changed.set(text, { record, entry, revives })
     }
     const unread = read === undefined ? [] : await addAttributes([...changed.values()], read)
