@@ -41,6 +41,8 @@ const rulesByKind = {
   listing:            { needsVerified: true,  needsOwnDisk: false, raisesModel: true,  needsCurrentModel: true },
   // Replicators read batches, and must see all that is stored. Batched lookups are admitted again as a `read` when their body is there.
   'batch read':       { needsVerified: false, needsOwnDisk: true,  raisesModel: true,  needsCurrentModel: true },
+  // A direct lookup combines those two admissions.
+  lookup:             { needsVerified: true,  needsOwnDisk: true,  raisesModel: true,  needsCurrentModel: true },
   'deleted versions': { needsVerified: false, needsOwnDisk: true,  raisesModel: false, needsCurrentModel: true },
   write:              { needsVerified: false, needsOwnDisk: true,  raisesModel: true,  needsCurrentModel: false },
   // An outdated coordinator finds the current version in the statistics.

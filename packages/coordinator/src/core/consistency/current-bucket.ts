@@ -32,6 +32,7 @@ export function bucketOf(scope: ConsistencyScope): NamedBucket {
 /** Whether the bucket still has just these shards. Throws like bucketOf(). */
 export function hasShards(scope: ConsistencyScope, shards: readonly Shard[]): boolean {
   const present = bucketOf(scope).shards
+  if (present === shards) return true
   return present.length === shards.length && present.every(({ id }, at) => id === shards[at]?.id)
 }
 

@@ -8,6 +8,7 @@ import type { ServerNode, Shard } from '@backpack/cluster-model'
 import { codeOf } from '@backpack/protocol'
 import type { HeadResult, NodeBlob } from '@backpack/store-client'
 import type { Readable } from 'node:stream'
+import { setImmediate as nextTurn } from 'node:timers/promises'
 import { orderNodes } from '../nodes/node-order.js'
 import { bucketOf, hasShards } from './current-bucket.js'
 import type { ConsistencyContext, ConsistencyScope } from './consistency-context.js'
@@ -28,23 +29,24 @@ const leftToLookup: ReadonlySet<unknown> = new Set([
 ])
 
 /**
- * Takes the stored name. Returns what `fetch` got from the likely place, if all nodes of the bucket agree on it. Otherwise the caller
- * must look the name up, which also decides about misses, failures and read repair.
+ * Takes the stored name. Returns what `fetch` got from the likely place, if all nodes of the bucket agree on it, and 'missing' if they all
+ * lack the name. Otherwise the caller must look the name up, which also decides about tombstones, failures and read repair.
  */
 export async function readChecked<Read extends Fetched>(
   scope: ConsistencyScope,
   name: string,
   fetch: (shard: Shard, node: ServerNode) => Promise<Read | undefined>,
-): Promise<{ readonly shard: Shard; readonly read: Read } | undefined> {
+): Promise<{ readonly shard: Shard; readonly read: Read } | 'missing' | undefined> {
   const { context } = scope
   const { isUp, health, leases, places } = context
   const { shards: all } = bucketOf(scope)
   const shards = all.filter((shard) => !isAbsentFrom(context, shard, name))
+  // If a local node of each shard lacks the name, the others probably do too. Asking them costs less than a fetch.
+  if (shards.every(({ nodes }) => nodes.some((node) => context.nodes.lacks(node, name))))
+    return confirmMissing(scope, name, all, shards)
   const shardId = shards.length === 1 ? shards[0]?.id : places.get(name)?.shardId
   const own = shards.find(({ id }) => id === shardId)
   if (own === undefined || !areAllUp(context, shards)) return undefined
-  // Then the name is probably missing, and a lookup costs less than a fetch.
-  if (own.nodes.some((node) => context.nodes.lacks(node, name))) return undefined
   const from = orderNodes(own.nodes, name, isUp)[0] as ServerNode
   const isAlone = shards.length === 1
   const isInSync = isAlone && leases.areInSync(name, shards, 'renew')
@@ -62,7 +64,7 @@ export async function readChecked<Read extends Fetched>(
     }
   }
   const read = await fetch(own, from).catch(ignoreNodeFailure)
-  if (read === undefined) return undefined
+  if (read === undefined) return confirmMissing(scope, name, all, shards)
   const { version } = read.blob
   let isNewest = confirmed === undefined || confirmed === version
   for (const check of checks) {
@@ -79,6 +81,26 @@ export async function readChecked<Read extends Fetched>(
   }
   if (checks.length > 0) leases.confirm(name, version, startedAtMs)
   return { shard: own, read }
+}
+
+/** Queries every node of `unasked`. The other shards of `all` have reported that they lack the name. */
+async function confirmMissing(
+  scope: ConsistencyScope,
+  name: string,
+  all: readonly Shard[],
+  unasked: readonly Shard[],
+): Promise<'missing' | undefined> {
+  const { context } = scope
+  // The lookup also decides whether to fetch the object from the origin.
+  if (bucketOf(scope).origin !== undefined || !areAllUp(context, unasked)) return undefined
+  const checks: Promise<HeadResult | undefined>[] = []
+  for (const { nodes } of unasked) for (const node of nodes) checks.push(peekAt(context, node, name))
+  // Otherwise a caller that polls for a name would block the event loop.
+  if (checks.length === 0) await nextTurn()
+  for (const check of checks) if ((await check)?.outcome !== 'missing') return undefined
+  const isCurrent =
+    hasShards(scope, all) && !context.model.isBehind && !unasked.some(context.currentCopies.awaitsOwner)
+  return isCurrent && bucketOf(scope).origin === undefined ? 'missing' : undefined
 }
 
 /** Undefined if the node fails, or must read its disk: find-name.ts then reads only one node of its shard. */

@@ -58,11 +58,10 @@ export class DirectCalls implements DirectStore {
 
   lacks(name: string, fence: Fence | undefined): boolean {
     const { store } = this.#context
-    // The same two admissions as for a batch of lookups, which also reports any error.
-    if (admitRequest(store, 'batch read', fence) !== 'admitted') return false
     try {
-      return admitRequest(store, 'read', undefined) === 'admitted' && store.lacks(name)
+      return admitRequest(store, 'lookup', fence) === 'admitted' && store.lacks(name)
     } catch {
+      // The batch of lookups that follows reports the error.
       return false
     }
   }

@@ -70,6 +70,7 @@ export async function getPhoto(
     readNeedle(scope.context, { shard, name, isAbandoned }, [node])
   try {
     const checked = range === undefined ? await readChecked(scope, name, fetch) : undefined
+    if (checked === 'missing') return undefined
     if (checked !== undefined)
       return await wholeOf(scope, photoName, { shard: checked.shard, name }, checked.read)
     for (let tries = 0; tries < triesMax; tries++) {
@@ -99,6 +100,7 @@ export async function findLive(
     const result = await lookUp(scope.context, node, name, variantKey)
     return result.outcome === 'found' ? result : undefined
   })
+  if (checked === 'missing') return undefined
   if (checked === undefined)
     return lookUpLive(scope, name, (_, node) =>
       queryNode(health, node, () => model.send(() => nodes.lookUpOnDisk(node, name, variantKey))),
