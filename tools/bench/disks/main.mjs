@@ -44,7 +44,7 @@ SeaweedFS (weed) and Garage come from PATH, or else micromamba installs them fro
   --seconds N       how long a rate is measured (${flags.seconds}); writes take about 30 s to pile up on a frozen disk
   --photos N        photos in each shard; a load requests none twice, so longer ones need more (${flags.photos})
   --reads-per-second N
-                    what a throttled disk allows; lower it if the cores are the limit (${flags['reads-per-second']})
+                    what a throttled disk allows, best a multiple of 10; lower it if the cores are the limit (${flags['reads-per-second']})
   --runs N          rounds of the row rate, whose figure is their median (${flags.runs})`
 
 const footnote = `Reads are counted at the devices, after the page cache is emptied and Backpack is restarted.
@@ -86,7 +86,7 @@ await runBench({
     const diskCount = Math.max(
       ...contenders.map((key) => required(kinds[key])).map(({ shards, copies }) => shards * copies),
     )
-    return { memoryBytes: 1.5e9, diskBytes: diskCount * (0.2e9 + 2 * photos * blobBytes) }
+    return { memoryBytes: 1.5e9, diskBytes: diskCount * (0.2e9 + 4 * photos * blobBytes) }
   },
   startSystem: async (_, scope) => scope,
   async measure(context) {

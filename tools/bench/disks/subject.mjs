@@ -1,8 +1,10 @@
 // A contender on its disks, filled with photos: the requests for them, and how it is made to forget them.
 import { hash } from 'node:crypto'
+import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { range } from '../lists.mjs'
 import { blobBody, blobName } from '../store/blobs.mjs'
+import { listFiles } from '../store/measure/memory.mjs'
 import { readCpu } from '../store/measure/process-cpu.mjs'
 import { mountDisks } from './disks.mjs'
 import { sendAll } from './load.mjs'
@@ -11,6 +13,7 @@ import { sendAll } from './load.mjs'
 
 const clientsPerDisk = 16
 const warmUpPhotosPerShard = 50
+const fillRoundsMax = 30
 /** Until Node has compiled the code of a request, that costs several times the CPU. */
 const warmUpRounds = 6
 
@@ -43,9 +46,26 @@ export async function startSubject({ work, pool, checkout, photos, readsPerSecon
     }
   }
 
-  const numbers = shuffled(range(photos * kind.shards))
+  /**
+   * Returns the numbers of `photos` photos of each shard. Placement prefers the shards that have just written fastest, so a short fill
+   * gives some several times as many photos as others. Requests for all of them would leave the other disks idle.
+   */
+  async function fillEvenly() {
+    for (let round = 0; round < fillRoundsMax; round++) {
+      await sendAll(target(), uploads(photos * kind.shards), 32)
+      if (kind.shards === 1) return range(photos)
+      const byShard = paths
+        .filter((_, at) => at % kind.copies === 0)
+        .map(indexedNames)
+        .map((names) => range(uploadCount).filter((number) => names.has(nameOf(number))))
+      if (byShard.every(({ length }) => length >= photos))
+        return byShard.flatMap((own) => shuffled(own).slice(0, photos))
+    }
+    throw new Error('a shard got too few photos')
+  }
+
+  const numbers = shuffled(await fillEvenly())
   const warmUps = numbers.splice(0, warmUpPhotosPerShard * kind.shards).map(get)
-  await sendAll(target(), uploads(photos * kind.shards), 32)
 
   /** Does nothing to a rival. @param {() => unknown} [whileStopped] */
   async function restart(whileStopped) {
@@ -82,6 +102,12 @@ export async function startSubject({ work, pool, checkout, photos, readsPerSecon
       await emptyCache()
     },
   }
+}
+
+/** The names in the index logs of a store. The last second of uploads may be missing. @param {string} path */
+function indexedNames(path) {
+  const logs = listFiles(path).filter((file) => file.endsWith('.index'))
+  return new Set(logs.flatMap((file) => readFileSync(file, 'latin1').match(/small\/\w{16}\.jpg/g) ?? []))
 }
 
 /** @template T @param {T[]} items */
