@@ -26,7 +26,7 @@ const concurrency = 8
 const lookupsPerSecond = 2_000
 /** About what a small machine stores if the files are tiny. */
 const copiesPerSecond = 500
-/** The CPU time for the dimensions and the placeholder. See docs/design/benchmarks.md. */
+/** The CPU time for the dimensions and the placeholder, from imports of JPEGs of 20 KB and of 2.3 MB. */
 const measuring = { photoMs: 17, megabyteMs: 50 }
 
 interface Pass extends Comparison {
