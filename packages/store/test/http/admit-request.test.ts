@@ -129,6 +129,7 @@ describe('the routes, the fast path, batches and direct calls agree', () => {
         body: body && { pieces: [body], outgoing: () => body },
         onOver: () => undefined,
         noteProgress: () => undefined,
+        takeMemory: (bytes) => Buffer.alloc(bytes),
         writeHead: (given) => void (status = given),
         write: (bytes) => chunks.push(Buffer.from(bytes)) > 0,
         end: () => {

@@ -113,7 +113,7 @@ describe.each(['socket', 'direct'])('over the %s transport', (transport) => {
     const { node, client, put, get, written } = await start()
     expect(client.lacks(node, inBucket.slice(1))).toBe(transport === 'direct')
     expect(await get(inBucket)).toMatchObject({ status: 404, headers: { 'cache-control': uncached } })
-    expect(written.map((line) => JSON.parse(line))).toContainEqual(
+    expect(written.map((line): unknown => JSON.parse(line))).toContainEqual(
       expect.objectContaining({ status: 404, lane: transport === 'direct' ? 'direct' : 'fast' }),
     )
     await put(inBucket, small)
