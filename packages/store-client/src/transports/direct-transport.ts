@@ -45,7 +45,10 @@ export interface DirectCall {
   takeMemory(bytes: number): Buffer
   /** `body` is what a single write() is going to get. */
   writeHead(status: number, headers: Readonly<Record<string, string | string[]>>, body?: Buffer): void
-  /** Copies the bytes. If it returns false, no others may follow before `onTaken` is called, which a failed call never does. */
+  /**
+   * Copies the bytes, unless they are from takeMemory(). If it returns false, no others may follow before `onTaken` is called, which a
+   * failed call never does.
+   */
   write(bytes: Buffer, onTaken?: () => void): boolean
   /** May be called before the last chunk has been taken. */
   end(): void

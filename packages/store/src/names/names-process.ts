@@ -110,11 +110,11 @@ export class NamesProcess {
     return this.#lastId
   }
 
-  /** When it resolves, nothing touches the index any more. If the index has not closed, that takes the end of the process. */
+  /** When it resolves, no further operation on the index begins. If the index has not closed, the process is killed. */
   async leave(indexId: number, { isClosed }: { isClosed: boolean }): Promise<void> {
     if (!this.#owners.has(indexId)) return
-    const isNeeded = isClosed && this.#owners.size > 1
-    const killed = isNeeded
+    const isStillShared = isClosed && this.#owners.size > 1
+    const killed = isStillShared
       ? undefined
       : this.#kill({ reason: 'the index of another store did not close', suspects: [] })
     this.#owners.delete(indexId)
