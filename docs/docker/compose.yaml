@@ -1,4 +1,4 @@
-# `backpack start` for production; docs/guides/deployment.md says how to create the key files. At the top of the repository:
+# `backpack start` for production; docs/server/deployment.md says how to create the key files. At the top of the repository:
 #   docker compose -f docs/docker/compose.yaml up --build --detach
 name: backpack
 

@@ -31,15 +31,19 @@ export function readBlocks(name: string): PageSections {
 
 /** The pages with operating procedures. Their headings are unique. */
 export const procedurePages = [
-  'backup',
-  'off-site',
-  'cluster-backup',
-  'recovery',
-  'capacity',
-  'upgrades',
-  'cluster',
-  'single-store',
-].map((name) => `operations/${name}.md`)
+  'server/backup.md',
+  'server/off-site.md',
+  'server/recovery.md',
+  'server/disks.md',
+  'server/upgrades.md',
+  'machines/replica.md',
+  'machines/operations.md',
+  'machines/recovery.md',
+  'appendix/daemons-operations.md',
+  'appendix/daemons-backup.md',
+  'appendix/single-store.md',
+  'appendix/older-upgrades.md',
+]
 
 /** Like readPage(), for all of `procedurePages`. */
 export function readProcedures(): PageSections {

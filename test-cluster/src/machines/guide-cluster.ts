@@ -1,4 +1,4 @@
-// Sets up the cluster of docs/guides/failover.md by running the blocks of that page. This file stands in for what the machines lack:
+// Sets up the cluster of docs/machines/cluster.md by running the blocks of that page. This file stands in for what the machines lack:
 // the installation of packages, scp, systemd and service users.
 import { cpSync, existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -77,7 +77,7 @@ export class GuideCluster {
 
   /** Runs the block below a heading of the page. */
   follow(heading: string, name: MachineName): Promise<string> {
-    const page = readFileSync(join(workspaceFolder(), 'docs/guides/failover.md'), 'utf8')
+    const page = readFileSync(join(workspaceFolder(), 'docs/machines/cluster.md'), 'utf8')
     const block = new RegExp(`^## ${heading}\n[^]*?^\`\`\`sh\n([^]*?)^\`\`\``, 'm').exec(page)?.[1]
     if (block === undefined) throw new Error(`The guide has no block below the heading ${heading}`)
     const alertUrl = `http://${addresses.app}:${alertPort}`

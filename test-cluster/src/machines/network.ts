@@ -1,4 +1,4 @@
-// The machines of docs/guides/failover.md and one for the application, on a switch. The switch has a namespace of its own, and nothing
+// The machines of docs/machines/cluster.md and one for the application, on a switch. The switch has a namespace of its own, and nothing
 // is connected to an interface of the host. This process reaches the application's machine through Unix sockets.
 import { existsSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'

@@ -5,7 +5,7 @@
 // @module-tag openssl
 // @module-tag redis
 // @module-tag zookeeper
-// Follows docs/guides/failover.md on network namespaces, and takes its machines away under load.
+// Follows docs/machines/cluster.md on network namespaces, and takes its machines away under load.
 import { expect, test } from 'vitest'
 import { faultCount } from '../../src/helpers/fault-count.js'
 import { printedRandom } from '../../src/helpers/seeded-random.js'

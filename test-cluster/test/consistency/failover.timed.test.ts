@@ -5,7 +5,7 @@
 // @module-tag openssl
 // @module-tag redis
 // @module-tag zookeeper
-// The hardest single failure of the cluster in docs/guides/failover.md. failover.release.test.ts has the others, and judges the times.
+// The hardest single failure of the cluster in docs/machines/cluster.md. failover.release.test.ts has the others, and judges the times.
 import { test } from 'vitest'
 import { printedRandom } from '../../src/helpers/seeded-random.js'
 import { FaultyMachines } from './harness/faulty-machines.js'

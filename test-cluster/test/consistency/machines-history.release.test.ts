@@ -5,7 +5,7 @@
 // @module-tag openssl
 // @module-tag redis
 // @module-tag zookeeper
-// S3 clients use the cluster of docs/guides/failover.md while its faults overlap, and its owner runs commands. Each key must be
+// S3 clients use the cluster of docs/machines/cluster.md while its faults overlap, and its owner runs commands. Each key must be
 // linearizable, without any exemption. README.md describes the checker.
 import { expect, test } from 'vitest'
 import { faultCount } from '../../src/helpers/fault-count.js'

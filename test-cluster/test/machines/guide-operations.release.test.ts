@@ -5,7 +5,7 @@
 // @module-tag openssl
 // @module-tag redis
 // @module-tag zookeeper
-// What the owner does with the running cluster of docs/guides/failover.md.
+// What the owner does with the running cluster of docs/machines/cluster.md.
 import { once } from 'node:events'
 import { createServer } from 'node:http'
 import { expect, onTestFinished, test } from 'vitest'

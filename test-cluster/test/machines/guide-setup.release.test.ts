@@ -1,6 +1,6 @@
 // @module-tag haproxy
 // @module-tag namespaces
-// Runs single blocks of docs/guides/failover.md on machines that are not fresh, or not as the guide expects them.
+// Runs single blocks of docs/machines/cluster.md on machines that are not fresh, or not as the guide expects them.
 import { expect, onTestFinished, test } from 'vitest'
 import { GuideCluster } from '../../src/machines/guide-cluster.js'
 import { addresses, type MachineName, Network } from '../../src/machines/network.js'

@@ -1,6 +1,6 @@
 // @module-tag namespaces
 // @module-tag zookeeper
-// The ensemble of docs/guides/failover.md with the largest configuration that Backpack writes. It needs 7 GB of memory.
+// The ensemble of docs/machines/cluster.md with the largest configuration that Backpack writes. It needs 7 GB of memory.
 import { expect, onTestFinished, test } from 'vitest'
 import { clusterMachines, GuideCluster, startUnit } from '../../src/machines/guide-cluster.js'
 import { type MachineName, Network } from '../../src/machines/network.js'

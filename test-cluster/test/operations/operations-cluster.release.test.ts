@@ -43,8 +43,8 @@ describe('in a cluster as on the page', { timeout: limitMs }, () => {
   test('the cluster is reported healthy', async () => {
     await operated.upload('first')
     await operated.expectAllWell()
-    const status = findCommand('operations/monitoring.md', 'backpack-cluster status')
-    const doctor = findCommand('operations/monitoring.md', 'backpack-cluster doctor')
+    const status = findCommand('server/monitoring.md', 'backpack-cluster status')
+    const doctor = findCommand('server/monitoring.md', 'backpack-cluster doctor')
     await expect.poll(() => operated.runCommand(status)).toContain('every photo has all its copies')
     await expect.poll(() => operated.runCommand(doctor)).toMatch(/^ok +model /m)
   })
@@ -222,7 +222,7 @@ describe('in a cluster as on the page', { timeout: limitMs }, () => {
   })
 
   test('everything is exported', async () => {
-    for (const command of findCommands('guides/import-export.md', 'shard disable 1 2 3'))
+    for (const command of findCommands('applications/import-export.md', 'shard disable 1 2 3'))
       await operated.runCommand(command)
     for (const { name, shardId } of operated.photos.filter((photo) => photo.shardId !== '4'))
       expect(readFileSync(operated.path(`/backup/files/${shardId}/${name}`), 'utf8')).toBe(name)

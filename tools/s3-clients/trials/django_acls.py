@@ -1,4 +1,4 @@
-# Saves a public and a private file with the storages of docs/guides/object-acls.md.
+# Saves a public and a private file with the storages of docs/applications/object-acls.md.
 import sys
 
 import requests

@@ -1,4 +1,4 @@
-# The rest of a Django project around the files of docs/guides/django.md. It saves a thumbnail as thumbnail.jpg.
+# The rest of a Django project around the files of docs/applications/django.md. It saves a thumbnail as thumbnail.jpg.
 import os
 import sys
 

@@ -1,4 +1,4 @@
-// What the trials share. They run in a folder that has the files of docs/guides/s3-clients.md above it.
+// What the trials share. They run in a folder that has the files of docs/applications/s3-clients.md above it.
 import { DeleteObjectCommand, GetObjectCommand, ListObjectsV2Command } from '@aws-sdk/client-s3'
 import assert from 'node:assert/strict'
 import { randomBytes } from 'node:crypto'

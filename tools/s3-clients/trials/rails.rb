@@ -1,4 +1,4 @@
-# The rest of a Rails application around the files of docs/guides/rails.md. It serves on a free port, and prints its URL.
+# The rest of a Rails application around the files of docs/applications/rails.md. It serves on a free port, and prints its URL.
 require "logger"
 require "rails"
 require "active_record/railtie"

@@ -1,4 +1,4 @@
-// The files of docs/guides/deployment.md, without a Docker engine or systemd: the steps of the Dockerfile run in a scratch directory, and the
+// The files of docs/server/deployment.md, without a Docker engine or systemd: the steps of the Dockerfile run in a scratch directory, and the
 // commands of the Compose files and of the unit run in its result, on loopback.
 // @module-tag curl
 // @module-tag linux

@@ -1,4 +1,4 @@
-// The section on the AWS CLI in docs/guides/s3-clients.md. Above 8 MB it copies in parts, and carries the tags over by itself.
+// The section on the AWS CLI in docs/applications/s3-clients.md. Above 8 MB it copies in parts, and carries the tags over by itself.
 // @module-tag aws-cli
 // @module-tag openssl
 // @module-tag s3-clients

@@ -1,4 +1,4 @@
-// docs/guides/from-nginx.md, with a real nginx.
+// docs/applications/from-nginx.md, with a real nginx.
 // @module-tag nginx
 // @module-tag openssl
 // @module-tag s3-clients
@@ -11,7 +11,7 @@ import { workspaceRoot } from '../../setup/commands.mjs'
 import { photo } from '../install/server-round-trip.js'
 import { Reader } from './reader.js'
 
-const page = 'guides/from-nginx.md'
+const page = 'applications/from-nginx.md'
 const guide = fs.readFileSync(join(workspaceRoot, 'docs', page), 'utf8')
 const oddName = 'pets/Kätzchen + 100% & co?.jpg'
 const oddNames = [

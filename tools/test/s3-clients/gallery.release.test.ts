@@ -1,4 +1,4 @@
-// Runs the application of docs/guides/gallery.md as printed, with Chromium as its users.
+// Runs the application of docs/applications/gallery.md as printed, with Chromium as its users.
 // @module-tag chromium
 // @module-tag openssl
 // @module-tag s3-clients
@@ -15,7 +15,7 @@ import { readManifest } from '../../setup/workspace.mjs'
 import { s3ClientsFolder } from '../../setup/programs.mjs'
 import { Reader } from './reader.js'
 
-const guide = 'guides/gallery.md'
+const guide = 'applications/gallery.md'
 const sample = readFileSync(join(workspaceRoot, 'docs/sample.jpg'))
 const markup = '"><img src=x onerror=alert(1)> Kätzchen & 100%.jpg'
 const patiently = { timeout: 60_000 }

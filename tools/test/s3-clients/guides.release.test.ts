@@ -14,20 +14,20 @@ import { Reader } from './reader.js'
 const node = `'${process.execPath}'`
 
 test('backpack start serves the thumbnails of the guide to images', async () => {
-  const { home } = await Reader.start('guides/images.md')
+  const { home } = await Reader.start('applications/images.md')
   expect(readFileSync(join(home, 'small.jpg')).toString('hex', 0, 2)).toBe('ffd8')
   expect(readFileSync(join(home, 'square.webp')).toString('latin1', 8, 12)).toBe('WEBP')
 })
 
 test.each(['nextjs', 'express'])('the guide %s works as printed', async (name) => {
-  const reader = await Reader.start(`guides/${name}.md`)
+  const reader = await Reader.start(`applications/${name}.md`)
   mkdirSync(join(reader.home, 'app/node_modules'), { recursive: true })
   symlinkSync(workspaceRoot, join(reader.home, 'app/node_modules/backpack'))
   expect(await reader.type(`${node} trials/run.mjs ${name}`)).toContain(`passed: ${name}`)
 })
 
 test('Chromium uploads directly from a Rails form, which then displays the thumbnail', async () => {
-  const reader = await Reader.start('guides/rails.md')
+  const reader = await Reader.start('applications/rails.md')
   const [, origin = ''] = await reader.launch('ruby trials/rails.rb').printed(/^Serving (\S+)\n/m)
   await reader.allowOrigin(origin)
   const page = await (await openBrowser()).newPage()
@@ -41,7 +41,7 @@ test('Chromium uploads directly from a Rails form, which then displays the thumb
 })
 
 test('the example test with startBackpack() passes', async () => {
-  const reader = await Reader.start('guides/testing.md')
+  const reader = await Reader.start('applications/testing.md')
   mkdirSync(join(reader.home, 'test/node_modules'))
   symlinkSync(workspaceRoot, join(reader.home, 'test/node_modules/backpack'))
   expect(await reader.type(`${node} --test --test-reporter=tap test/photos.test.mjs`)).toContain('# pass 1\n')

@@ -1,4 +1,4 @@
-// The JavaScript of docs/guides/s3-clients.md. The script for each library is in tools/s3-clients/trials.
+// The JavaScript of docs/applications/s3-clients.md. The script for each library is in tools/s3-clients/trials.
 // @module-tag openssl
 // @module-tag s3-clients
 import { expect, test } from 'vitest'

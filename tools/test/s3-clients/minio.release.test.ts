@@ -1,4 +1,4 @@
-// docs/guides/minio.md, with a real MinIO.
+// docs/applications/minio.md, with a real MinIO.
 // @module-tag minio
 // @module-tag rclone
 // @module-tag s3-clients
@@ -27,7 +27,7 @@ async function startMinio(reader: Reader): Promise<string> {
 }
 
 test('a bucket moves from MinIO with all its metadata while it changes, and moves back', async () => {
-  const reader = await Reader.start('guides/minio.md', { 'app.secret': secret })
+  const reader = await Reader.start('applications/minio.md', { 'app.secret': secret })
   const [minio, backpack] = [await startMinio(reader), 'http://127.0.0.1:12002']
   const key = `AWS_ACCESS_KEY_ID=app AWS_SECRET_ACCESS_KEY=${secret}`
   const trial = (args: string) => reader.type(`${key} node trials/move.mjs ${args}`)

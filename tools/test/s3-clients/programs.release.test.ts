@@ -1,4 +1,4 @@
-// The programs of docs/guides/s3-clients.md, and the backup of a bucket in docs/operations/backup.md.
+// The programs of docs/applications/s3-clients.md, and the backup of a bucket in docs/server/backup.md.
 // @module-tag openssl
 // @module-tag rclone
 // @module-tag restic
@@ -76,8 +76,8 @@ test('a bucket is restored from the backups of rclone and restic', async () => {
   for (const before of ['=', 'restored'])
     reader.here.set(`${before}/backup/`, `${before}${reader.home}/backup/`)
   await reader.type('mkdir /backup/')
-  await reader.follow('Backing up a bucket', 'operations/backup.md')
+  await reader.follow('Backing up a bucket', 'server/backup.md')
   await reader.type('rclone purge backpack:photos/2026 && rm -r /backup/bucket')
-  await reader.follow('Restoring a bucket', 'operations/backup.md')
+  await reader.follow('Restoring a bucket', 'server/backup.md')
   await reader.type('rclone check --download pictures backpack:photos/2026')
 })

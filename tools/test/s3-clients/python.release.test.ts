@@ -1,4 +1,4 @@
-// boto3 with its default signatures, and docs/guides/django.md. The scripts are in tools/s3-clients/trials.
+// boto3 with its default signatures, and docs/applications/django.md. The scripts are in tools/s3-clients/trials.
 // @module-tag boto3
 // @module-tag django
 // @module-tag openssl
@@ -10,7 +10,7 @@ import { python, pythonPackages } from '../../setup/programs.mjs'
 import { Reader } from './reader.js'
 
 test('the links and forms of boto3 work, and Django saves, displays, opens and deletes a photo', async () => {
-  const reader = await Reader.start('guides/django.md')
+  const reader = await Reader.start('applications/django.md')
   const run = (script: string) => reader.type(`PYTHONPATH='${pythonPackages}' ${python} trials/${script}`)
   expect(await run('boto3_links.py http://127.0.0.1:12002')).toContain('passed: boto3')
   expect(await run('django_site.py')).toContain('passed: django')

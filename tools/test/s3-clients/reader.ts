@@ -1,4 +1,4 @@
-// Simulates a reader of a guide in docs/guides: a home directory with the page's files, and the server that the page starts.
+// Simulates a reader of a guide in docs/applications: a home directory with the page's files, and the server that the page starts.
 import { builtCommand } from '@backpack/test-cluster/built-command'
 import { readPage, runAsTyped } from '@backpack/test-cluster/page-commands'
 import { environmentOf } from '@backpack/test-cluster/run-command'
@@ -12,7 +12,7 @@ import { workspaceRoot } from '../../setup/commands.mjs'
 import { s3ClientsFolder } from '../../setup/programs.mjs'
 import { photo } from '../install/server-round-trip.js'
 
-const clientsPage = 'guides/s3-clients.md'
+const clientsPage = 'applications/s3-clients.md'
 const hostOnPage = '127.0.0.1:12002'
 /** A block whose first line is a comment that names a file. */
 const fileBlock = /^```(?!sh)\w+\n(?:\/\/|#|<%#|<!--) (?:~\/)?(\S+)(?: %>| -->)?\n([^]*?)^```/gm

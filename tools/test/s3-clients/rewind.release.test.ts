@@ -60,7 +60,7 @@ test('a rewind brings back 90 deleted photos, and then their removed bucket whil
   const list = () =>
     aws('s3api list-objects-v2 --bucket photos --query "Contents[].[Key,ETag,Size,LastModified]"')
   const rewindTo = (time: string) =>
-    type(findCommand('operations/deletion.md', '--yes').replace(/--to ("[^"]*"|\S+)/, `--to ${time}`))
+    type(findCommand('server/deletion.md', '--yes').replace(/--to ("[^"]*"|\S+)/, `--to ${time}`))
 
   fs.mkdirSync(join(root, 'pictures/2026'), { recursive: true })
   // The AWS CLI uploads the first one in parts.

@@ -30,7 +30,7 @@ export const imageLimits = {
 
 export type ImageLimits = Readonly<typeof imageLimits>
 
-/** A watermark. docs/guides/watermarks.md explains the fields. */
+/** A watermark. docs/applications/watermarks.md explains the fields. */
 export interface MarkOptions {
   /** A PNG, SVG, WebP or JPEG file of at most 4 MiB. */
   readonly file: string
@@ -51,7 +51,7 @@ export interface MarkOptions {
   readonly tile?: boolean | undefined
 }
 
-/** docs/guides/images.md explains them. */
+/** docs/applications/images.md explains them. */
 export interface ImageOptions {
   /** Libraries only: a YAML or JSON file with these options. Options that you pass directly take precedence. */
   readonly configFile?: string | undefined

@@ -17,7 +17,7 @@ export const faultStatuses = {
   NOT_S3_ENDPOINT: 400,
   /**
    * A browser sent a write from an origin that is not allowed.
-   * Remedy: Allow the origin. See docs/guides/access.md#cross-origin-requests.
+   * Remedy: Allow the origin. See docs/server/access.md#cross-origin-requests.
    */
   ORIGIN_FOREIGN: 403,
   /** The headers, or a body that the route does not read, did not arrive within 10 s. Remedy: Send the request without pauses. */

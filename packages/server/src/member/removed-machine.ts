@@ -13,7 +13,7 @@ export async function adviseRemovedMachine(directory: string): Promise<string> {
     ...(disks.length === 0 ? ['DISK'] : disks).map(
       (disk) => `  backpack export ${shellWord(disk)} ./rescued`,
     ),
-    'For multipart objects, and for the way back into the cluster, see "Rescuing the photos of a removed machine" in docs/operations/recovery.md.',
+    'For multipart objects, and for the way back into the cluster, see "Rescuing the photos of a removed machine" in docs/machines/recovery.md.',
   ].join('\n')
 }
 

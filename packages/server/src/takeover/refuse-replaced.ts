@@ -108,7 +108,7 @@ export async function markSuperseded(directory: string, place: string): Promise<
 
 function supersededError(directory: string, evidence: string): ClusterError {
   const advice =
-    'Disable this service. To make this machine a replica of the new server, see docs/operations/recovery.md.'
+    'Disable this service. To make this machine a replica of the new server, see docs/machines/replica.md.'
   const message = `The server of ${directory} was replaced by \`backpack takeover\`, as ${evidence} records.\n${advice}`
   return new ClusterError('START_REFUSED', message)
 }

@@ -244,7 +244,7 @@ async function requireCopy(directory: string): Promise<UsableCopy> {
   if (nodes === null)
     refuse(
       `The server of ${directory} has moved to ZooKeeper`,
-      'A cluster needs no takeover: its other machines keep serving. To bring this one back, see docs/operations/recovery.md.',
+      'A cluster needs no takeover: its other machines keep serving. To bring this one back, see docs/machines/recovery.md.',
     )
   return { ...copy, nodes }
 }

@@ -19,8 +19,8 @@ test('the guides create three writable shards on two machines, and move a server
     ]),
   }
   const commands = [
-    ...findCommands('guides/cluster.md', 'backpack-cluster init'),
-    ...findCommands('guides/access.md', 'https://two:10443'),
+    ...findCommands('appendix/daemons.md', 'backpack-cluster init'),
+    ...findCommands('server/access.md', 'https://two:10443'),
   ]
   await runAsTyped(commands.join('\n'), surroundings)
 

@@ -199,7 +199,7 @@ test('the commands of the manual work', async () => {
   const root = temporaryDirectory()
   for (const path of ['var/lib', 'backup']) mkdirSync(join(root, path), { recursive: true })
   await (await serve({ directory: join(root, 'var/lib/backpack') })).send('PUT', 'cat', 'cat')
-  const blocks = readBlocks('operations/backup.md')
+  const blocks = readBlocks('server/backup.md')
   const commands = ['Backing up a server', 'Restoring a server'].flatMap(
     (heading) => blocks.get(heading) ?? [],
   )

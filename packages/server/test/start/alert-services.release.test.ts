@@ -15,7 +15,7 @@ import * as z from 'zod'
 import { findProgram } from '../../../../tools/setup/commands.mjs'
 import { startedCommand } from './started.js'
 
-const manual = readFileSync(new URL('../../../../docs/operations/alerts.md', import.meta.url), 'utf8')
+const manual = readFileSync(new URL('../../../../docs/server/alerts.md', import.meta.url), 'utf8')
 
 const contracts = {
   Slack: z.object({ text: z.string().min(1).max(40_000) }),

@@ -3,7 +3,7 @@
 // @module-tag nginx
 // @module-tag openssl
 // @module-tag rclone
-// `backpack start` behind the configurations of docs/guides/proxy.md, and behind the ones that people write without it.
+// `backpack start` behind the configurations of docs/server/proxy.md, and behind the ones that people write without it.
 import { openBrowser } from '@backpack/test-cluster/browser'
 import { makeCertificate } from '@backpack/test-cluster/make-certificate'
 import { freePort } from '@backpack/test-cluster/servers/free-port'
@@ -25,7 +25,7 @@ import { photo } from '../../../coordinator/test/console/console-page.js'
 import { prepare, type RequestToSign } from '../../../coordinator/test/api/s3/signing.js'
 import { key, keyVariables, startedCommand } from './started.js'
 
-const guide = readFileSync(new URL('../../../../docs/guides/proxy.md', import.meta.url), 'utf8')
+const guide = readFileSync(new URL('../../../../docs/server/proxy.md', import.meta.url), 'utf8')
 const blockOf = (language: string) => new RegExp(`^\`\`\`${language}\\n([^]*?)^\`\`\``, 'm').exec(guide)![1]!
 const anonymous = { user: undefined }
 

@@ -1,4 +1,4 @@
-// docs/operations/cluster-backup.md says that a store may run while backpack-rsync or restic copies its directory. Here it writes, deletes and compacts
+// docs/appendix/daemons-backup.md says that a store may run while backpack-rsync or restic copies its directory. Here it writes, deletes and compacts
 // all the time, and creates and removes variants.
 // @module-tag restic
 // @module-tag rsync

@@ -38,7 +38,7 @@ test('the doctor checks the machine', async () => {
   const machine = await startMachine()
   // Whether something failed depends on this machine.
   const printed = await machine
-    .runCommand(findCommand('operations/monitoring.md', 'backpack doctor /var/lib/backpack'))
+    .runCommand(findCommand('server/monitoring.md', 'backpack doctor /var/lib/backpack'))
     .catch((error: { stdout: string }) => error.stdout)
   expect(printed).toMatch(/^ok +permissions/m)
 })

@@ -1,4 +1,4 @@
-// The cluster of docs/guides/failover.md under load, through its proxy and directly, with a receiver for its alerts and a log of its outages.
+// The cluster of docs/machines/cluster.md under load, through its proxy and directly, with a receiver for its alerts and a log of its outages.
 import { once } from 'node:events'
 import { createServer } from 'node:http'
 import { json } from 'node:stream/consumers'

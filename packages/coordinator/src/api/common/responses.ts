@@ -8,7 +8,7 @@ import { type DaemonLog, logFailure } from '@backpack/system'
 /** The codes and statuses of the coordinator's own error responses. The errors of the cluster are not in this list. */
 export const responseCatalogue = {
   ...faultStatuses,
-  /** The route requires an admin key. Remedy: Send one. See docs/guides/access.md#access-to-metrics-and-status. */
+  /** The route requires an admin key. Remedy: Send one. See docs/server/access.md#access-to-metrics-and-status. */
   KEY_REQUIRED: 401,
   /** The photo or the route does not exist. Remedy: Check the path. */
   NOT_FOUND: 404,

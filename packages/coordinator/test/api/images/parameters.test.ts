@@ -143,7 +143,7 @@ test('what a named size overrides or does not implement is named too', () => {
 
 test('the allow-list of the guide admits what next/image and unpic request, and no edits', async () => {
   const config = await configOf(
-    /```yaml\n(# images.yaml[^]*?)```/.exec(pageOf('guides/images.md'))?.[1] ?? '',
+    /```yaml\n(# images.yaml[^]*?)```/.exec(pageOf('applications/images.md'))?.[1] ?? '',
   )
   for (const width of [16, 32, 48, 64, 96, 128, 256, 384, 640, 750, 828, 1080, 1200, 1920, 2048, 3840])
     expect(outcomeOf(config, `/a?auto=format&fit=max&w=${width}&q=75`)).toBe('variant')

@@ -31,7 +31,7 @@ test('commands name a namespace that no bucket has, and `bucket add --namespace`
   ])
   expect(JSON.parse(listed.stdout)).toEqual([{ namespace, bucket: null, shards: ['1'] }])
   for (const { stderr } of [restored, added]) expect(stderr).toContain(`--namespace ${namespace} --shards 1`)
-  for (const command of readPage('operations/cluster.md').get('Recovering a bucket') ?? []) {
+  for (const command of readPage('appendix/daemons-operations.md').get('Recovering a bucket') ?? []) {
     const typed = command.replace(/photos\.\.\w+/, namespace).replace('--shards 1,2', '--shards 1')
     expect(await run(...typed.split(' ').slice(1))).toMatchObject({ code: 0 })
   }

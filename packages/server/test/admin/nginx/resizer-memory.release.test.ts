@@ -1,4 +1,4 @@
-// A small file can be a huge image. With the limit of docs/guides/nginx.md a worker refuses it and goes on.
+// A small file can be a huge image. With the limit of docs/appendix/nginx.md a worker refuses it and goes on.
 // @module-tag linux
 // @module-tag nginx
 import { StoreNode } from '@backpack/test-cluster/store-node'
@@ -12,7 +12,7 @@ import { snapshotOf } from './snapshots.js'
 import { startTier } from './start-tier.js'
 
 const photo = new URL('../../../../store/test/fixtures/images/animals/clown_loach_01.jpg', import.meta.url)
-const docs = readFileSync(new URL('../../../../../docs/guides/nginx.md', import.meta.url), 'utf8')
+const docs = readFileSync(new URL('../../../../../docs/appendix/nginx.md', import.meta.url), 'utf8')
 
 /** A black square, one bit a pixel. */
 function blackPng(side: number): Buffer {

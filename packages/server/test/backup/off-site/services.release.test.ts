@@ -62,9 +62,9 @@ test('a locked bucket is set up as in the manual, and is restored after everythi
   const { machine, port, env: ofAdministrator, here, type } = await offSite()
   const user = { AWS_ACCESS_KEY_ID: 'server', AWS_SECRET_ACCESS_KEY: 'the-secret-of-the-server' }
   const env = { ...ofAdministrator, ...user }
-  const page = readFileSync(new URL('../../../../../docs/operations/off-site.md', import.meta.url), 'utf8')
+  const page = readFileSync(new URL('../../../../../docs/server/off-site.md', import.meta.url), 'utf8')
   await type(`cat > backup-policy.json <<'END'\n${/```json\n([^`]+)/.exec(page)?.[1]}END`)
-  for (const block of readBlocks('operations/off-site.md').get('Protecting a backup from ransomware')!)
+  for (const block of readBlocks('server/off-site.md').get('Protecting a backup from ransomware')!)
     await type(block, user)
   const objects = { cat: 'a cat', film: 'film'.repeat(5e6) }
   await machine.put({ cat: objects.cat })

@@ -132,7 +132,7 @@ async function checkWarnings({ site, backedUpAtMs }: Owner): Promise<void> {
   })
 }
 
-/** Follows docs/operations/recovery.md. */
+/** Follows docs/server/recovery.md. */
 async function checkRecovery(owner: Owner): Promise<void> {
   const { site, reference } = owner
   site.note('# The recovery')

@@ -1,4 +1,4 @@
-// The allow-list of docs/guides/images.md, with the URLs of real libraries.
+// The allow-list of docs/applications/images.md, with the URLs of real libraries.
 // @module-tag s3-clients
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { readFileSync, writeFileSync } from 'node:fs'
@@ -37,7 +37,7 @@ function urlsOf(src: string, width: number, height: number): string[] {
 
 test('unpic, @nuxt/image and next/image get pictures that are large enough and have the right shape', async () => {
   const configFile = join(temporaryDirectory(), 'images.yaml')
-  const guide = readFileSync(new URL('docs/guides/images.md', root), 'utf8')
+  const guide = readFileSync(new URL('docs/applications/images.md', root), 'utf8')
   writeFileSync(configFile, /```yaml\n(# images.yaml[^]*?)```/.exec(guide)?.[1] ?? '')
   const { photos, get } = await smallImages({ configFile, strict: true })
   await photos.put('wide', await jpegOf(1_920, 1_200))
