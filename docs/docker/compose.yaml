@@ -1,9 +1,13 @@
-# `backpack start` for production; docs/server/deployment.md says how to create the key files. At the top of the repository:
-#   docker compose -f docs/docker/compose.yaml up --build --detach
+# `backpack start` for production; docs/server/deployment.md says how to create the key files. After `docker load`:
+#   docker compose -f docs/docker/compose.yaml up --detach
 name: backpack
 
 services:
   backpack:
+    image: backpack
+    # The image comes from a release's file. No registry has it.
+    pull_policy: never
+    # In a clone, `up --build` builds the image instead.
     build:
       context: ../..
       dockerfile: docs/docker/Dockerfile

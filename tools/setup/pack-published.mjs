@@ -1,14 +1,26 @@
-// Makes tarballs of the published packages, as npm users get them.
+// Makes the tarball of a release, and the tarballs of the separate packages.
 
-import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { cpSync, existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
-import { mustRun } from './commands.mjs'
-import { listPackages } from './workspace.mjs'
+import { mustRun, workspaceRoot } from './commands.mjs'
+import { listPackages, readManifest } from './workspace.mjs'
 
 /** npm adds these to the `files` of a package.json by itself. */
 const alwaysPacked = ['README.md', 'LICENSE']
+const workspaceFields = ['scripts', 'devDependencies', 'overrides', 'packageManager']
+/** With these files, a deployment needs no clone. The rest of docs/docker stays out, because it may have a private .env. */
+const deploymentFiles = [
+  'docs/alerts.yaml',
+  'docs/cluster',
+  'docs/docker/compose.yaml',
+  'docs/docker/compose.backup.yaml',
+  'docs/docker/compose.tls.yaml',
+  'docs/systemd',
+]
 
 /**
+ * @typedef {{ folder: string, manifest: import('./workspace.mjs').Manifest }} Source
+ *
  * @typedef {object} Tarball
  * @property {string} name such as `@backpack/store`
  * @property {string} plainName without a scope, as in 2013
@@ -22,14 +34,10 @@ const alwaysPacked = ['README.md', 'LICENSE']
  * @returns {Promise<Tarball[]>}
  */
 export async function packPublished(folder) {
-  const packages = listPackages().filter((each) => each.published)
-  const stagingFolder = join(folder, 'staging')
-  const staged = packages.map((each) => stage(each.folder, stagingFolder))
-  const output = await mustRun('npm pack', 'npm', ['pack', '--json', '--silent', ...staged], { cwd: folder })
-  rmSync(stagingFolder, { recursive: true })
-  /** @type {{ name: string, filename: string }[]} */
-  const packed = JSON.parse(output)
-  return packed.map(({ name, filename }) => ({
+  const sources = listPackages()
+    .filter((each) => each.published)
+    .map((each) => ({ folder: each.folder, manifest: readManifest(each.folder) }))
+  return (await pack(sources, folder)).map(({ name, filename }) => ({
     name,
     plainName: name === '@backpack/store' ? 'backpack' : name.replace('@backpack/', 'backpack-'),
     path: join(folder, filename),
@@ -37,21 +45,52 @@ export async function packPublished(folder) {
 }
 
 /**
- * Copies a package without what only works in this workspace: the scripts, and dependencies that nobody can install.
+ * Packs the built root package, which is the tarball of a release. Returns its path. Throws SetupError.
  *
+ * @param {string} folder is created when missing
+ */
+export async function packRelease(folder) {
+  const root = readManifest(workspaceRoot)
+  const { zookeeper, ...optionalDependencies } = root.optionalDependencies ?? {}
+  const manifest = {
+    ...root,
+    files: [...(root.files ?? []), ...deploymentFiles],
+    optionalDependencies,
+    // npm would compile this addon as an optional dependency, but does not install an optional peer.
+    peerDependencies: { zookeeper },
+    peerDependenciesMeta: { zookeeper: { optional: true } },
+  }
+  await pack([{ folder: workspaceRoot, manifest }], folder)
+  return join(folder, `${root.name}-${root.version}.tgz`)
+}
+
+/**
+ * @param {readonly Source[]} sources
  * @param {string} folder
+ * @returns {Promise<{ name: string, filename: string }[]>}
+ */
+async function pack(sources, folder) {
+  const stagingFolder = join(folder, 'staging')
+  const staged = sources.map((source) => stage(source, stagingFolder))
+  const output = await mustRun('npm pack', 'npm', ['pack', '--json', '--silent', ...staged], { cwd: folder })
+  rmSync(stagingFolder, { recursive: true })
+  return JSON.parse(output)
+}
+
+/**
+ * Copies a package without what only works in this workspace, such as scripts and dependencies that nobody can install.
+ *
+ * @param {Source} source
  * @param {string} stagingFolder
  */
-function stage(folder, stagingFolder) {
-  const manifest = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'))
-  delete manifest.scripts
-  delete manifest.devDependencies
+function stage({ folder, manifest }, stagingFolder) {
   const copy = join(stagingFolder, basename(folder))
   mkdirSync(copy, { recursive: true })
-  for (const name of new Set([...manifest.files, ...alwaysPacked])) {
+  for (const name of new Set([...(manifest.files ?? []), ...alwaysPacked])) {
     const path = join(folder, name)
     if (existsSync(path)) cpSync(path, join(copy, name), { recursive: true })
   }
-  writeFileSync(join(copy, 'package.json'), `${JSON.stringify(manifest, null, 2)}\n`)
+  const fields = Object.entries(manifest).filter(([name]) => !workspaceFields.includes(name))
+  writeFileSync(join(copy, 'package.json'), `${JSON.stringify(Object.fromEntries(fields), null, 2)}\n`)
   return copy
 }

@@ -13,6 +13,7 @@ import { mustRun, workspaceRoot } from './commands.mjs'
  * @property {string} [license]
  * @property {boolean} [private]
  * @property {object} [exports]
+ * @property {string[]} [files]
  * @property {Record<string, string>} [bin]
  * @property {Record<string, string>} [scripts]
  * @property {Ranges} [dependencies]

@@ -16,7 +16,7 @@ export interface PackageManager {
   /** Files of the project that give it permissions and settings. */
   readonly settings?: Readonly<Record<string, string>>
   readonly env?: Readonly<Record<string, string>>
-  /** The argument that lets a package from a repository build itself, as docs/start/install.md says. */
+  /** The argument that lets a package from a repository build itself, as the manual says. */
   readonly allow?: (url: string, commit: string) => string
   /** Whether it must run commands itself, because it makes no folder of them. */
   readonly runsCommands?: boolean

@@ -42,7 +42,7 @@ test.each([
   if (example.manager === pnpm10) await tryStartBackpack(project, `${example.names.coordinator}/server`)
 })
 
-// Yarn's own file functions cannot sync, and the queue in files needs that. docs/start/install.md says so.
+// Yarn's own file functions cannot sync, and the queue in files needs that. docs/appendix/packages.md says so.
 test("with Plug'n'Play a store takes a photo and returns it", async () => {
   const project = await UserProject.create({ manager: yarn4PlugAndPlay })
   await project.add(...specsOf(plain).filter((spec) => spec.startsWith('backpack@')))
