@@ -1,0 +1,25 @@
+name: CI
+
+on:
+  push:
+    branches: ['**']
+  pull_request:
+  # For a tag, release.yml calls this workflow.
+  workflow_call:
+
+permissions:
+  contents: read
+
+jobs:
+  node:
+    # The push has already tested a branch of this repository.
+    if: github.event_name != 'pull_request' || github.event.pull_request.head.repo.full_name != github.repository
+    strategy:
+      fail-fast: false
+      matrix:
+        node: [20, 22, 24]
+    uses: ./.github/workflows/in-debian.yml
+    with:
+      node: ${{ matrix.node }}
+      command: .ci/run
+      timeout-minutes: 75
