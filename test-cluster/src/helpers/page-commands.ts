@@ -32,6 +32,7 @@ export function readBlocks(name: string): PageSections {
 /** The pages with operating procedures. Their headings are unique. */
 export const procedurePages = [
   'server/backup.md',
+  'server/restore.md',
   'server/off-site.md',
   'server/recovery.md',
   'server/disks.md',

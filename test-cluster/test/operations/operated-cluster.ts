@@ -1,4 +1,4 @@
-// The cluster of docs/operations: its machines, systemd units, directories and addresses, and photos to verify.
+// The cluster of docs/appendix/daemons.md: its machines, systemd units, directories and addresses, and photos to verify.
 import { mkdirSync, rmSync, symlinkSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { expect } from 'vitest'

@@ -1,4 +1,4 @@
-// Every command for a cluster in docs/operations does what its page says.
+// Every command for separate daemons in docs/appendix does what its page says.
 // @module-tag redis
 // @module-tag rsync
 // @module-tag zookeeper
@@ -6,7 +6,7 @@ import { mkdirSync, readFileSync, readlinkSync, renameSync, rmSync } from 'node:
 import { setTimeout as delay } from 'node:timers/promises'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { pollUntil } from '../../src/cluster/poll-until.js'
-import { findCommand, findCommands } from '../../src/helpers/page-commands.js'
+import { findCommand } from '../../src/helpers/page-commands.js'
 import { RedisProcess } from '../../src/servers/redis-process.js'
 import { untilQueueEmpty } from '../helpers/redis-tasks.js'
 import { OperatedCluster, sections } from './operated-cluster.js'
@@ -222,8 +222,7 @@ describe('in a cluster as on the page', { timeout: limitMs }, () => {
   })
 
   test('everything is exported', async () => {
-    for (const command of findCommands('applications/import-export.md', 'shard disable 1 2 3'))
-      await operated.runCommand(command)
+    await operated.run('Exporting a whole cluster')
     for (const { name, shardId } of operated.photos.filter((photo) => photo.shardId !== '4'))
       expect(readFileSync(operated.path(`/backup/files/${shardId}/${name}`), 'utf8')).toBe(name)
   })

@@ -3,13 +3,14 @@ import { addShard, FileTree, readCluster, revokeKey, setLocalStores } from '@bac
 import { silentLog } from '@backpack/system'
 import { Store } from '@backpack/store'
 import { otherModes } from '@backpack/test-cluster/modes-below'
-import { readBlocks, runAsTyped } from '@backpack/test-cluster/page-commands'
+import { readProcedures, runAsTyped } from '@backpack/test-cluster/page-commands'
+import { startCommand } from '@backpack/test-cluster/run-command'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { until } from '@backpack/test-cluster/until'
 import { runHosted } from '@backpack/test-cluster/command-host'
 import { untilSettled } from '@backpack/test-cluster/until-settled'
 import aws4 from 'aws4'
-import { mkdirSync, readdirSync, readFileSync, statSync, utimesSync } from 'node:fs'
+import { mkdirSync, readdirSync, readFileSync, rmSync, statSync, utimesSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { openServer } from '../../src/index.js'
@@ -195,16 +196,58 @@ test('a backup of format 1 is restored', async () => {
   expect(await (await serve({ directory })).objects()).toEqual({ 'hi.txt': 'hello' })
 })
 
-test('the commands of the manual work', async () => {
+/** A running server with one photo, at the paths of the manual. */
+async function serverOfManual() {
+  const root = temporaryDirectory()
+  for (const path of ['var/lib', 'backup', 'mnt/b/backpack']) mkdirSync(join(root, path), { recursive: true })
+  const directory = join(root, 'var/lib/backpack')
+  const server = await serve({ directory })
+  await server.send('PUT', '2026/cat', 'cat')
+  async function follow(heading: string, here = new Map<string, string>()): Promise<string> {
+    let printed = ''
+    for (const command of readProcedures().get(heading)!) printed += await runAsTyped(command, { root, here })
+    return printed
+  }
+  const objectsIn = async (path: string) => (await serve({ directory: join(root, path) })).objects()
+  return { root, directory, server, follow, objectsIn }
+}
+
+test('the commands of the manual back up, and restore a server and a folder', async () => {
+  const { server, follow, objectsIn } = await serverOfManual()
+  expect(await follow('Backing up a server')).toMatch(/^Backed up /)
+  expect(await follow('Listing the backups')).toContain('It keeps 7 daily and 4 weekly generations.')
+  expect(await follow('Restoring a server')).toMatch(/^Restored the backup of /)
+  expect(await objectsIn('var/lib/restored')).toEqual({ '2026/cat': 'cat' })
+  expect(await follow('Testing a restore')).toContain('This is a drill.')
+
+  const time = new Date().toISOString()
+  await until(() => Date.now() > Date.parse(time), 'that time has passed')
+  await server.send('DELETE', '2026/cat')
+  const rewind = (options: string) => follow('Restoring a folder', new Map([['--to 20d', options]]))
+  expect(await rewind(`--to ${time}`)).toMatch(/1 restored[^]*Nothing was changed/)
+  await rewind(`--to ${time} --yes`)
+  expect(await server.objects()).toEqual({ '2026/cat': 'cat' })
+})
+
+test('the scheduled backup of the manual is announced', async () => {
   const root = temporaryDirectory()
   for (const path of ['var/lib', 'backup']) mkdirSync(join(root, path), { recursive: true })
-  await (await serve({ directory: join(root, 'var/lib/backpack') })).send('PUT', 'cat', 'cat')
-  const blocks = readBlocks('server/backup.md')
-  const commands = ['Backing up a server', 'Restoring a server'].flatMap(
-    (heading) => blocks.get(heading) ?? [],
-  )
-  let printed = ''
-  for (const command of commands) printed += await runAsTyped(command, { root })
-  expect(printed).toMatch(/^Backed up [^]*^Restored the backup of /m)
-  expect(await (await serve({ directory: join(root, 'var/lib/restored') })).objects()).toEqual({ cat: 'cat' })
+  const [line = ''] = readProcedures().get('Scheduling backups')!
+  const [, ...args] = line.split(' ').map((word) => (word.startsWith('/') ? join(root, word) : word))
+  const command = startCommand('backpack', [...args, '--port', '0'])
+  await command.printed(/Backing up to \S+ every day at 03:15[^]*Ctrl-C stops it/)
+  command.kill('SIGTERM')
+  expect(await command.ended()).toMatchObject({ code: 0 })
+})
+
+test('the second disk of the manual takes over from a lost data directory, and keeps its backup target', async () => {
+  const { root, directory, server, follow, objectsIn } = await serverOfManual()
+  await follow('Backing up a server')
+  await follow('Adding a disk to a server')
+  await untilSettled(directory)
+  await server.close()
+  rmSync(directory, { recursive: true })
+  expect(await follow('Taking over from a surviving disk')).toContain('is now the data directory')
+  expect(await objectsIn('mnt/b/backpack')).toEqual({ '2026/cat': 'cat' })
+  await follow('Backing up a server', new Map([[directory, join(root, 'mnt/b/backpack')]]))
 })

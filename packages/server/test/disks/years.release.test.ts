@@ -2,8 +2,8 @@
 // @module-tag rclone
 // @module-tag redis
 // @module-tag zookeeper
-// The years of a server, with the commands of docs/operations, on file systems that really fill. Each machine is a directory.
-import { readProcedures, runAsTyped } from '@backpack/test-cluster/page-commands'
+// The years of a server, with the commands of the manual, on file systems that really fill. Each machine is a directory.
+import { readPage, readProcedures, runAsTyped } from '@backpack/test-cluster/page-commands'
 import { type RunningCommand, startCommand } from '@backpack/test-cluster/run-command'
 import { freePort } from '@backpack/test-cluster/servers/free-port'
 import { sharedServers } from '@backpack/test-cluster/shared-servers'
@@ -21,7 +21,7 @@ import { s3Client } from '../start/s3-client.js'
 import { key } from '../start/started.js'
 
 const servers = sharedServers({ redis: 2 })
-const sections = readProcedures()
+const sections = new Map([...readProcedures(), ...readPage('appendix/daemons.md')])
 const patiently = { timeout: 60_000, interval: 500 }
 
 /** Uploads, reads, lists and deletes without a pause, and mirrors what was acknowledged in a directory. */
@@ -237,7 +237,7 @@ test.runIf(canMount())(
     const stores = ['', '-10002', '-10003'].map(
       (suffix, at) => `--store /var/lib/backpack${suffix}=http://two:${10_001 + at}`,
     )
-    const [, migrate = ''] = sections.get('Migrating a server to a cluster')!
+    const [, migrate = ''] = sections.get('Migrating to separate daemons')!
     const printed = await type(migrate.replace(/--store .*/, stores.join(' ')))
     for (const [, line = ''] of printed.matchAll(/^ {2}(backpack.*)/gm)) await type(line)
     const isReady = () =>

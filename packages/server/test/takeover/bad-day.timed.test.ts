@@ -34,14 +34,12 @@ test('each event reaches the receiver or stops the heartbeat, and the printed co
   const port = await freePort()
   const url = `http://127.0.0.1:${port}`
   const fromManual = (page: string, text: string, directory: string) =>
-    findCommand(`operations/${page}.md`, text)
-      .replace('/var/lib/backpack', directory)
-      .replace('/etc/backpack', root)
+    findCommand(`${page}.md`, text).replace('/var/lib/backpack', directory).replace('/etc/backpack', root)
   const run = (line: string) => runHosted('backpack', line.split(' ').slice(1))
   const secrets = { BACKPACK_HEARTBEAT_URL: receiver.heartbeatUrl }
   const oldEnvironment = { ...keyVariables, ...secrets, BACKPACK_CLUSTER_SECRET: clusterSecret }
   const oldLine = [
-    fromManual('alerts', '--alert-url-file', one),
+    fromManual('server/alerts', '--alert-url-file', one),
     `--port ${port} --disk ${diskA} --disk ${diskB} --replica ${replica.url}`,
     `--public-read --presets w=40 --images-config ${config} --backup-to ${target}`,
   ].join(' ')
@@ -63,12 +61,12 @@ test('each event reaches the receiver or stops the heartbeat, and the printed co
 
   const first = await paste(oldLine, oldEnvironment)
   expect(await describeSite('cat.jpg')).toEqual(site)
-  expect(await run(fromManual('alerts', 'alarm test', one))).toMatchObject({ code: 0 })
+  expect(await run(fromManual('server/alerts', 'alarm test', one))).toMatchObject({ code: 0 })
   await receiver.untilLine(/TEST/)
   await until(() => receiver.heartbeats > 0, 'the heartbeat has begun')
   await first.command.printed(/Backup: Backed up /)
   await untilFilled(replica)
-  const check = (directory: string) => run(fromManual('alerts', 'status --check', directory))
+  const check = (directory: string) => run(fromManual('server/alerts', 'status --check', directory))
   await expect.poll(() => check(one), { interval: 500 }).toMatchObject({ code: 0, stdout: '' })
 
   renameSync(diskB, `${diskB}-dead`)
@@ -95,7 +93,7 @@ test('each event reaches the receiver or stops the heartbeat, and the printed co
 
   renameSync(config, `${config}-lost`)
   await replica.stop()
-  const printed = (await run(fromManual('recovery', 'takeover', replica.path))).stdout
+  const printed = (await run(fromManual('machines/replica', 'takeover', replica.path))).stdout
   expect(printed).toContain('Set BACKPACK_HEARTBEAT_URL first')
   const lastLineOf = (text: string) => text.trim().split('\n').at(-1) ?? ''
   const second = await paste(lastLineOf(printed), secrets)

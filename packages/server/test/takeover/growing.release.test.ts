@@ -1,12 +1,12 @@
 // @module-tag openssl
 // @module-tag redis
 // @module-tag zookeeper
-// Runs the commands of docs/operations that lead from one server to a cluster. Each machine is a directory, and its ports are free ports
+// Runs the commands of the manual that lead from one server to a cluster. Each machine is a directory, and its ports are free ports
 // of 127.0.0.1.
 import { createKey, revokeKey } from '@backpack/cluster-model'
 import { Secret } from '@backpack/protocol'
 import { makeCertificate } from '@backpack/test-cluster/make-certificate'
-import { readProcedures, runAsTyped } from '@backpack/test-cluster/page-commands'
+import { readPage, readProcedures, runAsTyped } from '@backpack/test-cluster/page-commands'
 import { type RunningCommand, startCommand } from '@backpack/test-cluster/run-command'
 import { freePort } from '@backpack/test-cluster/servers/free-port'
 import { sharedServers } from '@backpack/test-cluster/shared-servers'
@@ -18,7 +18,7 @@ import { expect, test } from 'vitest'
 import { appKey, editModel, s3, untilCopyHas } from './servers.js'
 
 const servers = sharedServers({ redis: 2 })
-const sections = readProcedures()
+const sections = new Map([...readProcedures(), ...readPage('appendix/daemons.md')])
 type Name = 'one' | 'two'
 
 async function makeMachine() {
@@ -164,7 +164,7 @@ test('the page leads from one machine to a cluster, and every URL, ETag and key 
   await expectUnchanged(two)
 
   await stop('two', 'start')
-  const heading = 'Migrating a server to a cluster'
+  const heading = 'Migrating to separate daemons'
   const printed = await run(heading, { to: 2 })
   const commands = [...printed.matchAll(/^ {2}(backpack.*)/gm)].map(([, line]) => translate(line!, 'two'))
   expect(commands).toEqual(

@@ -1,8 +1,8 @@
-// Every command for a single store in docs/operations does what its page says.
+// Every command for a single store in the manual does what its page says.
 // @module-tag curl
 // @module-tag rsync
 import { findCommand } from '@backpack/test-cluster/page-commands'
-import { existsSync, renameSync, rmSync, symlinkSync } from 'node:fs'
+import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { flipBit, needlesOf, volumePath } from '../helpers/volume-on-disk.js'
@@ -99,6 +99,16 @@ test('a store moves to a larger disk', async () => {
   symlinkSync(machine.path('/mnt/larger'), machine.path('/var/lib/backpack'))
   for (const command of commands.slice(mounted)) await machine.runCommand(command)
   expect(await contents(machine, [...photos, 'later.jpg'])).toEqual([...allPhotos, 'the photo later.jpg'])
+})
+
+test('photos are imported into a running and a stopped store, and exported', async () => {
+  const machine = await startMachine()
+  mkdirSync(machine.path('home/photos'), { recursive: true })
+  writeFileSync(machine.path('home/photos/eel.jpg'), 'an eel')
+  for (const command of sections.get('A single store') ?? [])
+    await machine.runCommand(command.replace('~', machine.path('home')))
+  expect(await contents(machine, ['eel.jpg'])).toEqual(['an eel'])
+  expect(readFileSync(machine.path('photos/eel.jpg'), 'utf8')).toBe('an eel')
 })
 
 test('a downgrade to 1.0.0 keeps the photos', async () => {

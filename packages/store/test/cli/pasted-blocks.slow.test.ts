@@ -1,4 +1,4 @@
-// The blocks of the operations pages are pasted as a whole into a shell, while a disk is not mounted or a step fails.
+// The blocks of the manual's procedures are pasted as a whole into a shell, while a disk is not mounted or a step fails.
 // @module-tag rsync
 import { procedurePages, readBlocks, runAsTyped } from '@backpack/test-cluster/page-commands'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
@@ -85,7 +85,9 @@ test.each<[string, string, Failure]>([
 test('every block is one chain of commands for one place', () => {
   // Each daemon in the foreground gets its own terminal.
   const startsDaemon = (block: string) => /^(?:npx )?backpack (start|serve) /m.test(block)
-  const chains = [...blocks.values()].flat().filter((block) => !startsDaemon(block))
+  // This section lists alternatives, not steps.
+  const procedures = [...blocks].flatMap(([heading, texts]) => (heading === 'A single store' ? [] : texts))
+  const chains = procedures.filter((block) => !startsDaemon(block))
   const steps = chains.flatMap((block) =>
     block
       .replace(/^# On .*\n/, '')

@@ -1,4 +1,4 @@
-// Runs the commands of docs/operations for a single store, section by section, with directories and a port of its own.
+// Runs the commands of the manual for a single store, section by section, with directories and a port of its own.
 import { readProcedures, runAsTyped } from '@backpack/test-cluster/page-commands'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { mkdirSync } from 'node:fs'
