@@ -6,7 +6,6 @@ import { mkdirSync, readFileSync, readlinkSync, renameSync, rmSync } from 'node:
 import { setTimeout as delay } from 'node:timers/promises'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { pollUntil } from '../../src/cluster/poll-until.js'
-import { findCommand } from '../../src/helpers/page-commands.js'
 import { RedisProcess } from '../../src/servers/redis-process.js'
 import { untilQueueEmpty } from '../helpers/redis-tasks.js'
 import { OperatedCluster, sections } from './operated-cluster.js'
@@ -43,8 +42,7 @@ describe('in a cluster as on the page', { timeout: limitMs }, () => {
   test('the cluster is reported healthy', async () => {
     await operated.upload('first')
     await operated.expectAllWell()
-    const status = findCommand('server/monitoring.md', 'backpack-cluster status')
-    const doctor = findCommand('server/monitoring.md', 'backpack-cluster doctor')
+    const [status = '', doctor = ''] = sections.get('Monitoring separate daemons') ?? []
     await expect.poll(() => operated.runCommand(status)).toContain('every photo has all its copies')
     await expect.poll(() => operated.runCommand(doctor)).toMatch(/^ok +model /m)
   })

@@ -34,7 +34,9 @@ test('each event reaches the receiver or stops the heartbeat, and the printed co
   const port = await freePort()
   const url = `http://127.0.0.1:${port}`
   const fromManual = (page: string, text: string, directory: string) =>
-    findCommand(`${page}.md`, text).replace('/var/lib/backpack', directory).replace('/etc/backpack', root)
+    findCommand(`${page}.md`, text)
+      .replace(/\/var\/lib\/backpack|\.\/data/, directory)
+      .replace(' alert-url', ` ${join(root, 'alert-url')}`)
   const run = (line: string) => runHosted('backpack', line.split(' ').slice(1))
   const secrets = { BACKPACK_HEARTBEAT_URL: receiver.heartbeatUrl }
   const oldEnvironment = { ...keyVariables, ...secrets, BACKPACK_CLUSTER_SECRET: clusterSecret }
@@ -61,7 +63,9 @@ test('each event reaches the receiver or stops the heartbeat, and the printed co
 
   const first = await paste(oldLine, oldEnvironment)
   expect(await describeSite('cat.jpg')).toEqual(site)
-  expect(await run(fromManual('server/alerts', 'alarm test', one))).toMatchObject({ code: 0 })
+  expect(await run(`${fromManual('server/alerts', 'alarm test', one)} --file ${one}`)).toMatchObject({
+    code: 0,
+  })
   await receiver.untilLine(/TEST/)
   await until(() => receiver.heartbeats > 0, 'the heartbeat has begun')
   await first.command.printed(/Backup: Backed up /)
