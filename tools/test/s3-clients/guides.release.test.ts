@@ -1,10 +1,13 @@
-// The guides for thumbnails, Next.js, Express, Rails and tests. The scripts around their files are in tools/s3-clients/trials.
+// The guides for thumbnails, browser uploads, Next.js, Express, Rails and tests.
+// The scripts around their files are in tools/s3-clients/trials.
 // @module-tag chromium
 // @module-tag curl
 // @module-tag openssl
 // @module-tag rails
 // @module-tag s3-clients
 import { openBrowser } from '@backpack/test-cluster/browser'
+import { findCommand } from '@backpack/test-cluster/page-commands'
+import { freePort } from '@backpack/test-cluster/servers/free-port'
 import { mkdirSync, readFileSync, symlinkSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
@@ -14,9 +17,35 @@ import { Reader } from './reader.js'
 const node = `'${process.execPath}'`
 
 test('backpack start serves the thumbnails of the guide to images', async () => {
-  const { home } = await Reader.start('applications/images.md')
+  const reader = await Reader.start('applications/images.md')
+  const { home } = reader
   expect(readFileSync(join(home, 'small.jpg')).toString('hex', 0, 2)).toBe('ffd8')
   expect(readFileSync(join(home, 'square.webp')).toString('latin1', 8, 12)).toBe('WEBP')
+  expect(JSON.parse(await reader.follow('Dimensions of stored photos'))).toMatchObject({ type: 'image/jpeg' })
+})
+
+test('Chromium uploads to a private bucket, and displays the photo through a signed link', async () => {
+  const guide = 'applications/browser-uploads.md'
+  const reader = await Reader.start(guide)
+  const port = await freePort()
+  reader.here.set(':3000', `:${port}`)
+  await reader.follow('Allowing uploads from your site')
+  const credentials = findCommand(guide, 'export ').replace('export ', '')
+  const command = findCommand(guide, 'node app').replace('node', node)
+  await reader.launch(`env PORT=${port} ${credentials} ${command}`).printed(/^Open /m)
+
+  const page = await (await openBrowser()).newPage()
+  await page.goto(`http://localhost:${port}`)
+  const upload = page.waitForRequest((request) => request.method() === 'PUT')
+  await page.setInputFiles('input', join(reader.home, 'cat.jpg'))
+  await page.waitForFunction("document.querySelector('img').naturalWidth === 400")
+  const unsigned = (await upload).url().replace(/\?.*/, '')
+  for (const url of [unsigned, `${unsigned}?w=400`]) expect((await fetch(url)).status, url).toBe(403)
+
+  const alert = page.waitForEvent('dialog')
+  await page.setInputFiles('input', { name: 'fake.jpg', mimeType: 'image/jpeg', buffer: Buffer.from('text') })
+  expect((await alert).message()).toContain('415')
+  await (await alert).dismiss()
 })
 
 test.each(['nextjs', 'express'])('the guide %s works as printed', async (name) => {

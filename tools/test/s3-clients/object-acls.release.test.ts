@@ -9,6 +9,7 @@ import { Reader } from './reader.js'
 
 test('a stranger gets exactly the public files of Medusa, flydrive and Django', async () => {
   const reader = await Reader.start('applications/object-acls.md')
+  await reader.follow('Turning ACLs on')
   await reader.type(`PYTHONPATH='${pythonPackages}' ${python} trials/django_acls.py http://127.0.0.1:12002`)
   const printed = await reader.type(`'${process.execPath}' trials/run.mjs object-acls`)
   expect(printed.match(/(?<=^stranger: ).*/gm)).toEqual([

@@ -13,12 +13,16 @@ import { s3ClientsFolder } from '../../setup/programs.mjs'
 import { photo } from '../install/server-round-trip.js'
 
 const clientsPage = 'applications/s3-clients.md'
+/** A page has this link instead of a first section that starts the server. */
+const startLink = '(s3-clients.md#starting-backpack)'
 const hostOnPage = '127.0.0.1:12002'
 /** A block whose first line is a comment that names a file. */
 const fileBlock = /^```(?!sh)\w+\n(?:\/\/|#|<%#|<!--) (?:~\/)?(\S+)(?: %>| -->)?\n([^]*?)^```/gm
 const startLine = /^(.*?)(?:npx )?backpack (start.*)$/
 /** No client may find the account or the settings of the user who runs the tests. */
 const foreignVariable = /^((AWS|RCLONE|RESTIC|S3CMD|XDG)_\w+|\w+_proxy)$/i
+
+const textOf = (page: string) => fs.readFileSync(join(workspaceRoot, 'docs', page), 'utf8')
 
 export class Reader {
   readonly home = temporaryDirectory()
@@ -32,7 +36,7 @@ export class Reader {
     this.#page = page
   }
 
-  /** Follows the first section of the page, if it has sections. The reader already has `files`. */
+  /** Starts the server as the page says, and saves the page's files. The reader already has `files`. */
   static async start(page = clientsPage, files: Readonly<Record<string, string>> = {}): Promise<Reader> {
     const reader = new Reader(page)
     const { home, here } = reader
@@ -43,12 +47,12 @@ export class Reader {
       reader.write(`pictures/${name}`, randomBytes(20_000))
     reader.write('pictures/empty', '')
     for (const [name, contents] of Object.entries(files)) reader.write(name, contents)
-    const [heading] = readPage(page).keys()
-    if (heading !== undefined) await reader.follow(heading)
+    const startPage = textOf(page).includes(startLink) ? clientsPage : page
+    const [heading] = readPage(startPage).keys()
+    if (heading !== undefined) await reader.follow(heading, startPage)
     // Trials inspect the bucket with s3.mjs of the clients' page.
     for (const each of new Set([clientsPage, page])) {
-      const text = fs.readFileSync(join(workspaceRoot, 'docs', each), 'utf8')
-      for (const [, name = '', contents = ''] of text.matchAll(fileBlock))
+      for (const [, name = '', contents = ''] of textOf(each).matchAll(fileBlock))
         reader.write(name, contents.replaceAll(hostOnPage, here.get(hostOnPage) ?? ''))
     }
     return reader
