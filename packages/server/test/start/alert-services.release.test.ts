@@ -43,7 +43,9 @@ async function sendAlerts(service: string, origin: string, ...more: string[]): P
   const file = secretFile(origin + url.slice(new URL(url).origin.length))
   const words = [directory, '--disk', disk, '--alert-url-file', file, ...(options?.split(' ') ?? []), ...more]
   const { command } = await startedCommand(words)
-  expect(await runHosted('backpack', ['alarm', 'test', '--file', directory])).toMatchObject({ code: 0 })
+  const tested = await runHosted('backpack', ['alarm', 'test', '--file', directory])
+  expect(tested).toMatchObject({ code: 0 })
+  expect(manual).toContain(`text\n${tested.stdout}`)
   renameSync(disk, `${disk}-dead`)
   await command.ended()
 }
