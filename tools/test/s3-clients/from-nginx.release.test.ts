@@ -230,3 +230,19 @@ test('old queries also return the photo from a server without an allow-list, wit
   const old = await summaryOf(await oldSite('cat.jpg'))
   for (const query of oldQueries) expect(await summaryOf(await site(`cat.jpg?${query}`)), query).toEqual(old)
 })
+
+test('the general guide moves a directory in, whose photo can then be undeleted and exported', async () => {
+  const general = 'applications/moving-in.md'
+  const reader = await Reader.start(page, { 'images.yaml': '{}', 'www/uploads/pets/cat.jpg': 'moved' })
+  reader.here.set('/var/www', join(reader.home, 'www'))
+  expect(await reader.follow('Starting a move', general)).toContain('None of its photos is left behind.')
+  await expect.poll(() => reader.type('backpack status --file ./data')).toContain('and verified')
+  await reader.follow('Finishing a move', general)
+
+  // The import overwrites pets/cat.jpg.
+  reader.write('pictures/pets/cat.jpg', 'imported')
+  await reader.follow('Importing a directory', 'applications/import-export.md')
+  await reader.follow('Restoring deleted photos', 'server/deletion.md')
+  await reader.follow('Exporting to a directory', 'applications/import-export.md')
+  expect(fs.readFileSync(join(reader.home, 'exported/pets/cat.jpg'), 'utf8')).toBe('moved')
+})

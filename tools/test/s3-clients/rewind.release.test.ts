@@ -79,7 +79,7 @@ test('a rewind brings back 90 deleted photos, and then their removed bucket whil
   const beforeDeletion = await now()
   await aws('s3 rm --recursive s3://photos')
   await compact()
-  expect(await type('npx backpack trash list photos --since 1h')).toContain('90 versions')
+  expect(await type(findCommand('server/deletion.md', 'trash list'))).toContain('90 versions')
   expect(await rewindTo(beforeDeletion)).toContain('Rewound photos: 90 restored.')
   expect(await list()).toBe(original)
 
