@@ -6,10 +6,8 @@ import { beforeAll, test } from 'vitest'
 import { npm11 } from './package-managers.js'
 import { followQuickStart, followReadme, installAsReadmeSays } from './readme.js'
 import { tryRootPackage } from './root-package.js'
-import { serveRepository } from './served-repository.js'
 import { installMsMax, UserProject } from './user-project.js'
 
-const repository = serveRepository()
 const scratch = commonTemporaryDirectory()
 let project: UserProject
 
@@ -17,9 +15,8 @@ beforeAll(async () => {
   project = await UserProject.create({ manager: npm11, scratch })
 })
 
-// The installation builds three packages and compiles the ZooKeeper client, which takes about a minute on an idle machine.
-// The other tests use its result.
-test('npm installs Backpack as the README says', () => installAsReadmeSays(project, repository), installMsMax)
+// The other tests use this installation.
+test('npm installs Backpack as the README says', () => installAsReadmeSays(project), installMsMax)
 
 test('the examples of the README work', () => followReadme(project))
 

@@ -10,6 +10,7 @@ import { createRequire } from 'node:module'
 import { dirname, join } from 'node:path'
 import { expect, onTestFinished } from 'vitest'
 import { workspaceRoot } from '../../setup/commands.mjs'
+import { packRelease } from '../../setup/pack-published.mjs'
 import { findTool } from '../../setup/workspace.mjs'
 import type { ServedRepository } from './served-repository.js'
 import { photo } from './server-round-trip.js'
@@ -18,9 +19,10 @@ import type { UserProject } from './user-project.js'
 type Sharp = (image: Buffer) => { metadata(): Promise<object> }
 
 const cloneStartMs = 400_000
-const installLine = 'npm install "$BACKPACK_GIT_URL"\n'
+const { version } = createRequire(import.meta.url)('../../../package.json') as { version: string }
+const installLine = `npm install ./backpack-${version}.tgz\n`
 
-/** Runs the README's first two blocks in a fresh clone, and looks at the photo in the console. Needs the tag chromium. */
+/** Runs the README's `npm start` and its requests in a fresh clone, and looks at the photo in the console. Needs the tag chromium. */
 export async function followReadmeInClone({ url }: ServedRepository): Promise<void> {
   const cwd = temporaryDirectory()
   const type = async (commands: string) =>
@@ -32,7 +34,8 @@ export async function followReadmeInClone({ url }: ServedRepository): Promise<vo
   )
   const port = isTaken ? await freePort() : 12002
   const blocks = await readCodeBlocks('README.md', port)
-  const [start = '', test = ''] = blocks.next().split('\n')
+  const [, requests, inClone] = [blocks.next(), blocks.next(), blocks.next()]
+  const [start = '', test = ''] = inClone.split('\n')
   // It would run the tests again. Continuous integration calls it.
   expect(test).toMatch(/^npm test /)
   const command = isTaken
@@ -46,40 +49,42 @@ export async function followReadmeInClone({ url }: ServedRepository): Promise<vo
   onTestFinished(() => server.stop())
   await server.printed(/Ctrl-C stops it/, cloneStartMs)
 
+  await type('cp docs/sample.jpg cat.jpg')
   // Without --fail, curl prints an error response to the upload, and saves one to the download.
-  expect(await runProgram('sh', ['-ec', blocks.next()], { cwd })).toMatchObject({ exitCode: 0, stdout: '' })
+  expect(await runProgram('sh', ['-ec', requests], { cwd })).toMatchObject({ exitCode: 0, stdout: '' })
   // Another test file in this process may have loaded @backpack/images, after which sharp reads no paths.
   const small = readFileSync(join(cwd, 'small.jpg'))
   expect(small.toString('latin1', 0, 500)).toMatch(/^ÿØ/)
   const sharp = createRequire(join(workspaceRoot, 'packages/coordinator/package.json'))('sharp') as Sharp
   expect(await sharp(small).metadata()).toMatchObject({ format: 'jpeg', width: 400 })
-  await type('test -z "$(git status --porcelain)"')
+  await type('rm cat.jpg && test -z "$(git status --porcelain)"')
   const page = await (await openBrowser()).newPage()
   page.setDefaultTimeout(120_000)
   await page.goto(`http://127.0.0.1:${port}/-/ui`)
   await page.getByRole('link', { name: /^photos/ }).click()
-  await page.getByTitle('sample.jpg').locator('img.loaded').waitFor()
+  await page.getByTitle('cat.jpg').locator('img.loaded').waitFor()
 }
 
 /** Installs Backpack with the command of the README and the quick start, and adds the SDK and the photo that they use. */
-export async function installAsReadmeSays(project: UserProject, { url }: ServedRepository): Promise<void> {
-  await project.typeInstall(installLine, { BACKPACK_GIT_URL: url })
+export async function installAsReadmeSays(project: UserProject): Promise<void> {
+  await packRelease(project.directory)
+  await project.typeInstall(installLine, {})
   project.link('@aws-sdk')
   copyFileSync(photo, join(project.directory, 'cat.jpg'))
 }
 
-/** Runs the blocks that follow the README's install command. */
+/** Runs the blocks that follow the README's install command, and the example of the library. */
 export async function followReadme(project: UserProject): Promise<void> {
   const blocks = await readCodeBlocks('README.md')
-  const [, requests, install] = [blocks.next(), blocks.next(), blocks.next()]
+  const [install, requests] = [blocks.next(), blocks.next()]
   const stop = await startServer(project, afterInstall(install))
-  await project.type(requests.replace('docs/sample.jpg', 'cat.jpg'))
+  await project.type(requests)
   expect(await describeImage(project, 'small.jpg')).toMatch(/^jpeg 400x/)
   await stop()
+  expect(blocks.remaining).toEqual([expect.stringMatching(/^npm start /)])
 
-  expect(await project.runModule('server.mjs', blocks.next())).toMatch(/^200 \d+\n$/)
-  expect(await project.runModule('library.mjs', blocks.next())).toMatch(/ 30789\n$/)
-  expect(blocks.remaining).toEqual([])
+  const library = await readCodeBlocks('docs/applications/library.md')
+  expect(await project.runModule('library.mjs', library.next())).toMatch(/^cat\.jpg /)
 }
 
 /** Runs the blocks that follow the quick start's install command. */
@@ -102,7 +107,7 @@ export async function followQuickStart(project: UserProject): Promise<void> {
   expect(blocks.remaining).toEqual([])
 }
 
-/** The code blocks of a page in their order, without diagrams, and with a free port in place of the default one. */
+/** The code blocks of a page in their order, without those that show output, and with a free port in place of the default one. */
 async function readCodeBlocks(
   path: string,
   given?: number,
@@ -112,7 +117,7 @@ async function readCodeBlocks(
     .replaceAll('127.0.0.1:12002', `127.0.0.1:${port}`)
     .replaceAll('npx backpack start', `$& --port ${port}`)
   const remaining = [...page.matchAll(/^```(\w*)\n([^]*?)^```/gm)].flatMap(([, language, block = '']) =>
-    language === 'mermaid' ? [] : [block],
+    language === 'text' ? [] : [block],
   )
   return { next: () => remaining.shift() ?? expect.unreachable(`${path} has too few code blocks`), remaining }
 }

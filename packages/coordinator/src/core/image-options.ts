@@ -51,7 +51,7 @@ export interface MarkOptions {
   readonly tile?: boolean | undefined
 }
 
-/** docs/applications/images.md explains them. */
+/** docs/reference/images.md explains them. */
 export interface ImageOptions {
   /** Libraries only: a YAML or JSON file with these options. Options that you pass directly take precedence. */
   readonly configFile?: string | undefined

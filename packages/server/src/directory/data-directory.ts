@@ -1,4 +1,4 @@
-// The files of a server's data directory, apart from its stores. docs/server/running.md lists them.
+// The files of a server's data directory, apart from its stores. docs/design/formats/store-directory.md lists them.
 import { ClusterError, Secret } from '@backpack/protocol'
 import {
   closeToOthers,

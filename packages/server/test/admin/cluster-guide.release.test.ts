@@ -20,7 +20,7 @@ test('the guides create three writable shards on two machines, and move a server
   }
   const commands = [
     ...findCommands('appendix/daemons.md', 'backpack-cluster init'),
-    ...findCommands('machines/security.md', 'https://two:10443'),
+    ...findCommands('appendix/daemons.md', 'https://two:10443'),
   ]
   await runAsTyped(commands.join('\n'), surroundings)
 

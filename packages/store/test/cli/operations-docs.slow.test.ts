@@ -105,7 +105,7 @@ test('photos are imported into a running and a stopped store, and exported', asy
   const machine = await startMachine()
   mkdirSync(machine.path('home/photos'), { recursive: true })
   writeFileSync(machine.path('home/photos/eel.jpg'), 'an eel')
-  for (const command of sections.get('A single store') ?? [])
+  for (const command of sections.get('Importing into a single store') ?? [])
     await machine.runCommand(command.replace('~', machine.path('home')))
   expect(await contents(machine, ['eel.jpg'])).toEqual(['an eel'])
   expect(readFileSync(machine.path('photos/eel.jpg'), 'utf8')).toBe('an eel')

@@ -1,4 +1,4 @@
-// How many photos have too few copies. Pure. docs/server/monitoring.md says when this is an estimate.
+// How many photos have too few copies. Pure. docs/design/replication.md says when this is an estimate.
 import type { RepairState, Shard } from '@backpack/cluster-model'
 import type { ClusterFacts } from './cluster-facts.js'
 

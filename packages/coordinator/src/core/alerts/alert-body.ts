@@ -1,4 +1,4 @@
-// The JSON of an alert. docs/server/alerts.md describes it. Pure.
+// The JSON of an alert. docs/design/formats/alerts.md describes it. Pure.
 import { countOf, showName } from '@backpack/command-line'
 import { type Alarm, sortAlarms } from '../alarms/alarm.js'
 import type { AlarmNews } from '../alarms/alarm-changes.js'
