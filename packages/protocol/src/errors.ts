@@ -150,7 +150,7 @@ export const clusterErrorCatalogue = {
   // the one-process server
   /**
    * `backpack` cannot find the coordinator package in the version of the store package.
-   * Remedy: Install both in the same version. See docs/start/install.md.
+   * Remedy: Install both in the same version. See docs/appendix/packages.md.
    */
   PACKAGE_MISSING: { status: 500 },
   /** The server cannot start with this directory or these options. Remedy: Follow the advice in the message. */

@@ -192,7 +192,7 @@ test('a directory moves in while it changes, keeps its URLs and its rules, and m
     for (const Key of ['replaced.jpg', 'added.jpg'])
       await s3.send(new PutObjectCommand({ Bucket: 'photos', Key, Body: 'new' }))`,
   )
-  await reader.type('AWS_ACCESS_KEY_ID=app AWS_SECRET_ACCESS_KEY=$(cat app.secret) node change.mjs')
+  await reader.type('AWS_ACCESS_KEY_ID=app AWS_SECRET_ACCESS_KEY=$(cat secret-key) node change.mjs')
   await expect(reader.follow('Finishing')).rejects.toMatchObject({ code: 1 })
 
   reader.here.delete('/uploads --file')

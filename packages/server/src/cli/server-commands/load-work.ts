@@ -10,7 +10,7 @@ import { differentVersions, missingCoordinator } from '../package-errors.js'
 import type * as ServerCode from '../server-work.js'
 
 const coordinator = '@backpack/coordinator'
-/** The name of 2013, under which docs/start/install.md lets users install the tarball. */
+/** The name of 2013, under which docs/appendix/packages.md lets users install the tarball. */
 const plainName = 'backpack-coordinator'
 
 interface Manifest {
