@@ -39,5 +39,8 @@ export function sharedServers({ redis }: { redis: number }) {
 
 async function removeAll(tree: ClusterTree, path: string): Promise<void> {
   await Promise.all(((await tree.children(path)) ?? []).map((name) => removeAll(tree, `${path}/${name}`)))
-  await tree.remove(path)
+  // An ephemeral znode of a killed process disappears by itself, when its session expires.
+  await tree.remove(path).catch((error: unknown) => {
+    if ((error as { code?: string }).code !== 'NODE_MISSING') throw error
+  })
 }

@@ -72,7 +72,7 @@ describe('an upload', () => {
       await until(async () => (await metric(cluster, 'uploads_under_way')) === 0, 'it has ended')
       await expect.poll(() => metric(cluster, 'body_memory_bytes')).toBe(0)
       await expect.poll(() => metric(cluster, 'spool_files')).toBe(0)
-      expect(readdirSync(cluster.spoolDirectory)).toEqual([])
+      await expect.poll(() => readdirSync(cluster.spoolDirectory)).toEqual([])
       expect(await cluster.node('11').read(leave)).toBeUndefined()
       socket.destroy()
     }
