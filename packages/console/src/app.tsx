@@ -7,7 +7,7 @@ import { Dialogs } from './components/dialog.js'
 import { Field, Form, textIn } from './components/form.js'
 import { Button, Empty, Failure, Heading, Link, TopBar } from './components/layout.js'
 import { Notices } from './components/notices.js'
-import { CriticalAlarms } from './health/critical-alarms.js'
+import { AlarmBanners } from './health/alarm-banners.js'
 import { HealthView } from './health/health-view.js'
 import { useChanges } from './hooks.js'
 import { KeyList } from './keys/key-list.js'
@@ -44,7 +44,7 @@ export function App(): VNode {
       </aside>
       <main>
         {!session && <Failure message={error} onRetry={() => void refreshSession()} />}
-        {session?.maySeeHealth === true && route.view !== 'health' && <CriticalAlarms />}
+        {session?.maySeeHealth === true && route.view !== 'health' && <AlarmBanners bucket={route.bucket} />}
         {session && (isSigningIn ? <SignIn /> : <View route={route} />)}
       </main>
       <Dialogs />

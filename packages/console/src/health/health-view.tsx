@@ -8,6 +8,7 @@ import { getJson } from '../server/requests.js'
 import type { Alarm, Health, Job, Safety, Sample, ShardHealth } from '../server/responses.js'
 import { Chart, type Point } from './chart.js'
 import { EventsCard } from './events-card.js'
+import { RewindButton } from '../rewind/rewind-button.js'
 import { countRisks, SafetyCards } from './safety.js'
 import { verdictOf } from './verdict.js'
 
@@ -131,6 +132,7 @@ function AlarmItem({ alarm, atMs }: { alarm: Alarm; atMs: number }): VNode {
       <p>
         <WithCommands text={remedy} />
       </p>
+      <RewindButton alarm={alarm} />{' '}
       {sinceMs !== undefined && (
         <small>{`For ${formatDuration(atMs - sinceMs)}, since ${formatTime(sinceMs)}`}</small>
       )}

@@ -106,6 +106,9 @@ export interface Alarm {
   /** Commands stand between backquotes. */
   readonly remedy: string
   readonly node?: string | undefined
+  readonly bucket?: string | undefined
+  /** Only for a mass deletion: the time to which a rewind undoes it. */
+  readonly rewindToMs?: number | undefined
   readonly sinceMs?: number | undefined
 }
 

@@ -30,7 +30,7 @@ test('the dialog shows a plan, and then rewinds only the open folder', async () 
   expect(complaints).toEqual([])
 })
 
-test('the dialog proposes the exact time of a mass deletion', async () => {
+test('a mass deletion leads from Health and from its bucket to the dialog, which proposes its exact time', async () => {
   const directory = join(temporaryDirectory(), 'data')
   const { page, ask, open, press } = await openConsole({ directory })
   await ask('PUT', '/photos/cat.txt', { body: 'a cat' })
@@ -45,9 +45,11 @@ test('the dialog proposes the exact time of a mass deletion', async () => {
     `/mass-deletions/${namespace}`,
     massDeletionCodec.encode({ format: 1, bucket: 'photos', found }),
   )
+  await open('#view=health')
+  await page.getByRole('button', { name: 'Undo the deletion' }).waitFor()
   await open('#bucket=photos')
-  await page.getByRole('link', { name: 'Trash' }).click()
-  await press('Rewind this folder')
+  await page.getByRole('status').getByText('objects of bucket photos were deleted').waitFor()
+  await press('Undo the deletion')
   await page.getByText('the last moment before a mass deletion').waitFor()
   await press('Show the plan')
   await page.getByText('UTC: 1 restored, 0 reverted').waitFor()
