@@ -94,6 +94,7 @@ export async function runBucketShow(given: unknown): Promise<number | void> {
   for (const problem of snapshot.problems) printNote(`Warning: ${showName(problem)}.`)
   for (const line of [
     ...renderNamed(named),
+    ...renderOrigins(named),
     ...renderAccepted(named),
     ...renderLifecycle(named),
     ...renderEvents(named),
@@ -141,7 +142,14 @@ function renderNamed(buckets: readonly NamedBucket[]): string[] {
   )
   return rows.length === 0
     ? []
-    : [...formatTable(['bucket', 'shards', 'origins', 'user', 'may', 'token'], rows), '']
+    : [...formatTable(['bucket', 'shards', 'CORS', 'user', 'may', 'token'], rows), '']
+}
+
+function renderOrigins(buckets: readonly NamedBucket[]): string[] {
+  const rows = buckets.flatMap(({ name, origin }) =>
+    origin === undefined ? [] : [[name, showName(origin.source)]],
+  )
+  return rows.length === 0 ? [] : [...formatTable(['bucket', 'origin'], rows), '']
 }
 
 function renderAccepted(buckets: readonly NamedBucket[]): string[] {

@@ -334,6 +334,7 @@ test('an S3 origin keeps metadata, its key stays secret, and the last release re
   expect([await read('..%2Foutside'), await read('a/b')]).toEqual([404, 404])
   for (const words of [['audit'], ['status', '--json'], ['bucket', 'show', 'photos', '--json']])
     expect((await run(...words)).stdout).not.toContain(key.secretAccessKey)
+  expect((await run('bucket', 'show')).stdout).toMatch(/ CORS [^]*origin\nphotos +s3:\/\/photos\/site/)
   await source.close()
   expect([await read('cat'), await read('dog')]).toEqual(['cat', 503])
   await server.close()
