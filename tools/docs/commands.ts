@@ -1,13 +1,11 @@
 // The reference of the commands, from the definitions that yargs gets.
 import {
-  clusterSecretOption,
   type Command,
+  commandsIn,
   nameOf,
   type ProgramOfArguments,
   type ProgramOfCommands,
-  redisAccessOptions,
 } from '@backpack/command-line'
-import type { Options } from 'yargs'
 import { backpackCluster } from '../../packages/server/src/cli/backpack-cluster.js'
 import { backpackCoordinator } from '../../packages/coordinator/src/cli/backpack-coordinator.js'
 import { backpackImages } from '../../packages/coordinator/src/cli/backpack-images.js'
@@ -16,58 +14,67 @@ import { backpackReplicator, pushCommand } from '../../packages/replicator/src/c
 import { backpack } from '../../packages/server/src/cli/backpack.js'
 import { commandsOf2013 as storeCommands } from '../../packages/store/src/cli/commands-2013.js'
 import { everydayCommands, occasionalCommands } from '../../packages/server/src/cli/server-commands/shared.js'
+import { OptionLists } from './option-lists.js'
 import { code, fence, prose, table } from './markdown.js'
 
+const daemons = [backpackCoordinator, backpackReplicator, backpackImages]
+const sharedCommands = new Map(
+  flatten([...everydayCommands, ...occasionalCommands]).map((each) => [titleOf(each), each]),
+)
+
 export function renderCommands(): string[] {
+  const ownOfCluster = inOrder(backpackCluster).filter((each) => !sharedCommands.has(titleOf(each)))
+  const lists = new OptionLists([...inOrder(backpack), ...ownOfCluster, ...daemons])
   return [
-    ...renderBackpack(),
-    ...renderBackpackCluster(),
-    ...[backpackCoordinator, backpackReplicator, backpackImages].flatMap(renderDaemon),
+    ...renderProgram(backpack),
+    ...renderDetails(backpack.name, backpack),
+    '### Common options',
+    'These options mean the same in many commands. Each command below names the ones that it accepts.',
+    lists.renderCommon(),
+    ...inOrder(backpack).flatMap((each) => renderCommand(backpack.name, each, lists)),
+    ...renderProgram(backpackCluster),
+    'Every command accepts these options:',
+    ...lists.render(backpackCluster.name, backpackCluster),
+    'The commands that it shares with `backpack` are described above. Here, some of them accept further [common options](#common-options):',
+    renderFurtherOptions(),
+    ...renderDetails(backpackCluster.name, backpackCluster),
+    ...ownOfCluster.flatMap((each) => renderCommand(backpackCluster.name, each, lists)),
+    ...daemons.flatMap((each) => renderDaemon(each, lists)),
     '## Commands of the original Backpack',
     renderCommandsOf2013(),
   ]
 }
 
-function renderBackpack(): string[] {
-  const { name, about, commands, tools } = backpack
-  const toolsAt = tools === undefined ? commands.length : commands.indexOf(tools.first)
-  return [
-    `## ${name}`,
-    prose(about),
-    renderIndex(flatten(commands.slice(0, toolsAt)), () => name),
-    ...(tools === undefined
-      ? []
-      : [`${tools.heading}:`, renderIndex(flatten(commands.slice(toolsAt)), () => name)]),
-    ...renderDetails(name, backpack),
-    ...flatten(commands).flatMap((each) => renderCommand(name, each)),
-  ]
+/** In the order of the help. */
+function inOrder(program: ProgramOfCommands): Command[] {
+  return flatten(program.sections.flatMap((section) => commandsIn(program, section)))
 }
 
-/** The commands that it shares with `backpack` are described there. */
-function renderBackpackCluster(): string[] {
-  const { name, about } = backpackCluster
-  const commands = flatten(backpackCluster.commands)
-  const sharedTitles = new Set(flatten([...everydayCommands, ...occasionalCommands]).map(titleOf))
-  const isShared = (command: Command) => sharedTitles.has(titleOf(command))
-  const clusterOnly = Object.entries({ ...clusterSecretOption, ...redisAccessOptions }).map(
-    ([option, each]) => [
-      ...rowOf(`--${option}`, each),
-      commands
-        .filter((command) => isShared(command) && option in (command.options ?? {}))
-        .map((command) => code(titleOf(command)))
-        .join(', '),
-    ],
-  )
-  return [
-    `## ${name}`,
-    prose(about),
-    renderIndex(commands, (command) => (isShared(command) ? backpack.name : name)),
-    'Every command accepts these options:',
-    ...renderDetails(name, backpackCluster),
-    'The commands that it shares with `backpack` are described there. Here, some of them also accept these options:',
-    table(['Option', 'Description', 'Default', 'Commands'], clusterOnly),
-    ...commands.filter((each) => !isShared(each)).flatMap((each) => renderCommand(name, each)),
-  ]
+function renderProgram(program: ProgramOfCommands): string[] {
+  const linkTo = (title: string) => {
+    const { name } = sharedCommands.has(title) ? backpack : program
+    return `[${code(title)}](#${name}-${title.replaceAll(' ', '-')})`
+  }
+  const rows = program.sections.map((section) => [
+    section.heading,
+    flatten(commandsIn(program, section)).map(titleOf).map(linkTo).join(', '),
+  ])
+  return [`## ${program.name}`, prose(program.about), table(['Task', 'Commands'], rows)]
+}
+
+function renderFurtherOptions(): string {
+  const titlesByOptions = new Map<string, string[]>()
+  for (const command of inOrder(backpackCluster)) {
+    const shared = sharedCommands.get(titleOf(command))?.options
+    const further = Object.keys(command.options ?? {}).filter(
+      (name) => shared !== undefined && !(name in shared),
+    )
+    const options = further.map((name) => code(`--${name}`)).join(', ')
+    if (options !== '')
+      titlesByOptions.set(options, [...(titlesByOptions.get(options) ?? []), titleOf(command)])
+  }
+  const rows = [...titlesByOptions].map(([options, titles]) => [titles.map(code).join(', '), options])
+  return table(['Commands', 'Further options'], rows)
 }
 
 /** Replaces each group by its commands. */
@@ -79,20 +86,14 @@ export function flatten(commands: ProgramOfCommands['commands']): Command[] {
   )
 }
 
-/** `programOf` names the program whose section describes a command. */
-function renderIndex(commands: readonly Command[], programOf: (command: Command) => string): string {
-  const rows = commands.map((each) => {
-    const title = titleOf(each)
-    return [`[${code(title)}](#${programOf(each)}-${title.replaceAll(' ', '-')})`, prose(each.describe)]
-  })
-  return table(['Command', 'Description'], rows)
-}
-
-function renderCommand(program: string, command: Command): string[] {
+function renderCommand(program: string, command: Command, lists: OptionLists): string[] {
+  const heading = `${program} ${titleOf(command)}`
+  const usage = `${program} ${command.usage}`
   return [
-    `### ${program} ${titleOf(command)}`,
+    `### ${heading}`,
     `${prose(command.describe)}.`,
-    fence('text', [`${program} ${command.usage} [options]`]),
+    usage === heading ? '' : code(usage),
+    ...lists.render(heading, command),
     ...renderDetails(program, command),
   ]
 }
@@ -101,41 +102,26 @@ export function titleOf({ usage }: Command): string {
   return usage.replace(/ [<[].*/, '')
 }
 
-function renderDaemon(daemon: ProgramOfArguments): string[] {
+function renderDaemon(daemon: ProgramOfArguments, lists: OptionLists): string[] {
   const { name, about, explanation } = daemon
   const usage = `${name} ${Object.values(daemon.arguments).join(' ')} [options]`
-  return [`## ${name}`, prose(about), fence('text', [usage, '', explanation]), ...renderDetails(name, daemon)]
+  return [
+    `## ${name}`,
+    prose(about),
+    fence('text', [usage, '', explanation]),
+    ...lists.render(name, daemon),
+    ...renderDetails(name, daemon),
+  ]
 }
 
 function renderDetails(
   program: string,
-  details: Pick<Command, 'positionals' | 'options' | 'examples' | 'epilogue'>,
+  { examples, epilogue = '' }: Pick<Command, 'examples' | 'epilogue'>,
 ): string[] {
-  const { positionals = {}, options = {}, examples, epilogue = '' } = details
-  const rows = [
-    ...Object.entries(positionals).map(([name, each]) => rowOf(`<${name}>`, each)),
-    ...Object.entries(options)
-      .filter(([, { hidden }]) => hidden !== true)
-      .map(([name, each]) => rowOf(`--${name}`, each)),
-  ]
   const lines = examples.flatMap(([line, meaning]) => [`# ${meaning}`, line.replaceAll('$0', program)])
   return [
-    table(['Option', 'Description', 'Default'], rows),
     ...epilogue.split('\n\n').map((text) => (/^ /m.test(text) ? fence('text', [text]) : prose(text))),
     lines.length === 0 ? '' : fence('sh', lines),
-  ]
-}
-
-function rowOf(name: string, option: Options): string[] {
-  const { describe = '', alias = [], choices, demandOption, type } = option
-  const [text = '', described = ''] = describe.split('; default: ')
-  const value = option.default as string | number | boolean | undefined
-  const isFlag = type === 'boolean' || name.startsWith('<')
-  const names = [...[alias].flat().map((each) => (each.length === 1 ? `-${each}` : `--${each}`)), name]
-  return [
-    code(names.join(', ') + (isFlag ? '' : ` ${choices?.join('|') ?? 'VALUE'}`)),
-    prose(demandOption ? `${text} (required)` : text),
-    value === undefined || value === false || value === '' ? prose(described) : code(value),
   ]
 }
 

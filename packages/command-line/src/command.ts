@@ -8,15 +8,17 @@ export type Example = [line: string, meaning: string]
 /** Does the work of a command. `given` is what yargs parsed. Returns the exit code, or nothing for 0. */
 export type Work = (given: unknown, signal: AbortSignal) => Promise<number | void>
 
+/** The names of options by their heading in the help, with the most used first. Options that are in no group come last. */
+export type OptionGroups = Readonly<Record<string, readonly string[]>>
+
 export interface Command {
   /** The name and the arguments of the command: `get <name>`. */
   readonly usage: string
   readonly describe: string
-  /** Only `--help` lists it, not the screen for beginners. */
-  readonly isRare?: boolean
   /** The arguments, by their names in `usage`. */
   readonly positionals?: Readonly<Record<string, PositionalOptions>>
   readonly options?: Readonly<Record<string, Options>>
+  readonly optionGroups?: OptionGroups
   readonly examples: readonly Example[]
   readonly epilogue?: string
   readonly load: () => Promise<Work>
@@ -26,7 +28,6 @@ export interface Command {
 export interface CommandGroup {
   readonly usage: string
   readonly describe: string
-  readonly isRare?: boolean
   readonly commands: readonly Command[]
   readonly examples: readonly Example[]
 }
@@ -61,6 +62,7 @@ interface AnyProgram {
   readonly firstSteps: readonly Step[]
   /** The options that every command has. */
   readonly options?: Readonly<Record<string, Options>>
+  readonly optionGroups?: OptionGroups
   readonly examples: readonly Example[]
   readonly epilogue: string
 }
@@ -68,8 +70,20 @@ interface AnyProgram {
 /** A program that has commands, such as `backpack serve` and `backpack get`. */
 export interface ProgramOfCommands extends AnyProgram {
   readonly commands: readonly (Command | CommandGroup)[]
-  /** `--help` lists the commands from `first` on under this heading, and the screen for beginners leaves out the rest of them. */
-  readonly tools?: { readonly heading: string; readonly first: Command }
+  /** The order of the help. Every command is in one section. */
+  readonly sections: readonly Section[]
+}
+
+export interface Section {
+  readonly heading: string
+  /** The names of its commands. */
+  readonly names: readonly string[]
+  /** Only `--help --all` lists it. */
+  readonly isRare?: boolean
+}
+
+export function commandsIn({ commands }: ProgramOfCommands, { names }: Section): (Command | CommandGroup)[] {
+  return names.flatMap((name) => commands.filter((command) => nameOf(command) === name))
 }
 
 /** A daemon. It takes the same arguments as in 2013, and options. */

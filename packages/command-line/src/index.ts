@@ -24,7 +24,8 @@ export type {
   Step,
   Work,
 } from './command.js'
-export { nameOf } from './command.js'
+export { commandsIn, nameOf } from './command.js'
+export { unmarkDashes } from './dash-arguments.js'
 export {
   imageArguments,
   imageOptionsOf,

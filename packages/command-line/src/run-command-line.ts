@@ -1,10 +1,11 @@
 // The part of a program that needs yargs. It describes the commands to yargs, and tells the user what is wrong with a command
 // line.
-import yargs, { type CommandModule } from 'yargs'
+import yargs, { type Argv, type CommandModule } from 'yargs'
 import { exitCodes } from './cli-error.js'
 import {
   type Command,
   type CommandGroup,
+  commandsIn,
   type Invocation,
   nameOf,
   type ProgramOfArguments,
@@ -16,11 +17,12 @@ import { printLine, printNote, showName } from './output.js'
 import { runCommand } from './run-command.js'
 
 const widthMax = 100
-const helpWords = new Set<string | undefined>(['--help', '-h', 'help'])
+const overviewWidthMax = 80
 
 /** Runs the command that is named, and sets the process's exit code. */
 export async function runCommands(program: ProgramOfCommands, { args, version }: Invocation): Promise<void> {
   const { name, about, commands } = program
+  if (asksForOverview(program, args)) return printOverview(program, { args, version })
   // While an asynchronous handler runs, yargs prepares the help in case the handler fails. To avoid this, the handler only notes
   // which command was chosen.
   let chosen: { readonly command: Command; readonly given: unknown } | undefined
@@ -33,12 +35,6 @@ export async function runCommands(program: ProgramOfCommands, { args, version }:
     .demandCommand(1, 'A command is missing.')
     .strict()
     .recommendCommands()
-  if (program.tools !== undefined && args.length === 1 && helpWords.has(args[0])) {
-    // yargs has no headings between commands. This one is indented, so that all commands stay in the section "Commands".
-    const firstLine = `\n  ${name} ${nameOf(program.tools.first)} `
-    const heading = `\n\n  ${program.tools.heading}:`
-    return printLine((await cli.getHelp()).replace(firstLine, heading + firstLine))
-  }
   try {
     await cli.parseAsync()
   } catch (error) {
@@ -53,6 +49,35 @@ export async function runCommands(program: ProgramOfCommands, { args, version }:
   await runCommand(async (signal) => (await command.load())(given, signal))
 }
 
+function asksForOverview({ commands }: ProgramOfCommands, args: readonly string[]): boolean {
+  if (args.some((word) => findCommand(commands, word) !== undefined)) return false
+  return args[0] === 'help' || args.includes('--help') || args.includes('-h')
+}
+
+/** yargs has no headings between commands, so it prints only what follows them. */
+async function printOverview(program: ProgramOfCommands, { args, version }: Invocation): Promise<void> {
+  const { name, about } = program
+  const showsAll = args.includes('--all')
+  const sections = program.sections.filter(({ isRare }) => showsAll || isRare !== true)
+  const width = Math.max(...sections.flatMap(({ names }) => names.map(({ length }) => length)))
+  const lines = sections.flatMap((section) => [
+    `${section.heading}:`,
+    ...commandsIn(program, section).map(
+      (each) => `  ${name} ${nameOf(each).padEnd(width)}  ${each.describe}`,
+    ),
+    '',
+  ])
+  const epilogue = [
+    `Options and examples of a command: ${name} <command> --help`,
+    `All commands, and the exit codes:  ${name} --help --all`,
+  ].join('\n')
+  const cli = newCli(showsAll ? program : { ...program, examples: [], epilogue }, { args: [], version })
+  const rest = await cli
+    .wrap(Math.min(overviewWidthMax, process.stdout.columns ?? overviewWidthMax))
+    .getHelp()
+  printLine([`${name} <command>`, '', about, '', ...lines, rest].join('\n'))
+}
+
 /** Gives the arguments and options to the work by name, and sets the exit code of the process. */
 export async function runArguments(
   program: ProgramOfArguments,
@@ -62,6 +87,7 @@ export async function runArguments(
   const cli = newCli(program, { args, version })
     .usage(`${usageOf(program)}\n\n${about}\n\n${explanation}`)
     .strictOptions()
+  groupOptions(cli, program)
   let parsed: Awaited<ReturnType<typeof cli.parseAsync>>
   try {
     parsed = await cli.parseAsync()
@@ -114,6 +140,17 @@ function newCli(
     .fail(false)
 }
 
+function groupOptions(
+  cli: Pick<Argv, 'group'>,
+  { options = {}, optionGroups = {} }: Pick<Command, 'options' | 'optionGroups'>,
+): void {
+  for (const [heading, names] of Object.entries(optionGroups)) {
+    // A command that two programs share may have fewer options in one of them.
+    const present = names.filter((name) => name in options)
+    cli.group(present, `${heading}:`)
+  }
+}
+
 type Choose = (command: Command, given: unknown) => void
 
 function toModule(command: Command | CommandGroup, choose: Choose): CommandModule {
@@ -140,6 +177,7 @@ function toModule(command: Command | CommandGroup, choose: Choose): CommandModul
       for (const [name, positional] of Object.entries(positionals)) cli.positional(name, positional)
       // An option of this name would otherwise print the version of the program.
       if ('version' in options) cli.version(false)
+      groupOptions(cli, command)
       cli.options(options).example(examples)
       return epilogue === undefined ? cli : cli.epilogue(epilogue)
     },

@@ -1,7 +1,9 @@
 // The entry of every program: prints the first steps, checks the environment, and starts the command.
 import { exitCodes } from './cli-error.js'
 import {
+  commandsIn,
   type Invocation,
+  nameOf,
   type ProgramOfArguments,
   type ProgramOfCommands,
   usageOf,
@@ -135,11 +137,10 @@ function printSteps(steps: readonly Step[]): void {
   }
 }
 
-function printCommands({ name, commands, tools }: ProgramOfCommands): void {
-  const everyday = tools === undefined ? commands : commands.slice(0, commands.indexOf(tools.first) + 1)
-  const shown = everyday.filter(({ isRare }) => isRare !== true)
-  const width = Math.max(...shown.map(({ usage }) => usage.length))
-  for (const { usage, describe } of shown) printNote(`  ${name} ${usage.padEnd(width)}  ${describe}`)
+function printCommands(program: ProgramOfCommands): void {
+  const shown = program.sections.flatMap((section) => (section.isRare ? [] : commandsIn(program, section)))
+  const width = Math.max(...shown.map((each) => nameOf(each).length))
+  for (const each of shown) printNote(`  ${program.name} ${nameOf(each).padEnd(width)}  ${each.describe}`)
 }
 
 /** Returns a shell line as the user has to type it: with npx before our commands if this program runs through npx. */

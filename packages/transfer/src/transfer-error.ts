@@ -2,6 +2,7 @@
 
 import { parseJson } from '@backpack/system'
 const excerptLengthMax = 200
+const xmlEntities = new Map(Object.entries({ amp: '&', apos: "'", gt: '>', lt: '<', quot: '"' }))
 
 /** System errors that mean that the daemon is unreachable. */
 export const connectionErrors: ReadonlySet<string> = new Set([
@@ -37,7 +38,7 @@ export function hasCode(error: unknown, code: string): error is Error {
  * Returns the daemon's error, code and status. If something else responded, such as a proxy, it returns the beginning of the response.
  */
 export function errorResponseText(status: number, body: string): string {
-  const message = errorIn(body) ?? body.trim().slice(0, excerptLengthMax)
+  const message = errorIn(body) ?? s3ErrorIn(body) ?? body.trim().slice(0, excerptLengthMax)
   return message === '' ? `The response was HTTP ${status}` : `${message} [HTTP ${status}]`
 }
 
@@ -69,4 +70,13 @@ function errorIn(body: string): string | undefined {
   const { error, code } = (parseJson(body) ?? {}) as { error?: unknown; code?: unknown }
   if (typeof error !== 'string') return undefined
   return typeof code === 'string' ? `${error} (${code})` : error
+}
+
+/** The URL of a store may lead to the S3 port of a server, whose errors are XML. */
+function s3ErrorIn(body: string): string | undefined {
+  const [, code, message] = /<Error><Code>(\w{1,64})<\/Code><Message>([^<]{1,1000})</.exec(body) ?? []
+  return (
+    message &&
+    `${message.replace(/&(\w+);/g, (entity, name: string) => xmlEntities.get(name) ?? entity)} (${code})`
+  )
 }

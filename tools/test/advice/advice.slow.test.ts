@@ -77,6 +77,8 @@ const daemons = knownCommands.filter(({ title }) => ['start', 'serve', ''].inclu
 /** By function and option: the messages that are right for a reason that the check cannot see. */
 const exceptions: Record<string, string> = {
   'variantsCommand --no-mark': 'The parser negates an option with a value too',
+  'printOverview --all': 'It is an option of the help, not of a command',
+  'adviseCommands --endpoint-url': 'It is an option of the AWS CLI',
   'planBeginDrain --copies': 'Only `server drain` demands more than one copy',
   'requireCoordinators --coordinator': 'A server gets other advice',
   'withServer --file': '`erased` gets here only with a directory that has a server',

@@ -90,6 +90,15 @@ export const backpackCoordinator: ProgramOfArguments = {
     ...redisAccessOptions,
     ...logLevelOption('warn'),
   },
+  optionGroups: {
+    'Further ports': ['s3', 'combined', 'config', 'tls-cert', 'tls-key', 's3-domain', 'trusted-proxy'],
+    Uploads: ['copies', 'spool', 'spool-reserve-bytes', 'upload-silence', 'upload-rate'],
+    Images: ['presets', 'images-config'],
+    Alerts: [...Object.keys(alertOptions)],
+    'Access to the stores and Redis': ['cluster-secret-file', ...Object.keys(redisAccessOptions)],
+    Logging: ['log-level', 'request-log'],
+    Limits: ['workers', 'connections-max'],
+  },
   examples: [
     ['$0 one:2181 /backpack 127.0.0.1 12001', 'Serve the cluster at /backpack'],
     ['$0 one:2181,two:2181 /backpack one 12001 stats', 'Report to statsd at stats:8125 too'],

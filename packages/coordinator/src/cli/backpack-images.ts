@@ -44,6 +44,11 @@ export const backpackImages: ProgramOfArguments = {
     ...redisAccessOptions,
     ...logLevelOption('warn'),
   },
+  optionGroups: {
+    Serving: ['config', 's3-domain', 'trusted-proxy', 'connections-max'],
+    'Access to the stores and Redis': ['cluster-secret-file', ...Object.keys(redisAccessOptions)],
+    Logging: ['log-level', 'request-log'],
+  },
   examples: [
     ['$0 one:2181 /backpack 127.0.0.1 12003', 'Allow any dimensions'],
     [

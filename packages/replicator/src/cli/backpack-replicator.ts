@@ -43,6 +43,11 @@ export const backpackReplicator: ProgramOfArguments = {
     ...redisAccessOptions,
     ...logLevelOption('warn'),
   },
+  optionGroups: {
+    'Copying and repair': ['bandwidth', 'repair-every', 'keep-tombstones'],
+    Monitoring: ['host', 'port', 'log-level'],
+    'Access to the stores and Redis': ['cluster-secret-file', ...Object.keys(redisAccessOptions)],
+  },
   examples: [
     ['$0 one:2181 /backpack', 'Process the queue of the cluster at /backpack'],
     ['$0 one:2181,two:2181 /backpack 32', 'Run 32 tasks concurrently instead of 16'],

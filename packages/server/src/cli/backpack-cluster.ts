@@ -45,6 +45,21 @@ export const backpackCluster: ProgramOfCommands = {
     ...bindCommands([importCommand, exportCommand], withWork),
     nginxCommand,
   ],
+  sections: [
+    { heading: 'Set up', names: ['init', 'server', 'shard'] },
+    { heading: 'Watch and repair', names: ['status', 'doctor', 'repair', 'queue'] },
+    {
+      heading: 'Manage photos and access',
+      names: ['bucket', 'key', 'import', 'export', 'undelete', 'rewind'],
+    },
+    {
+      heading: 'Manage space and the trash',
+      names: ['stats', 'trash', 'retention', 'compact'],
+      isRare: true,
+    },
+    { heading: 'Investigate', names: ['alarm', 'audit', 'check', 'why'], isRare: true },
+    { heading: 'Other tasks', names: ['sign', 'model', 'nginx'], isRare: true },
+  ],
   examples: [
     ['$0 status --zookeeper one:2181 --root /backpack', 'Show the state of the cluster'],
     ['$0 server add 1 http://one:10001', 'Register a store (uses BACKPACK_ZOOKEEPER, or ./data)'],

@@ -6,7 +6,6 @@ import {
   getCommand,
   holdCommand,
   infoCommand,
-  listCommand,
   rebuildCommand,
   serveCommand,
   uploadCommand,
@@ -23,6 +22,27 @@ import {
 import { diskCommands, growCommand, machineCommands } from './server-commands/disks.js'
 import { everydayCommands, occasionalCommands } from './server-commands/shared.js'
 import { exportCommand, importCommand } from './server-commands/transfer.js'
+import { listCommand } from './server-commands/list.js'
+import { withServerFallback } from './server-commands/server-fallback.js'
+
+/** These work on a single store. Some also have a form for a server. */
+const storeCommands = [
+  listCommand,
+  importCommand,
+  exportCommand,
+  undeleteCommand,
+  compactCommand,
+  erasedCommand,
+  serveCommand,
+  uploadCommand,
+  getCommand,
+  infoCommand,
+  volumesCommand,
+  dumpIndexCommand,
+  checkCommand,
+  rebuildCommand,
+  holdCommand,
+]
 
 const recoveryCommands = [backupCommand, restoreCommand, takeoverCommand, migrateCommand]
 
@@ -50,32 +70,25 @@ export const backpack: ProgramOfCommands = {
       ],
     },
   ],
-  commands: [
-    startCommand,
-    ...everydayCommands,
-    compactCommand,
-    doctorCommand,
-    undeleteCommand,
-    growCommand,
-    diskCommands,
-    machineCommands,
-    importCommand,
-    exportCommand,
-    ...recoveryCommands,
-    ...occasionalCommands,
-    serveCommand,
-    uploadCommand,
-    getCommand,
-    listCommand,
-    infoCommand,
-    volumesCommand,
-    dumpIndexCommand,
-    checkCommand,
-    rebuildCommand,
-    erasedCommand,
-    holdCommand,
+  commands: [...serverCommands, doctorCommand, ...storeCommands.map(withServerFallback)],
+  sections: [
+    { heading: 'Run a server', names: ['start', 'status', 'doctor', 'disk'] },
+    { heading: 'Manage photos and access', names: ['bucket', 'key', 'list', 'import', 'export'] },
+    { heading: 'Back up and undo', names: ['backup', 'restore', 'undelete', 'rewind'] },
+    {
+      heading: 'Manage space and the trash',
+      names: ['grow', 'trash', 'retention', 'compact', 'erased', 'shard'],
+      isRare: true,
+    },
+    { heading: 'Watch and repair', names: ['alarm', 'audit', 'repair', 'queue', 'why'], isRare: true },
+    { heading: 'Share a photo', names: ['sign'], isRare: true },
+    { heading: 'Use several machines', names: ['takeover', 'migrate', 'machine'], isRare: true },
+    {
+      heading: 'Tools for a single store',
+      names: ['serve', 'upload', 'get', 'info', 'volumes', 'check', 'hold', 'rebuild', 'dump-index'],
+      isRare: true,
+    },
   ],
-  tools: { heading: 'Tools for a single store', first: serveCommand },
   examples: [
     ['$0 start ./data', 'Serve S3 and resized images on http://127.0.0.1:12002'],
     ['$0 key create app --bucket photos', 'Create a key on the server in ./data'],
@@ -83,10 +96,11 @@ export const backpack: ProgramOfCommands = {
     ['$0 serve ./store', 'Serve a single store on http://127.0.0.1:10001/'],
   ],
   epilogue: [
-    'As in 2013: backpack <path> <listen host> <listen port> [redis host] [redis port]',
+    'As in 2013:',
+    '  backpack <path> <listen host> <listen port> [redis host] [redis port]',
     '',
-    'Exit codes: 0 success; 1 failure, explained on standard error; 2 invalid command line;',
-    '70 internal error or fatal store error; 130 and 143 interrupted; 141 the reader',
-    'of standard output closed the pipe.',
+    'The other programs of 2013 for a store are backpack-add, backpack-upload, backpack-list, backpack-get-file-info, backpack-dump-log and backpack-restore-from-log.',
+    '',
+    'Exit codes: 0 success; 1 failure, explained on standard error; 2 invalid command line; 70 internal error or fatal store error; 130 and 143 interrupted; 141 the reader of standard output closed the pipe.',
   ].join('\n'),
 }

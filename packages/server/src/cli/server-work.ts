@@ -64,9 +64,9 @@ export const serverWork = {
   'disk set-url': async () => (await import('../admin/run/disk-set-url.js')).runDiskSetUrl,
   import: async () => (await import('../admin/run/import.js')).runImport,
   export: async () => (await import('../admin/run/export.js')).runExport,
-  /** Not a command: it precedes the import into a single store, and the export from one. */
-  'refuse bucket name': async () =>
-    (await import('../admin/transfer/refuse-bucket-name.js')).refuseBucketName,
+  list: async () => (await import('../admin/run/list.js')).runList,
+  /** Not a command: it takes over from a command for a single store that was meant for a server. */
+  'fall back': async () => (await import('../admin/fallback/fall-back.js')).fallBack,
 } satisfies Record<string, () => Promise<Work>>
 
 export type WorkName = keyof typeof serverWork

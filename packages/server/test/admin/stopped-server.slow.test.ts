@@ -221,3 +221,15 @@ test.each([
     stderr: expect.stringContaining('cannot be combined') as string,
   })
 })
+
+test('a command for a single store lists a bucket, or prints the command for the server', async () => {
+  const { root, a, b, server } = await serverWithTrash()
+  const backpack = (...words: string[]) => runHosted('backpack', words, { cwd: root })
+  expect(await backpack('list', 'photos')).toMatchObject({ code: 0, stdout: 'kept\n' })
+  expect((await backpack('check', 'data', '--json')).stderr).toContain(
+    `backpack check ${a} --json\n  backpack check ${b} --json\n`,
+  )
+  expect((await backpack('get', 'kept', '--url', server.url)).stderr).toMatch(
+    /\(NoSuchBucket\)[^]*backpack get BUCKET\/kept/,
+  )
+})

@@ -1,5 +1,8 @@
+import { nameOf } from '@backpack/command-line'
 import { runHosted } from '@backpack/test-cluster/command-host'
 import { expect, test } from 'vitest'
+import { backpack } from '../../src/cli/backpack.js'
+import { backpackCluster as clusterProgram } from '../../src/cli/backpack-cluster.js'
 import { backpackCluster } from '../admin/backpack-cluster.js'
 
 const groups = ['server', 'shard', 'bucket', 'key', 'queue', 'model']
@@ -48,8 +51,8 @@ test('without arguments it prints its usage and exits 1', async () => {
   }
 })
 
-test('--help has examples, the options that select the cluster, and the exit codes', async () => {
-  const { code, stdout } = await backpackCluster(['--help'])
+test('--help --all has examples, the options that select the cluster, and the exit codes', async () => {
+  const { code, stdout } = await backpackCluster(['--help', '--all'])
   expect(code).toBe(0)
   expect(stdout).toMatch(/Examples:\n {2}backpack-cluster status/)
   expect(stdout).toMatch(/Cluster:\n +--zookeeper .*\n(.|\n)*--root(.|\n)*--file/)
@@ -94,3 +97,22 @@ test('the help of `backpack start` groups its options, with the common ones firs
   expect(stdout).toMatch(/\nServing:\n +--host [^]*\nDisks and copies:\n +--disk [^]*\nLimits and tuning:/)
   expect(/\nOptions:\n(.+\n)+/.exec(stdout)?.[0].match(/--[\w-]+/g)).toEqual(['--version', '--help'])
 })
+
+test.each([backpack, clusterProgram])('every command of $name is under one heading', (program) => {
+  expect(program.sections.flatMap(({ names }) => names).sort()).toEqual(program.commands.map(nameOf).sort())
+})
+
+test.each([backpack, clusterProgram])(
+  'no command of $name has a long list of options without groups',
+  (program) => {
+    const all = program.commands.flatMap((each) => ('commands' in each ? each.commands : each))
+    for (const { usage, options = {}, optionGroups = {} } of all) {
+      const ownGroups = Object.keys(options).filter((name) => options[name]?.group !== undefined)
+      const grouped = [...Object.values(optionGroups).flat(), ...ownGroups]
+      expect.soft(grouped, usage).toEqual([...new Set(grouped)])
+      expect
+        .soft(Object.keys(options).filter((name) => !grouped.includes(name)).length, usage)
+        .toBeLessThan(10)
+    }
+  },
+)

@@ -2,9 +2,9 @@ import { runHosted } from '@backpack/test-cluster/command-host'
 import { expect, test } from 'vitest'
 import { backpack } from './backpack.js'
 
-const everyday = ['start', 'status', 'bucket', 'key', 'repair', 'compact', 'doctor']
-const tools = ['serve', 'upload', 'get', 'list', 'info', 'volumes', 'dump-index', 'rebuild', 'erased', 'hold']
-const commands = [...everyday, 'undelete', ...tools]
+const everyday = ['start', 'status', 'bucket', 'key', 'list', 'backup', 'doctor']
+const tools = ['serve', 'upload', 'get', 'info', 'volumes', 'dump-index', 'rebuild', 'hold']
+const commands = [...everyday, 'undelete', 'repair', 'compact', 'erased', ...tools]
 const siblings = {
   'backpack-add': '<path> [redis host] [redis port]',
   'backpack-upload': '<host> <port> </path/to/file> <upload path>',
@@ -18,26 +18,31 @@ test('without arguments backpack prints its usage and exits 1', async () => {
   const { code, stderr, stdout } = await backpack([])
   expect(code).toBe(1)
   expect(stdout).toBe('')
-  for (const command of [...everyday, 'serve']) expect(stderr).toContain(`backpack ${command} `)
+  for (const command of everyday) expect(stderr).toContain(`backpack ${command} `)
 })
 
-test('--help names every command, has examples, the 2013 form and the exit codes', async () => {
-  const { code, stdout } = await backpack(['--help'])
+test('--help --all names every command, has examples, the 2013 form and the exit codes', async () => {
+  const { code, stdout } = await backpack(['--help', '--all'])
   expect(code).toBe(0)
   for (const command of commands) expect(stdout).toContain(`backpack ${command} `)
   expect(stdout).toMatch(/Examples:\n {2}backpack start/)
   expect(stdout).toContain('backpack <path> <listen host> <listen port> [redis host] [redis port]')
   expect(stdout).toContain('Exit codes: 0 success')
+  for (const program of Object.keys(siblings)) expect(stdout).toContain(program)
+  expect(stdout).not.toMatch(/.{81}/)
 })
 
-test('--help lists the everyday commands first, and the tools for a single store apart', async () => {
-  const [first, second] = (await backpack(['--help'])).stdout.split('\n  Tools for a single store:\n')
-  for (const command of everyday) expect(first).toContain(`\n  backpack ${command} `)
-  for (const command of tools) {
-    expect(first).not.toContain(`backpack ${command} `)
-    expect(second).toContain(`  backpack ${command} `)
-  }
-})
+test.each(['--help', '-h', 'help'])(
+  '%s lists only the everyday commands, and says where the others are',
+  async (word) => {
+    const { stdout } = await backpack([word])
+    expect(stdout).toContain('\nRun a server:\n  backpack start ')
+    for (const command of everyday) expect(stdout).toContain(`\n  backpack ${command} `)
+    for (const command of tools) expect(stdout).not.toContain(`backpack ${command} `)
+    expect(stdout).toContain('backpack --help --all')
+    expect(stdout.split('\n').length).toBeLessThanOrEqual(30)
+  },
+)
 
 test('the help of serve says what refusing reads needs', async () => {
   const { stdout } = await backpack(['serve', '--help'])

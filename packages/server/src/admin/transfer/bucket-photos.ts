@@ -21,6 +21,8 @@ import {
   type CoreBucket,
   isPublicObject,
   type ListedPhoto,
+  type PageOptions,
+  type PhotoPage,
   s3ModifiedAtMs,
   storableMetadata,
 } from '@backpack/coordinator/core'
@@ -77,10 +79,15 @@ export class BucketPhotos implements PhotoService, BlobTarget {
   }
 
   async *list(prefix: string, signal: AbortSignal): AsyncGenerator<ListingEntry, void, undefined> {
-    let after: string | undefined
-    do {
-      const page = await this.#withRetries(() => this.#bucket.list({ prefix, after }), { signal })
+    for await (const page of this.pages({ prefix }, signal))
       yield* page.photos.map((photo) => propertiesOf(photo))
+  }
+
+  async *pages(options: PageOptions, signal: AbortSignal): AsyncGenerator<PhotoPage, void, undefined> {
+    let { after } = options
+    do {
+      const page = await this.#withRetries(() => this.#bucket.list({ ...options, after }), { signal })
+      yield page
       after = page.next
     } while (after !== undefined)
   }

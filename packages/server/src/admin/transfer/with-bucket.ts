@@ -12,7 +12,7 @@ import { describeLag } from '@backpack/coordinator/core'
 import * as z from 'zod'
 import { BucketPhotos } from './bucket-photos.js'
 import { otherSideShape } from './other-side.js'
-import { type Server, withServer } from '../with-server.js'
+import { type Server, type ServerArguments, withServer } from '../with-server.js'
 import { coreShape } from '../cluster-options.js'
 
 /** Small photos go to the stores in batches, so more of them must be in flight. */
@@ -50,7 +50,8 @@ export function connectionsFor({ parallel }: TransferArguments): number {
 
 /** Only an import has `acls`. */
 export async function withBucket<Result>(
-  args: TransferArguments & { readonly acls?: boolean },
+  args: ServerArguments &
+    Pick<TransferArguments, 'bucket' | 'parallel' | 'wait' | 'spool'> & { readonly acls?: boolean },
   signal: AbortSignal,
   work: (photos: BucketPhotos) => Promise<Result>,
 ): Promise<Result> {

@@ -21,7 +21,6 @@ export const doctorCommand: Command = {
 export const statsCommand: Command = {
   usage: 'stats',
   describe: "Show the cluster's capacity and usage",
-  isRare: true,
   options: jsonOption,
   examples: [
     ['$0 stats', 'Print a summary'],

@@ -34,7 +34,6 @@ const restoreCommand: Command = {
 export const modelCommands: CommandGroup = {
   usage: 'model',
   describe: 'Save or restore the configuration',
-  isRare: true,
   commands: [saveCommand, restoreCommand],
   examples: [
     ['$0 model save /backup/model.json', 'Run this every night, along with the backup of the photos'],

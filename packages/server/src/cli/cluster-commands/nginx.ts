@@ -118,7 +118,6 @@ const options = {
 export const nginxCommand: Command = {
   usage: 'nginx',
   describe: 'Generate an nginx configuration',
-  isRare: true,
   options,
   examples: [
     [

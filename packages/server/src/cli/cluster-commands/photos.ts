@@ -13,7 +13,6 @@ import { checkEpilogue } from '../shared-commands/bucket.js'
 export const compactCommand: Command = {
   usage: 'compact',
   describe: 'Reclaim the space of deleted objects',
-  isRare: true,
   options: { ...compactOptions, ...clusterSecretOption, ...jsonOption, ...quietOption },
   examples: [
     ['$0 compact --dry-run', 'Show how much space each store would reclaim'],
@@ -27,7 +26,6 @@ export const compactCommand: Command = {
 export const checkCommand: Command = {
   usage: 'check',
   describe: 'Verify that no multipart object lacks parts',
-  isRare: true,
   options: {
     bucket: { type: 'string', describe: 'The name of the bucket to check; default: all buckets' },
     ...clusterSecretOption,
@@ -45,7 +43,6 @@ export const checkCommand: Command = {
 export const undeleteCommand: Command = {
   usage: 'undelete <photo>',
   describe: 'Restore a deleted or overwritten photo',
-  isRare: true,
   positionals: {
     photo: { type: 'string', describe: 'The address of the photo: <bucket>/<name> or <shard>:<name>' },
   },

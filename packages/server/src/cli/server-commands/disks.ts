@@ -34,7 +34,6 @@ export const growCommand: Command = {
 
 export const diskCommands: CommandGroup = {
   usage: 'disk',
-  isRare: true,
   describe: 'List, add, replace and remove disks and replicas',
   examples: [
     ['$0 disk list', 'Show the disks of the server in ./data'],
@@ -111,8 +110,7 @@ export const diskCommands: CommandGroup = {
 
 export const machineCommands: CommandGroup = {
   usage: 'machine',
-  isRare: true,
-  describe: 'Promote an outdated machine, or remove one from a cluster',
+  describe: 'Promote or remove a machine of a cluster',
   examples: [['$0 machine remove two --force', 'Give up a machine that is lost']],
   commands: [
     {

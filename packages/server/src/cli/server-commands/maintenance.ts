@@ -30,6 +30,10 @@ export const compactCommand: Command = {
     ...jsonOption,
     ...quietOption,
   },
+  optionGroups: {
+    Compaction: ['dry-run', 'min-garbage', 'compact-rate'],
+    'Only for a single store': ['url', ...Object.keys(keyMapOptions)],
+  },
   examples: [
     ['$0 compact', 'Compact every disk and replica of the server in ./data, running or not'],
     ['$0 compact ./data --dry-run', 'Show how much space would be reclaimed'],
@@ -57,7 +61,6 @@ export const compactCommand: Command = {
 export const undeleteCommand: Command = {
   usage: 'undelete <name> [directory]',
   describe: 'Restore a deleted or overwritten object',
-  isRare: true,
   positionals: {
     name: { type: 'string', describe: 'The name of the blob; for a server: <bucket>/<key>' },
     directory: { type: 'string', describe: 'The data directory of a server, or of a single stopped store' },
@@ -74,6 +77,10 @@ export const undeleteCommand: Command = {
     ...clusterSecretOption,
     ...jsonOption,
   },
+  optionGroups: {
+    Versions: ['list', 'version'],
+    'Only for a single store': ['url', 'cluster-secret-file', ...Object.keys(keyMapOptions)],
+  },
   examples: [
     ['$0 undelete photos/cat.jpg --file ./data', 'Restore the previous version on a server, running or not'],
     ['$0 undelete cat.jpg', 'Restore the previous version in a single running store'],
@@ -82,11 +89,13 @@ export const undeleteCommand: Command = {
     ['$0 undelete cat.jpg ./store', 'Restore in a single stopped store'],
   ],
   epilogue: [
+    'Without a directory, --file or --url, the command tries the single store at the default URL. If nothing listens there, it uses the server in BACKPACK_FILE or ./data.',
+    '',
     'The version that is replaced can be restored in the same way, so for an overwritten blob, repeating the command undoes it.',
     '',
     'A store keeps deleted and overwritten blobs for the time set by `backpack retention` or `backpack serve --keep-deleted`, or otherwise until compaction reclaims their space.',
     '',
-    'In a cluster, use `backpack-cluster undelete`, which restores the blob on all nodes of its shard.',
+    'With separate daemons, use `backpack-cluster undelete`, which restores the blob on all nodes of its shard.',
     '',
     'Exit code 1: there is nothing to restore, or the store rejected the request.',
   ].join('\n'),
@@ -121,6 +130,10 @@ export const doctorCommand: Command = {
     },
     ...jsonOption,
   },
+  optionGroups: {
+    'For a server': ['file'],
+    'For a single store': ['reserve-bytes', ...Object.keys(keyMapOptions)],
+  },
   examples: [
     ['$0 doctor', 'Check the disks, copies and access rules of the server in ./data, running or not'],
     ['$0 doctor ./store', 'Check the disk, memory, limits, permissions and clock for a single store'],
@@ -138,8 +151,7 @@ export const doctorCommand: Command = {
 
 export const erasedCommand: Command = {
   usage: 'erased <directory> <name>',
-  describe: 'Prove that the bytes of a deleted blob are gone from the disk',
-  isRare: true,
+  describe: 'Prove that a deleted object is gone from the disks',
   positionals: {
     directory: {
       type: 'string',

@@ -12,7 +12,6 @@ import { loadOwnerWork } from './load-work.js'
 export const backupCommand: Command = {
   usage: 'backup <directory> <target>',
   describe: 'Back up the photos, buckets and keys of a server',
-  isRare: true,
   positionals: {
     directory: {
       type: 'string',
@@ -84,6 +83,13 @@ export const backupCommand: Command = {
     ...jsonOption,
     ...quietOption,
   },
+  optionGroups: {
+    'Generations and alarms': ['keep', 'late-after', 'forget'],
+    Verifying: ['verify', 'verify-budget'],
+    'A backup on S3': ['s3-endpoint', 's3-region', 'backup-key-file'],
+    Safeguards: ['require-existing', 'wait', 'force', 'release'],
+    'Large backups': ['rate', 'split'],
+  },
   examples: [
     ['$0 backup ./data /backup/photos', 'Copy what is new or changed since the last run'],
     ['$0 backup ./data /backup/photos --verify-budget 20gb', 'Also check a share of what was copied earlier'],
@@ -102,7 +108,6 @@ export const backupCommand: Command = {
 export const restoreCommand: Command = {
   usage: 'restore <backup> [directory]',
   describe: 'Create a data directory from a backup',
-  isRare: true,
   positionals: {
     backup: { type: 'string', describe: 'The target of `backpack backup`; it is only read' },
     directory: { type: 'string', describe: 'A new or empty directory; its parent must exist' },
@@ -135,6 +140,11 @@ export const restoreCommand: Command = {
     ...jsonOption,
     ...quietOption,
   },
+  optionGroups: {
+    'What to restore': ['list', 'at', 'skip-damaged'],
+    'The restored server': ['disk', 'drill'],
+    'A backup on S3': ['s3-endpoint', 's3-region', 'backup-key-file'],
+  },
   examples: [
     ['$0 restore /backup/photos ./restored', 'Then serve it with `backpack start ./restored`'],
     ['$0 restore /backup/photos ./trial --drill', 'Test the backup without reaching the application'],
@@ -148,8 +158,7 @@ export const restoreCommand: Command = {
 
 export const takeoverCommand: Command = {
   usage: 'takeover <directory> [others..]',
-  describe: 'Promote a replica or disk of a lost server to be the server',
-  isRare: true,
+  describe: 'Turn a replica or disk of a lost server into the server',
   positionals: {
     directory: {
       type: 'string',
@@ -180,7 +189,6 @@ export const takeoverCommand: Command = {
 export const migrateCommand: Command = {
   usage: 'migrate <directory>',
   describe: 'Move a stopped server to ZooKeeper and Redis',
-  isRare: true,
   positionals: { directory: { type: 'string', describe: 'The data directory of `backpack start`' } },
   options: {
     zookeeper: { type: 'string', describe: 'The ZooKeeper servers: host:port,host:port' },
@@ -207,6 +215,11 @@ export const migrateCommand: Command = {
     ...redisAccessOptions,
     'dry-run': { type: 'boolean', default: false, describe: 'Check everything, and move nothing' },
     ...jsonOption,
+  },
+  optionGroups: {
+    'This machine': ['advertise', 'store-port', 'store'],
+    ZooKeeper: ['zookeeper', 'root'],
+    Redis: ['redis', 'queue-key', ...Object.keys(redisAccessOptions)],
   },
   examples: [
     [

@@ -3,10 +3,10 @@ import { loadOwnerWork } from './load-work.js'
 import { startOptionTable as options } from '../../options/option-table.js'
 
 /** The options by task, with the common ones first. */
-const groups = {
-  'Serving:': ['host', 'port', 'tls-cert', 'tls-key', 'public-read'],
-  'Disks and copies:': ['disk', 'replica', 'grow', 'cluster-secret-file'],
-  'Cluster:': [
+const optionGroups = {
+  Serving: ['host', 'port', 'tls-cert', 'tls-key', 'public-read'],
+  'Disks and copies': ['disk', 'replica', 'grow', 'cluster-secret-file'],
+  Cluster: [
     'advertise',
     'zookeeper',
     'root',
@@ -16,7 +16,7 @@ const groups = {
     'redis-tls',
     'redis-ca-file',
   ],
-  'Nightly backup:': [
+  'Nightly backup': [
     'backup-to',
     'backup-at',
     'backup-keep',
@@ -26,7 +26,7 @@ const groups = {
     's3-endpoint',
     's3-region',
   ],
-  'Alerts:': [
+  Alerts: [
     'alert-url',
     'alert-url-file',
     'alert-format',
@@ -34,17 +34,17 @@ const groups = {
     'heartbeat-url',
     'heartbeat-url-file',
   ],
-  'Images:': ['presets', 'images-config', 'sizes-bytes-max'],
-  'Deleted objects:': ['keep-deleted', 'erase-after', 'compact-garbage', 'compact-grace'],
-  'Domains, proxies and further ports:': [
+  Images: ['presets', 'images-config', 'sizes-bytes-max'],
+  'Deleted objects': ['keep-deleted', 'erase-after', 'compact-garbage', 'compact-grace'],
+  'Domains, proxies and further ports': [
     's3-domain',
     'trusted-proxy',
     'allow-forwarded',
     'plain-port',
     'store-port',
   ],
-  'Logging:': ['log-level', 'request-log'],
-  'Limits and tuning:': [
+  Logging: ['log-level', 'request-log'],
+  'Limits and tuning': [
     'workers',
     'connections-max',
     'blob-bytes-max',
@@ -57,17 +57,6 @@ const groups = {
   ],
 } satisfies Record<string, (keyof typeof options)[]>
 
-/** An option that is in no group comes last. */
-function groupedOptions(): NonNullable<Command['options']> {
-  const grouped = Object.fromEntries(
-    Object.entries(groups).flatMap(([group, names]) =>
-      names.map((name) => [name, { ...options[name], group }]),
-    ),
-  )
-  const others = Object.entries(options).filter(([name]) => !(name in grouped))
-  return { ...grouped, ...Object.fromEntries(others) }
-}
-
 export const startCommand: Command = {
   usage: 'start [directory]',
   describe: 'Serve S3 and resized images on one port',
@@ -78,7 +67,8 @@ export const startCommand: Command = {
       describe: 'The data directory; it is created if missing',
     },
   },
-  options: groupedOptions(),
+  options,
+  optionGroups,
   examples: [
     ['$0 start', 'Serve ./data to this machine, without a key'],
     ['$0 start /var/lib/backpack --host 0.0.0.0', 'Serve other machines, with the key in the environment'],

@@ -1,11 +1,9 @@
 // `backpack import` and `backpack export`. With --file they work on a bucket of a server, and otherwise on a single store.
 import { type Command, type SharedCommand, usageError, type Work } from '@backpack/command-line'
-import { codeOf } from '@backpack/protocol'
 import { exportCommand as storeExport, importCommand as storeImport } from '@backpack/store/internal'
-import { existsSync } from 'node:fs'
 import { exportCommand as bucketExport, importCommand as bucketImport } from '../shared-commands/transfer.js'
 import { loadOwnerWork } from './load-work.js'
-import { hasDefaultServer, isServer } from './server-or-store.js'
+import { refuseMistakenStore } from './server-fallback.js'
 import { withoutClusterOptions } from './shared.js'
 
 type Options = NonNullable<Command['options']>
@@ -18,7 +16,6 @@ const storeGroup = 'Only for a single store:'
 export const importCommand: Command = {
   ...storeImport,
   describe: 'Import files into a bucket or a single store',
-  isRare: true,
   positionals: {
     source: {
       type: 'string',
@@ -32,6 +29,10 @@ export const importCommand: Command = {
     },
   },
   options: combineOptions(storeImport, bucketImport),
+  optionGroups: {
+    'What to store': ['prefix', 'keep', 'verify', 'header', 'expire-after'],
+    'From a directory': ['follow-links', 'exclude-hidden', 'hidden-images', 'layout', 'name-encoding'],
+  },
   examples: [
     [
       '$0 import ./pictures photos --file ./data',
@@ -54,7 +55,6 @@ export const importCommand: Command = {
 export const exportCommand: Command = {
   ...storeExport,
   describe: 'Export a bucket or a single store',
-  isRare: true,
   positionals: {
     directory: {
       type: 'string',
@@ -68,6 +68,9 @@ export const exportCommand: Command = {
     },
   },
   options: combineOptions(storeExport, bucketExport),
+  optionGroups: {
+    'Existing files': ['keep', 'replace'],
+  },
   examples: [
     [
       '$0 export photos ./copy --file ./data',
@@ -103,7 +106,7 @@ function bucketOrStore(
     const options = combineOptions(ofStore, ofBucket)
     if (file === undefined) {
       refuseOptions(given, options, { group: bucketGroup, reason: 'only for a bucket, with --file' })
-      await refuseMistakenStore(name, given, signal)
+      await refuseMistakenStore({ usage: ofStore.usage, options }, given, signal)
       return (await ofStore.load())(given, signal)
     }
     refuseOptions(given, options, { group: storeGroup, reason: 'only for a single store, not with --file' })
@@ -123,23 +126,4 @@ function refuseOptions(
     option.group === group && given[name] !== option.default ? name : [],
   )
   if (refused.length > 0) throw usageError(`${refused.join(', ')}: ${reason}`)
-}
-
-/** Refuses what is given as a single store, but is the directory of a server, or the name of a bucket of the server nearby. */
-async function refuseMistakenStore(
-  name: 'import' | 'export',
-  given: Given,
-  signal: AbortSignal,
-): Promise<void> {
-  const { directory } = given
-  if (typeof directory !== 'string') return
-  const isServerDirectory = isServer(directory, false)
-  if (!isServerDirectory && (existsSync(directory) || !hasDefaultServer())) return
-  try {
-    const refuse = await loadOwnerWork('refuse bucket name')
-    await refuse({ ...given, command: name, file: isServerDirectory ? directory : undefined }, signal)
-  } catch (error) {
-    // The store's package also works alone.
-    if (codeOf(error) !== 'PACKAGE_MISSING') throw error
-  }
 }

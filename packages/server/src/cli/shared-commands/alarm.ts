@@ -29,7 +29,6 @@ const dismissCommand: SharedCommand = {
 export const alarmCommands: SharedGroup = {
   usage: 'alarm',
   describe: 'Send a test alert, or dismiss an alarm',
-  isRare: true,
   commands: [testCommand, dismissCommand],
   examples: [['$0 alarm test', 'Check that alerts reach you']],
 }

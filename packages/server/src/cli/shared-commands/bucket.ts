@@ -183,6 +183,10 @@ const variantsCommand: SharedCommand = {
     ...clusterSecretOption,
     ...editOptions,
   },
+  optionGroups: {
+    'Public variants': ['widths', 'qualities', 'ratios', 'prefix', 'mark'],
+    'Other modes': ['signed-only', 'off'],
+  },
   examples: [
     ['$0 bucket variants photos --widths 400,800 --qualities 75', 'Publish two widths'],
     ['$0 bucket variants photos --widths 400,800 --mark logo', 'Publish them only with a watermark'],
@@ -268,6 +272,12 @@ const originCommand: SharedCommand = {
     ...redisAccessOptions,
     ...editOptions,
   },
+  optionGroups: {
+    'The move': ['prefix', 'acls', 'rate', 'partial-listings'],
+    'From a directory': ['follow-links', 'exclude-hidden', 'hidden-images', 'layout', 'name-encoding'],
+    'From S3': ['s3-endpoint', 's3-region', 'ignore-etags'],
+    'Finishing the move': ['list', 'replace-conflicts', 'off', 'force'],
+  },
   examples: [
     [
       '$0 bucket origin photos /var/www/uploads --dry-run',
@@ -318,6 +328,12 @@ const notifyCommand: SharedCommand = {
     force: { type: 'boolean', default: false, describe: 'With --off, discard undelivered events' },
     ...clusterSecretOption,
     ...editOptions,
+  },
+  optionGroups: {
+    'Which events to send': ['prefix', 'suffix', 'kind'],
+    'The requests': ['format', 'new-secret', 'authorization-file'],
+    'Checking the delivery': ['test', 'failed', 'drop'],
+    'Turning events off': ['off', 'force'],
   },
   examples: [
     ['$0 bucket notify photos http://127.0.0.1:3000/events', 'Set the target, and print its secret'],

@@ -66,6 +66,5 @@ export const queueCommands: SharedGroup = {
 /** The queue of a server is in its data directory. */
 export const queueCommandsOfServer: SharedGroup = {
   ...queueCommands,
-  isRare: true,
   commands: queueCommands.commands.filter((command) => command !== setCommand),
 }

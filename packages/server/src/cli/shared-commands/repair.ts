@@ -7,7 +7,7 @@ import {
 
 export const repairCommand: SharedCommand = {
   usage: 'repair',
-  describe: 'Compare replicas and copy missing photos',
+  describe: 'Compare the copies, and fill in missing photos',
   options: {
     shard: { type: 'string', describe: 'The ID of the shard to repair; default: all shards' },
     node: { type: 'string', describe: 'Copy missing photos only to the server with this ID' },
@@ -16,6 +16,10 @@ export const repairCommand: SharedCommand = {
     ...clusterSecretOption,
     ...redisAccessOptions,
     ...jsonOption,
+  },
+  optionGroups: {
+    'The repair': ['shard', 'node', 'dry-run', 'watch'],
+    'Access to the stores and Redis': ['cluster-secret-file', ...Object.keys(redisAccessOptions)],
   },
   examples: [
     ['$0 repair', 'Start a repair of all shards'],

@@ -57,6 +57,11 @@ export const rewindCommand: SharedCommand = {
     ...redisAccessOptions,
     ...jsonOption,
   },
+  optionGroups: {
+    'The rewind': ['to', 'yes', 'as'],
+    'Which objects to change': ['delete-newer', 'restore-newer', 'include-uncertain'],
+    'From a backup': ['from-backup', 'verify', 's3-endpoint', 's3-region', 'backup-key-file'],
+  },
   examples: [
     ['$0 rewind photos --to 2h', 'Show what a rewind by two hours would change'],
     ['$0 rewind photos --to 2h --restore-newer --yes', 'Undo every deletion of the last two hours'],

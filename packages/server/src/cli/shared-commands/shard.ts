@@ -104,7 +104,6 @@ export const shardCommands: SharedGroup = {
 export const shardCommandsOfServer: SharedGroup = {
   usage: 'shard',
   describe: 'List, enable and resize shards',
-  isRare: true,
   commands: shardCommands.commands.filter((command) => command !== addCommand),
   examples: [['$0 shard resize 1 1.5tb', 'Give shard 1 a fixed capacity']],
 }

@@ -3,7 +3,6 @@ import { type SharedCommand, jsonOption } from '@backpack/command-line'
 export const signCommand: SharedCommand = {
   usage: 'sign',
   describe: 'Print a time-limited link to a photo',
-  isRare: true,
   options: {
     method: {
       type: 'string',
@@ -33,6 +32,11 @@ export const signCommand: SharedCommand = {
         "A file that contains the user's token, or - for standard input; default: the token in the ACL",
     },
     ...jsonOption,
+  },
+  optionGroups: {
+    'The photo': ['bucket', 'shard', 'name', 'variant'],
+    'The link': ['expires', 'upload', 'method', 'base'],
+    'The signer': ['user', 'token-file'],
   },
   examples: [
     ['$0 sign --shard 1 --name hi.txt --user u --expires 1h', 'Sign a link to read /get/1/hi.txt'],

@@ -59,7 +59,6 @@ const epilogue = [
 export const importCommand: SharedCommand = {
   usage: 'import <source> <bucket>',
   describe: 'Import a directory, S3 bucket or store',
-  isRare: true,
   positionals: { source: otherSide, bucket },
   options: {
     ...sourceOptions,
@@ -69,6 +68,13 @@ export const importCommand: SharedCommand = {
       describe: 'The directory for temporary copies of large photos; default: /var/tmp',
     },
     ...transferOptions,
+  },
+  optionGroups: {
+    'What to store': ['prefix', 'keep', 'header', 'expire-after', 'acls'],
+    'From a directory': ['follow-links', 'exclude-hidden', 'hidden-images', 'layout', 'name-encoding'],
+    'From S3 or a store': ['s3-endpoint', 's3-region', 'ignore-etags', 'store-secret-file'],
+    'Copying and verifying': ['verify', 'map', 'parallel', 'wait', 'spool'],
+    'Access to the stores and Redis': ['cluster-secret-file', ...Object.keys(redisAccessOptions)],
   },
   examples: [
     ['$0 import ./pictures photos', 'Store ./pictures/pets/1.jpg as pets/1.jpg, and so on'],
@@ -82,7 +88,6 @@ export const importCommand: SharedCommand = {
 export const exportCommand: SharedCommand = {
   usage: 'export <bucket> <target>',
   describe: 'Export a bucket to files, S3 or a store',
-  isRare: true,
   positionals: { bucket, target: otherSide },
   options: {
     prefix: { type: 'string', describe: 'Export only the names that start with this prefix' },
@@ -92,6 +97,12 @@ export const exportCommand: SharedCommand = {
       describe: 'Always overwrite existing files, even newer ones',
     },
     ...transferOptions,
+  },
+  optionGroups: {
+    'What to write': ['prefix', 'keep', 'replace'],
+    'To S3 or a store': ['s3-endpoint', 's3-region', 'store-secret-file'],
+    'Copying and verifying': ['verify', 'map', 'parallel', 'wait'],
+    'Access to the stores and Redis': ['cluster-secret-file', ...Object.keys(redisAccessOptions)],
   },
   examples: [
     ['$0 export photos ./backup', 'Write every photo as a file; later runs copy only what is new'],

@@ -3,7 +3,6 @@ import { type SharedCommand, jsonOption, clusterSecretOption } from '@backpack/c
 export const whyCommand: SharedCommand = {
   usage: 'why <what>',
   describe: 'Explain placement, or locate a photo',
-  isRare: true,
   positionals: { what: { type: 'string', describe: 'A shard ID or the name of a photo' } },
   options: {
     as: {

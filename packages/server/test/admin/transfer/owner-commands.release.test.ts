@@ -52,9 +52,8 @@ test('an import reports hidden files, into a bucket and into a store', async () 
 
 test('only the bare name of a bucket that is no directory is refused as a store', async () => {
   const { cwd, backpack } = await site()
-  const importing = `backpack import uploads photos --file ${join(cwd, 'data')}`
   for (const [words, advice] of [
-    ['import uploads photos', importing],
+    ['import uploads photos', 'backpack import uploads photos --file data'],
     ['import uploads data', 'backpack import uploads photos --file data'],
     ['export photos copy', 'backpack export photos copy --file'],
     ['import uploads photos --s3-region x', 's3-region: only for a bucket'],

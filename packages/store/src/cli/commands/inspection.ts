@@ -24,10 +24,9 @@ export const getCommand: Command = {
   load: async () => (await import('../run/get.js')).runGet,
 }
 
-export const listCommand: Command = {
+/** @backpack/server adds the form for buckets, and describes the argument of both. */
+export const listCommand: Omit<Command, 'describe'> = {
   usage: 'list [directory]',
-  describe: 'List all names, as stored or sorted',
-  positionals: { directory: { type: 'string', describe: 'The data directory; the store may be running' } },
   options: {
     long: { type: 'boolean', default: false, describe: 'Also print size and time' },
     headers: {
@@ -52,12 +51,16 @@ export const listCommand: Command = {
     ...jsonOption,
     ...quietOption,
   },
+  optionGroups: {
+    'What to list': ['prefix', 'delimiter', 'after', 'long'],
+    'Only for a single store': ['url', 'headers', 'cluster-secret-file'],
+  },
   examples: [
-    ['$0 list ./data', 'Print every name'],
-    ['$0 list ./data --long', 'With size and time'],
-    ['$0 list ./data --json', 'One JSON object per line'],
-    ['$0 list ./data --json --headers', 'Include all metadata of each blob'],
-    ['$0 list ./data --json --after 1:4096', 'Only blobs stored after that entry'],
+    ['$0 list ./store', 'Print every name in a single store, in the order of storing'],
+    ['$0 list ./store --long', 'With size and time'],
+    ['$0 list ./store --json', 'One JSON object per line'],
+    ['$0 list ./store --json --headers', 'Include all metadata of each blob'],
+    ['$0 list ./store --json --after 1:4096', 'Only blobs stored after that entry'],
     ['$0 list --url http://127.0.0.1:10001/ --prefix 2026/ --delimiter /', 'List a folder'],
   ],
   epilogue: '--prefix and --delimiter cannot read the directory of a running store: give its --url instead.',
@@ -73,8 +76,8 @@ export const infoCommand: Command = {
   },
   options: jsonOption,
   examples: [
-    ['$0 info ./data pets/1.jpg', 'Print as text'],
-    ['$0 info ./data pets/1.jpg --json', 'Print as JSON'],
+    ['$0 info ./store pets/1.jpg', 'Print as text'],
+    ['$0 info ./store pets/1.jpg --json', 'Print as JSON'],
   ],
   load: async () => (await import('../run/info.js')).runInfo,
 }
@@ -85,8 +88,8 @@ export const volumesCommand: Command = {
   positionals: { directory: { type: 'string', describe: 'The data directory; the store may be running' } },
   options: jsonOption,
   examples: [
-    ['$0 volumes ./data', 'A table'],
-    ['$0 volumes ./data --json', 'One JSON array'],
+    ['$0 volumes ./store', 'A table'],
+    ['$0 volumes ./store --json', 'One JSON array'],
   ],
   load: async () => (await import('../run/volumes.js')).runVolumes,
 }
@@ -94,15 +97,14 @@ export const volumesCommand: Command = {
 export const dumpIndexCommand: Command = {
   usage: 'dump-index <file>',
   describe: 'Print every needle: name, offset, length',
-  isRare: true,
   positionals: {
     file: { type: 'string', describe: 'An .index or .volume file; the store may be running' },
   },
   options: jsonOption,
   examples: [
-    ['$0 dump-index ./data/volumes/00000001.index', 'Print the records of the index log'],
-    ['$0 dump-index ./data/volumes/00000001.volume', 'Also print needles that are not indexed yet'],
-    ['$0 dump-index ./data/volumes/00000001.index --json', 'With versions and checksums'],
+    ['$0 dump-index ./store/volumes/00000001.index', 'Print the records of the index log'],
+    ['$0 dump-index ./store/volumes/00000001.volume', 'Also print needles that are not indexed yet'],
+    ['$0 dump-index ./store/volumes/00000001.index --json', 'With versions and checksums'],
   ],
   load: async () => (await import('../run/dump-index.js')).runDumpIndex,
 }
@@ -113,8 +115,8 @@ export const checkCommand: Command = {
   positionals: { directory: { type: 'string', describe: 'The data directory; the store may be running' } },
   options: { ...jsonOption, ...quietOption },
   examples: [
-    ['$0 check ./data', 'Verify all volumes and their index logs'],
-    ['$0 check ./data --json', 'Print JSON, with offsets and names'],
+    ['$0 check ./store', 'Verify all volumes and their index logs'],
+    ['$0 check ./store --json', 'Print JSON, with offsets and names'],
   ],
   epilogue:
     'Exit code 0: no damage. 1: there is damage, an index log does not match its volume, or a multipart object lacks parts that belong in this store.\nAn interrupted write at the end of a volume or log is not damage: the next start truncates it.',

@@ -4,19 +4,17 @@ import { type Command, jsonOption, quietOption } from '@backpack/command-line'
 export const rebuildCommand: Command = {
   usage: 'rebuild <directory>',
   describe: 'Rebuild the index logs from the volumes',
-  isRare: true,
   positionals: {
     directory: { type: 'string', describe: 'The data directory; the store must be stopped' },
   },
   options: { ...jsonOption, ...quietOption },
-  examples: [['$0 rebuild ./data', 'Read every volume and rebuild its index log']],
+  examples: [['$0 rebuild ./store', 'Read every volume and rebuild its index log']],
   load: async () => (await import('../run/rebuild.js')).runRebuild,
 }
 
 export const holdCommand: Command = {
   usage: 'hold <directory>',
   describe: 'Keep all volumes while you copy the directory',
-  isRare: true,
   positionals: { directory: { type: 'string', describe: 'The data directory; the store may be running' } },
   options: {
     for: {
@@ -32,9 +30,9 @@ export const holdCommand: Command = {
     ...jsonOption,
   },
   examples: [
-    ['$0 hold ./data', 'Before you copy a running store'],
-    ['$0 hold ./data --release', 'When the copy is done'],
-    ['$0 hold ./data --for 2d', 'Keep the volumes for a very long copy'],
+    ['$0 hold ./store', 'Before you copy a running store'],
+    ['$0 hold ./store --release', 'When the copy is done'],
+    ['$0 hold ./store --for 2d', 'Keep the volumes for a very long copy'],
   ],
   epilogue:
     'Compaction moves photos out of a volume and then removes it. A copy that takes longer than the grace period (`backpack serve --compact-grace`) could miss them. During a hold, compacted volumes are kept, so the store needs more space. Exclude names/, sizes/, incoming/ and *.tmp from the copy: the hold does not cover these files.',

@@ -22,7 +22,7 @@ export const keyMapOptions = {
 
 export const serveCommand: Command = {
   usage: 'serve <directory>',
-  describe: 'Serve a data directory over HTTP',
+  describe: 'Serve a single store over HTTP, such as a replica',
   positionals: { directory: { type: 'string', describe: 'The data directory; it is made when missing' } },
   options: {
     host: { type: 'string', default: '127.0.0.1', describe: 'Listen on this address' },
@@ -56,15 +56,23 @@ export const serveCommand: Command = {
     ...uploadOptions,
     ...logLevelOption('info'),
   },
+  optionGroups: {
+    Serving: ['host', 'port', 'name-index', 'log-level'],
+    Access: ['cluster-secret-file', 'redirect-token-file', 'refuse-unsigned-reads'],
+    'Deleted blobs': ['keep-deleted', 'erase-after', 'compact-garbage', 'compact-grace', 'standalone'],
+    Disk: ['reserve-bytes', 'sizes-bytes-max', 'durability', 'scrub-days'],
+    Limits: ['connections-max', 'blob-bytes-max', 'batch-blobs-max', 'upload-silence', 'upload-rate'],
+    'Key map in Redis': [...Object.keys(keyMapOptions)],
+  },
   examples: [
-    ['$0 serve ./data', 'Serve ./data on http://127.0.0.1:10001/'],
-    ['$0 serve ./data --host 0.0.0.0 --port 80', 'Listen on all network interfaces'],
-    ['$0 serve ./data --reserve-bytes 10gb', 'Reject uploads when only 10 GB are free'],
+    ['$0 serve ./store', 'Serve ./store on http://127.0.0.1:10001/'],
+    ['$0 serve ./store --host 0.0.0.0 --port 80', 'Listen on all network interfaces'],
+    ['$0 serve ./store --reserve-bytes 10gb', 'Reject uploads when only 10 GB are free'],
     [
-      '$0 serve ./data --host 10.0.0.5 --cluster-secret-file /etc/backpack/secret',
+      '$0 serve ./store --host 10.0.0.5 --cluster-secret-file /etc/backpack/secret',
       'Accept writes only from the daemons of the cluster',
     ],
-    ['$0 serve ./data --redis 127.0.0.1:6379', 'Keep the key map in Redis, as in 2013'],
+    ['$0 serve ./store --redis 127.0.0.1:6379', 'Keep the key map in Redis, as in 2013'],
   ],
   load: async () => (await import('../run/serve.js')).runServe,
 }

@@ -28,6 +28,10 @@ export const uploadCommand: Command = {
     ...jsonOption,
     ...quietOption,
   },
+  optionGroups: {
+    'What to store': ['name', 'content-type', 'header', 'expire-after', 'allow-empty'],
+    'Where to store it': ['url', 'cluster-secret-file'],
+  },
   examples: [
     ['$0 upload cat.jpg', 'Store cat.jpg as http://127.0.0.1:10001/cat.jpg'],
     ['$0 upload cat.jpg --name pets/1.jpg', 'Store it under another name'],

@@ -1,11 +1,8 @@
 import {
-  formatBytes,
-  formatTime,
   parseArguments,
   pathArgument,
   printLines,
   readClusterSecret,
-  showName,
   toJson,
   usageError,
 } from '@backpack/command-line'
@@ -15,11 +12,9 @@ import type { ListEntry } from '../../names/list-options.js'
 import type { ScanEntry } from '../../engine/scan.js'
 import type { Store } from '../../store.js'
 import { describeBlob } from '../describe-blob.js'
+import { listLine } from '../list-line.js'
 import { openReadOnly, openStopped } from '../open-store.js'
 import { storeUrlArgument } from '../key-map-arguments.js'
-
-const sizeWidth = 9
-const timeWidth = 22
 
 const cursor = /^\d{1,7}:\d{1,10}$/
 
@@ -47,14 +42,14 @@ export async function runList(given: unknown, signal: AbortSignal): Promise<numb
     throw usageError('after: must be the cursor of an entry that --json printed, such as 1:4096')
   await using store = await openReadOnly(directory, { quiet: quiet || json })
   const showJson = headers ? (entry: ScanEntry) => wholeJsonLine(store, entry) : jsonLine
-  const show = json ? showJson : ({ info }: ScanEntry) => (long ? longLine : plainLine)(info)
+  const show = json ? showJson : ({ info }: ScanEntry) => listLine(info, long)
   await printLines(lines(store, after, show), signal)
 }
 
 async function listByName(args: z.output<typeof schema>, signal: AbortSignal): Promise<void> {
   const { directory, url, clusterSecretFile, headers, json, long } = args
   if (headers) throw usageError('headers: not with --prefix, --delimiter or --url')
-  const show = json ? jsonEntry : long ? longLine : plainLine
+  const show = json ? jsonEntry : (entry: ListEntry) => listLine(entry, long)
   // Loaded only here, because the HTTP client takes a while to load.
   const { namesInStore, namesThrough } = await import('../names-in-order.js')
   if (directory === undefined) {
@@ -79,10 +74,6 @@ function jsonEntry(entry: ListEntry): string {
   return toJson(described)
 }
 
-function plainLine(entry: ListEntry): string {
-  return showName('prefix' in entry ? entry.prefix : entry.name)
-}
-
 async function* lines(
   store: Store,
   after: string | undefined,
@@ -100,9 +91,4 @@ async function wholeJsonLine(store: Store, { info, cursor }: ScanEntry): Promise
 function jsonLine({ info, cursor }: ScanEntry): string {
   const { contentType, ...described } = describeBlob(info)
   return toJson({ ...described, cursor })
-}
-
-function longLine(entry: ListEntry): string {
-  if ('prefix' in entry) return `${' '.repeat(sizeWidth + timeWidth)}  ${plainLine(entry)}`
-  return `${formatBytes(entry.sizeBytes).padStart(sizeWidth)}  ${formatTime(entry.modifiedAtMs)}  ${plainLine(entry)}`
 }

@@ -1,0 +1,103 @@
+// Takes over from a command for a single store that was meant for a server. It lists a bucket or restores an object itself, and
+// otherwise prints the command that does the job.
+import { readCluster } from '@backpack/cluster-model'
+import { CliError, exitCodes, printNote, showName } from '@backpack/command-line'
+import { placeOf } from '@backpack/coordinator/internal'
+import { showHost } from '@backpack/protocol'
+import { existsSync } from 'node:fs'
+import { readdir } from 'node:fs/promises'
+import { dirname, join } from 'node:path'
+import { startOptionTable } from '../../options/option-table.js'
+import {
+  optionIn,
+  parseStartOptions,
+  readStartOptions,
+  type StartOptions,
+} from '../../options/start-options.js'
+import { describeAddress } from '../cluster-options.js'
+import { withServer } from '../with-server.js'
+import { adviseCommands, type KnownServer } from './advise-commands.js'
+import type { Attempt } from './attempt.js'
+
+const program = 'backpack'
+const unknownServer: KnownServer = { directory: 'DATA_DIRECTORY', buckets: new Map(), disks: [] }
+
+/** Returns the exit code of the work, or nothing if no server was meant. Throws CliError with the right command. */
+export async function fallBack(tried: unknown, signal: AbortSignal): Promise<number | void> {
+  const attempt = tried as Attempt
+  const { command, clue, given } = attempt
+  // A server that cannot be read must not prevent work on a single store, or hide the error of that work.
+  const server = await readServer(attempt).catch(() => undefined)
+  if (clue.kind === 'S3 port') {
+    const isThatServer = server?.url === new URL(clue.text).origin.replace('//localhost', '//127.0.0.1')
+    throw refusal(attempt, isThatServer ? server : unknownServer)
+  }
+  if (server === undefined) return undefined
+  const isInBucket = (path = '') => server.buckets.has(path.split('/')[0] ?? '')
+  const note = `Using the server in ${showName(server.directory)}.`
+  if (command === 'list' && clue.kind === 'bucket' && isInBucket(clue.text)) {
+    if (existsSync(clue.text)) printNote(`The folder ${showName(clue.text)} is not a store. ${note}`)
+    const { runList } = await import('../run/list.js')
+    await runList({ ...given, program }, signal)
+    return exitCodes.done
+  }
+  if (command === 'undelete' && clue.kind === 'no store' && isInBucket(given.name)) {
+    printNote(note)
+    const { runUndelete } = await import('../run/undelete.js')
+    return (await runUndelete({ ...given, photo: given.name, program }, signal)) ?? exitCodes.done
+  }
+  if (clue.kind === 'bucket' && !server.buckets.has(clue.text)) return undefined
+  throw refusal(attempt, server)
+}
+
+function refusal(attempt: Attempt, server: KnownServer): CliError {
+  const { command, clue, failure } = attempt
+  const tried = showName(clue.text)
+  const problem = {
+    directory: `${tried} is the data directory of a server, not of a single store.`,
+    bucket: `${tried} is a bucket of the server, not the directory of a single store.`,
+    'S3 port': `${tried} is an S3 address, not the address of a single store.`,
+    'no store': `There is a server in ${showName(server.directory)}.`,
+  }[clue.kind]
+  const isPath = clue.kind === 'directory' || clue.kind === 'bucket'
+  // The other errors only say that there is no store, but a transfer may have failed for a reason of its own.
+  const showsFailure = !isPath && failure !== undefined && ['upload', 'get', 'import'].includes(command)
+  const isUsage = isPath
+    ? ['import', 'export'].includes(command)
+    : command === 'list' && clue.kind === 'no store'
+  return new CliError(showsFailure ? `${failure}\n${problem}` : problem, {
+    advice: adviseCommands(attempt, server).join('\n'),
+    exitCode: isUsage ? exitCodes.usage : exitCodes.failed,
+  })
+}
+
+function readServer({ command, clue }: Attempt): Promise<KnownServer> {
+  const file = clue.kind === 'directory' ? clue.text : undefined
+  return withServer({ program, file }, async ({ tree, address }) => {
+    const directory = dirname(describeAddress(address))
+    const { buckets, servers } = await readCluster(tree)
+    const places = [...servers.values()].map((node) => placeOf(node, directory))
+    const disks = places.flatMap(({ place, isLocal }) => (isLocal ? place : []))
+    const startOptions = parseStartOptions(await readStartOptions(tree))
+    const indexFiles = command === 'dump-index' ? (await Promise.all(disks.map(newestIndexOf))).flat() : []
+    return { directory, buckets, disks, indexFiles, startOptions, url: startOptions && urlOf(startOptions) }
+  })
+}
+
+async function newestIndexOf(disk: string): Promise<string[]> {
+  const folder = join(disk, 'volumes')
+  const names = (await readdir(folder)).filter((name) => name.endsWith('.index'))
+  return names
+    .sort()
+    .slice(-1)
+    .map((name) => join(folder, name))
+}
+
+/** Undefined if the server picks a free port. */
+function urlOf(record: StartOptions): string | undefined {
+  const valueOf = (name: 'host' | 'port') => optionIn(record, name)?.value ?? startOptionTable[name].default
+  if (valueOf('port') === '0') return undefined
+  const host = ['0.0.0.0', '::', 'localhost'].includes(valueOf('host')) ? '127.0.0.1' : valueOf('host')
+  const scheme = optionIn(record, 'tls-cert') === undefined ? 'http' : 'https'
+  return new URL(`${scheme}://${showHost(host)}:${valueOf('port')}`).origin
+}
