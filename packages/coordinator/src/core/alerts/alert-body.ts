@@ -29,7 +29,9 @@ export function alertBodyOf(news: AlarmNews, host: string): AlertBody {
       .filter((alarm) => {
         const line = lineOf(alarm)
         sizeBytes += Buffer.byteLength(line) + 1
-        return sizeBytes <= textBytesMax && lines.push(line) > 0
+        if (sizeBytes > textBytesMax) return false
+        lines.push(line)
+        return true
       })
   const begun = fitting(
     news.begun,
@@ -39,7 +41,10 @@ export function alertBodyOf(news: AlarmNews, host: string): AlertBody {
   const ended = fitting(news.ended, ({ message }) => `Backpack on ${host}: RESOLVED: ${message}.`)
   const omitted = news.begun.length + news.ended.length - lines.length
   let length = 0
-  const shown = lines.filter((line) => (length += line.length + 1) <= textLengthMax)
+  const shown = lines.filter((line) => {
+    length += line.length + 1
+    return length <= textLengthMax
+  })
   const more = omitted + lines.length - shown.length
   if (more > 0)
     shown.push(`${countOf(more, 'more alarm')} began or ended. The command \`status\` lists all that last.`)

@@ -83,7 +83,9 @@ export class VersionSearch {
     const byHash = new Map<number, Search[]>()
     for (const search of searches) {
       const key = keyOf(search.name, 0, search.name.length)
-      if (byHash.get(key)?.push(search) === undefined) byHash.set(key, [search])
+      const sameHash = byHash.get(key)
+      if (sameHash === undefined) byHash.set(key, [search])
+      else sameHash.push(search)
     }
     const visit = (cursor: IndexCursor) => {
       const { bytes, nameStart, nameEnd } = cursor
