@@ -5,11 +5,12 @@ import { placeOf } from '@backpack/coordinator/internal'
 import { makeDirectory, privateDirectoryMode } from '@backpack/system'
 import { existsSync } from 'node:fs'
 import { resolve } from 'node:path'
-import { dataFiles, readAddedPlaces, refuseStart, writeAddedPlaces } from '../directory/data-directory.js'
+import { dataFiles, refuseStart } from '../directory/data-directory.js'
 import { applyPlaces, planPlaces } from '../disks/add-places.js'
 import { checkEmptyPlaces, parsePlace } from '../disks/check-places.js'
 import { checkRoom } from '../disks/check-room.js'
 import type { LocalStores } from '../disks/local-stores.js'
+import { type OptionPlan, planPlaceOptions } from '../disks/plan-place-options.js'
 
 export interface DiskOptions {
   readonly directory: string
@@ -32,12 +33,11 @@ function defaultDiskOf(directory: string): string {
   return resolve(directory, 'store-1')
 }
 
-export interface DiskPlan {
+export interface DiskPlan extends Omit<OptionPlan, 'newPlaces'> {
   /** The new directories for each shard, in the order of the shards. */
   readonly groups: readonly (readonly string[])[]
   /** Set if the first group has further copies of a shard that the machine holds already. */
   readonly shardId?: string | undefined
-  readonly warnings: readonly string[]
 }
 
 /** `own` has the server id of each store of this machine, by its directory. Changes nothing. Throws START_REFUSED. */
@@ -51,16 +51,14 @@ export async function planDisks(
   const shardOf = (id: string | undefined) =>
     shards.find(({ nodes, leaving = [] }) => [...nodes, ...leaving].some((node) => node.id === id))
   const held = new Set([...own.values()].flatMap((id) => shardOf(id) ?? []))
-  const added = await readAddedPlaces(directory)
-  const isInUse = (path: string) => shardOf(own.get(path)) !== undefined
-  const [first = [], ...further] = [disks, ...growth].map((group) =>
-    [...new Set(group.map((path) => resolve(path)))].filter(
-      (path) => !isInUse(path) && !added.includes(path),
-    ),
+  const { newPlaces, ...plan } = await planPlaceOptions(
+    [disks, ...growth].map((group) => group.map((path) => resolve(path))),
+    { directory, inUse: [...own.keys()].filter((path) => shardOf(own.get(path)) !== undefined) },
   )
+  const [first = []] = newPlaces
   if (!own.has(resolve(directory)) && existsSync(resolve(directory, dataFiles.store)))
     await checkEmptyPlaces([parsePlace(directory)], model, contextOf(directory))
-  const groups = [first, ...further].filter((group) => group.length > 0)
+  const groups = newPlaces.filter((group) => group.length > 0)
   if (held.size + groups.length === 0) groups.push([defaultDiskOf(directory)])
   const isFurtherCopy = held.size > 0 && first.length > 0
   if (isFurtherCopy && shards.length > 1)
@@ -81,14 +79,7 @@ export async function planDisks(
   await checkRoom(
     targets.flatMap((shard, at) => (groups[at] ?? []).map((path) => ({ ...parsePlace(path), shard }))),
   )
-  const warnings = [...disks, ...growth.flat()]
-    .map((path) => resolve(path))
-    .filter((path) => added.includes(path) && !isInUse(path))
-    .map(
-      (path) =>
-        `${path} was replaced or removed, or has moved, so its option has no effect. Remove the option`,
-    )
-  return { groups, shardId: isFurtherCopy ? shards[0]?.id : undefined, warnings }
+  return { ...plan, groups, shardId: isFurtherCopy ? shards[0]?.id : undefined }
 }
 
 /** By directory. */
@@ -103,10 +94,13 @@ export async function addDisks(
   stores: LocalStores,
   options: DiskOptions,
 ): Promise<string[]> {
-  const { directory, disks = [], growth = [] } = options
+  const { directory } = options
   const before = await readCluster(tree)
-  const { groups, shardId, ...plan } = await planDisks(before, ownStoresIn(before, directory), options)
-  const warnings = [...plan.warnings]
+  const { groups, shardId, warnings, recordAdded } = await planDisks(
+    before,
+    ownStoresIn(before, directory),
+    options,
+  )
   if (groups.flat().includes(defaultDiskOf(directory)))
     await makeDirectory(defaultDiskOf(directory), privateDirectoryMode)
   for (const [at, group] of groups.entries()) {
@@ -119,9 +113,7 @@ export async function addDisks(
       ...(await applyPlaces(tree, places, (ids) => stores.startRecorded(ids))),
     )
   }
-  const added = await readAddedPlaces(directory)
-  const all = new Set([...added, ...[...disks, ...growth.flat()].map((path) => resolve(path))])
-  if (all.size > added.length) await writeAddedPlaces(directory, [...all])
+  await recordAdded()
   return warnings
 }
 

@@ -16,14 +16,7 @@ import { type Place, placeOf } from '@backpack/coordinator/internal'
 import { shellWord } from '@backpack/command-line'
 import { existsSync } from 'node:fs'
 import { join, resolve } from 'node:path'
-import {
-  dataFiles,
-  readAddedPlaces,
-  readStoreIdentity,
-  refuseForeignCopy,
-  refuseStart,
-  writeAddedPlaces,
-} from '../directory/data-directory.js'
+import { dataFiles, readStoreIdentity, refuseForeignCopy, refuseStart } from '../directory/data-directory.js'
 import { addDiskShard, applyPlaces, freeServerIds, planPlaces } from '../disks/add-places.js'
 import {
   checkDisks,
@@ -37,6 +30,7 @@ import {
 import { checkRoom } from '../disks/check-room.js'
 import { type LocalStores, localStoresIn } from '../disks/local-stores.js'
 import { recordMovedDisks } from '../disks/moved-disks.js'
+import { planPlaceOptions } from '../disks/plan-place-options.js'
 
 const shardId = '1'
 
@@ -89,19 +83,22 @@ async function growOnce(
 ): Promise<string[]> {
   const { directory } = options
   const snapshot = await readCluster(tree)
-  const added = await readAddedPlaces(directory)
   const enabled = [...snapshot.shards.values()].filter(
     ({ readOnly, currentBytes }) => !readOnly || currentBytes > 0,
   )
   const inUse = enabled.flatMap(({ nodes }) => nodes.map((node) => placeOf(node, directory).place))
+  const { newPlaces, recordAdded } = await planPlaceOptions([places.map(({ place }) => place)], {
+    directory,
+    inUse,
+  })
   const warnings: string[] = []
-  if (!places.every(({ place }) => inUse.includes(place) || added.includes(place))) {
+  if (newPlaces.flat().length > 0) {
+    // The whole group is planned, so a group that is partly in use is refused and does not become a shard with fewer copies.
     const plan = await planPlaces(snapshot, { places, force: false }, options)
     warnings.push(...(await applyPlaces(tree, plan, (ids) => stores.startRecorded(ids))))
     warnings.push(...(await warnOfRootDisk(places)))
   }
-  if (places.some(({ place }) => !added.includes(place)))
-    await writeAddedPlaces(directory, [...new Set([...added, ...places.map(({ place }) => place)])])
+  await recordAdded()
   return warnings
 }
 
@@ -111,8 +108,10 @@ async function setUpFirstShard(
   options: CopyOptions,
 ): Promise<string[]> {
   const snapshot = await readCluster(tree)
-  const added = await readAddedPlaces(options.directory)
-  const { disks, replicas, replicaUuids, places, warnings } = await findNewCopies(snapshot, added, options)
+  const { disks, replicas, replicaUuids, places, warnings, recordAdded } = await findNewCopies(
+    snapshot,
+    options,
+  )
   const known = localStoresIn({ snapshot })
   const ids = await freeServerIds(tree, disks.length + replicas.length)
   const newStores = disks.map((directory, at) => ({
@@ -138,8 +137,7 @@ async function setUpFirstShard(
   // A replica gets the buckets and keys only once its UUID is known.
   for (const [at, uuid] of replicaUuids.entries())
     await setStoreUuid(tree, ids[disks.length + at] as string, uuid)
-  if (places.some((place) => !added.includes(place)))
-    await writeAddedPlaces(options.directory, [...new Set([...added, ...places])])
+  await recordAdded()
   return warnings
 }
 
@@ -195,26 +193,15 @@ function refuseWithoutCopy({ shards }: ClusterSnapshot, stores: LocalStores): vo
   )
 }
 
-async function findNewCopies(snapshot: ClusterSnapshot, added: readonly string[], options: CopyOptions) {
+async function findNewCopies(snapshot: ClusterSnapshot, options: CopyOptions) {
   const { directory, isDevelopment } = options
   const servers = [...snapshot.servers.values()]
-  const wanted = {
-    disks: [...new Set(options.disks.map((disk) => resolve(disk)))],
-    replicas: [...new Set(options.replicas.map(replicaUrlOf))],
-  }
-  const inModel = new Set(servers.map((node) => placeOf(node, directory).place))
-  const places = [...wanted.disks, ...wanted.replicas]
-  const warnings = places
-    .filter((place) => added.includes(place) && !inModel.has(place))
-    .map(
-      (place) =>
-        `${place} was replaced or removed, or has moved, so its option has no effect. Remove the option`,
-    )
-  const isNew = (place: string) => !inModel.has(place) && !added.includes(place)
-  const disks = wanted.disks.filter(isNew)
-  const replicas = wanted.replicas.filter(isNew)
+  const given = [options.disks.map((disk) => resolve(disk)), options.replicas.map(replicaUrlOf)]
+  const inUse = servers.map((node) => placeOf(node, directory).place)
+  const { newPlaces, warnings, recordAdded } = await planPlaceOptions(given, { directory, inUse })
+  const [disks = [], replicas = []] = newPlaces
   if (disks.length + replicas.length > 0) refuseFurtherCopy(snapshot)
-  checkDisks(disks, [directory, ...inModel])
+  checkDisks(disks, [directory, ...inUse])
   warnings.push(...(await warnOfRootDisk(disks.map((place) => ({ place, isLocal: true })))))
   const replicaUuids = await checkReplicas(replicas, snapshot, options)
   const shard = snapshot.shards.get(shardId)
@@ -225,7 +212,7 @@ async function findNewCopies(snapshot: ClusterSnapshot, added: readonly string[]
     for (const path of disks.map((disk) => join(directory, disk)))
       if (existsSync(join(path, dataFiles.modelCopy))) refuseForeignCopy(path)
   }
-  return { disks, replicas, replicaUuids, places, warnings }
+  return { disks, replicas, replicaUuids, places: given.flat(), warnings, recordAdded }
 }
 
 function refuseFurtherCopy(snapshot: ClusterSnapshot): void {
