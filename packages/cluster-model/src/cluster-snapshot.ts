@@ -289,32 +289,22 @@ export const setups = ['server', 'member', 'daemons'] as const
 
 export type Setup = (typeof setups)[number]
 
-export function setupOf(snapshot: Pick<ClusterSnapshot, 'servers'>): Setup {
-  if (!runsStores(snapshot)) return 'daemons'
-  return ownMachineId(snapshot) === undefined ? 'server' : 'member'
-}
-
-/** Whether `backpack start` runs stores on this machine, as a server or as a member. */
-export function runsStores({ servers }: Pick<ClusterSnapshot, 'servers'>): boolean {
-  return [...servers.values()].some(({ localDirectory }) => localDirectory !== undefined)
-}
-
 /** The id of this machine, if it is a member of a cluster. */
 export function ownMachineId({ servers }: Pick<ClusterSnapshot, 'servers'>): string | undefined {
   return [...servers.values()].find(({ localDirectory }) => localDirectory !== undefined)?.machine?.id
 }
 
-/** Whether this is the model of a one-process server, which has neither ZooKeeper nor Redis. */
-export function isOneProcess(snapshot: Pick<ClusterSnapshot, 'servers'>): boolean {
-  return setupOf(snapshot) === 'server'
-}
-
 /** The program to name in advice about a command that both have, such as `key create`. */
-export function programFor(snapshot: Pick<ClusterSnapshot, 'servers'>): 'backpack' | 'backpack-cluster' {
-  return runsStores(snapshot) ? 'backpack' : 'backpack-cluster'
+export function programFor({ setup }: Pick<ClusterSnapshot, 'setup'>): 'backpack' | 'backpack-cluster' {
+  return setup === 'daemons' ? 'backpack-cluster' : 'backpack'
 }
 
 export interface ClusterSnapshot {
+  /**
+   * The setup as the reader of the tree sees it. It is 'daemons' whenever `backpack start` has no store on this machine, for example
+   * before its first disk is recorded, or after the machine was removed from its cluster.
+   */
+  readonly setup: Setup
   readonly servers: ReadonlyMap<string, ServerNode>
   /** The absolute data directory of a server or a member. Undefined for a cluster of separate daemons. */
   readonly dataDirectory?: string | undefined

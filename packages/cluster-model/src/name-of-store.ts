@@ -1,8 +1,8 @@
 // The operator of a cluster knows a store by its id. The owner of a server knows it by its path or URL.
 import { resolve } from 'node:path'
-import { type ClusterSnapshot, runsStores } from './cluster-snapshot.js'
+import type { ClusterSnapshot } from './cluster-snapshot.js'
 
-export type NamedStores = Pick<ClusterSnapshot, 'servers' | 'dataDirectory'>
+export type NamedStores = Pick<ClusterSnapshot, 'setup' | 'servers' | 'dataDirectory'>
 
 /** What the message calls a store of a cluster. A capital begins a sentence. */
 type Noun = 'node' | 'server' | 'store' | 'Node' | 'Server' | 'Store'
@@ -12,7 +12,7 @@ type Noun = 'node' | 'server' | 'store' | 'Node' | 'Server' | 'Store'
  * must not learn the paths of the machine.
  */
 export function nameOfStore(model: NamedStores, noun: Noun, id: string): string {
-  const node = runsStores(model) ? model.servers.get(id) : undefined
+  const node = model.setup === 'daemons' ? undefined : model.servers.get(id)
   if (node === undefined) return `${noun} ${id}`
   const isCapital = noun !== noun.toLowerCase()
   if (node.machine !== undefined)

@@ -1,7 +1,8 @@
 import type { ClusterSnapshot as WholeSnapshot } from '@backpack/cluster-model'
 
-/** A program that makes one for scoreShards() may leave out the buckets. */
-export type ClusterSnapshot = Omit<WholeSnapshot, 'buckets'> & Partial<Pick<WholeSnapshot, 'buckets'>>
+/** A program that makes one for scoreShards() may leave out the buckets and the setup. */
+export type ClusterSnapshot = Omit<WholeSnapshot, 'buckets' | 'setup'> &
+  Partial<Pick<WholeSnapshot, 'buckets' | 'setup'>>
 
 export {
   addBucket,

@@ -9,6 +9,7 @@ import {
   type NamedBucket,
   reservedUser,
   type ServerNode,
+  type Setup,
   type Shard,
   type ShardAccess,
 } from '../cluster-snapshot.js'
@@ -82,6 +83,7 @@ export function buildSnapshot(content: ModelContent): ClusterSnapshot {
     }),
   )
   return Object.freeze({
+    setup: setupOf(servers),
     servers,
     dataDirectory: hasLocalStores(content) ? content.directory : undefined,
     shards,
@@ -103,6 +105,12 @@ export function buildSnapshot(content: ModelContent): ClusterSnapshot {
       ...findUnsupported(content),
     ]),
   })
+}
+
+function setupOf(servers: ReadonlyMap<string, ServerNode>): Setup {
+  const own = [...servers.values()].find(({ localDirectory }) => localDirectory !== undefined)
+  if (own === undefined) return 'daemons'
+  return own.machine === undefined ? 'server' : 'member'
 }
 
 export function isWaiting(

@@ -36,6 +36,18 @@ test('a snapshot has servers with URLs, shards with their nodes in order, sizes 
   expect(problems).toEqual([])
 })
 
+test('the setup follows from the stores that run on the machine of the reader', () => {
+  const setupWith = (entry: object, machineId?: string) => {
+    const servers = new Map([...parts.servers, ['3', { host: '127.0.0.1', port: 3, ...entry }]])
+    return buildSnapshot({ ...parts, servers, machineId }).setup
+  }
+  const machine = { cluster: 'cluster', id: 'one', directory: '/mnt/a' }
+  expect(setupWith({})).toBe('daemons')
+  expect(setupWith({ local: { directory: '/mnt/a', port: 3 } })).toBe('server')
+  expect(setupWith({ machine }, 'one')).toBe('member')
+  expect(setupWith({ machine }, 'removed')).toBe('daemons')
+})
+
 test('nothing in a snapshot can be changed', () => {
   const snapshot = buildSnapshot(parts)
   const shard = snapshot.shards.get('1')

@@ -1,5 +1,5 @@
 // Checks whether every store has the cluster secret.
-import { runsStores, type NamedStores, nameOfStore, type ServerNode } from '@backpack/cluster-model'
+import { type NamedStores, nameOfStore, type ServerNode } from '@backpack/cluster-model'
 import type { Finding } from '@backpack/command-line'
 import { detailOf, identityTarget, type Secret } from '@backpack/protocol'
 import { HttpNodeClient } from '@backpack/store-client'
@@ -89,7 +89,7 @@ function judgeSecret(facts: readonly StoreFacts[], model: NamedStores): Finding 
 
 function namesOf(facts: readonly StoreFacts[], model: NamedStores): string {
   const ids = facts.map(({ id }) => id)
-  return runsStores(model)
-    ? ids.map((id) => nameOfStore(model, 'Store', id)).join(', ')
-    : `Store ${ids.join(', ')}`
+  return model.setup === 'daemons'
+    ? `Store ${ids.join(', ')}`
+    : ids.map((id) => nameOfStore(model, 'Store', id)).join(', ')
 }

@@ -73,11 +73,11 @@ export function variantsSettings(
 
 /** The snapshot is that from before the edit. Queries the stores. */
 export async function variantsWarnings(
-  { servers, buckets }: ClusterSnapshot,
+  { setup, servers, buckets }: ClusterSnapshot,
   name: string,
   { variants, mark, off }: VariantsArguments,
 ): Promise<string[]> {
-  const secret = await examineSecret({ servers }, undefined)
+  const secret = await examineSecret({ setup, servers }, undefined)
   const warnings: string[] = []
   if (off && buckets.get(name)?.publicVariants !== undefined)
     warnings.push(

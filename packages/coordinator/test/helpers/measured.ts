@@ -26,6 +26,7 @@ export function shardOf(id: string, fields: Partial<Shard> = {}, nodeCount = 1):
 
 export function snapshotOf(shards: readonly Shard[]): ClusterSnapshot {
   return {
+    setup: 'daemons',
     servers: new Map(),
     shards: new Map(shards.map((each) => [each.id, each])),
     queue: undefined,

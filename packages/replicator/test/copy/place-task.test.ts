@@ -15,6 +15,7 @@ const shard: Shard = {
   blobsMax: undefined,
 }
 const snapshot: ClusterSnapshot = {
+  setup: 'daemons',
   servers: new Map(nodes.map((node) => [node.id, node])),
   shards: new Map([['a', shard]]),
   queue: undefined,

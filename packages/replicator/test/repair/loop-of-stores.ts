@@ -15,6 +15,7 @@ export const quick = { lookEveryMs: 20, retryMsMin: 20, retryMsMax: 40 }
 export function snapshotOf(shards: Readonly<Record<string, readonly ServerNode[]>>): ClusterSnapshot {
   const nodes = Object.values(shards).flat()
   return {
+    setup: 'daemons',
     servers: new Map(nodes.map((node) => [node.id, node])),
     shards: new Map(
       Object.entries(shards).map(([id, own]) => [

@@ -1,5 +1,5 @@
 // Opens a core for a command that works on the stores directly, as a coordinator does.
-import { type Closer, type ClusterTree, isOneProcess, readCluster } from '@backpack/cluster-model'
+import { type Closer, type ClusterTree, readCluster } from '@backpack/cluster-model'
 import { ClusterError, messageOf, type Secret } from '@backpack/protocol'
 import { inspectWithOwnWorkers } from '@backpack/coordinator/internal'
 import {
@@ -31,7 +31,7 @@ export async function openCommandCore(
 ): Promise<Core> {
   const secret = await clusterSecretOf(args)
   const access = await redisAccessOf(args)
-  const isServer = usesServerQueue && isOneProcess(await readCluster(tree))
+  const isServer = usesServerQueue && (await readCluster(tree)).setup === 'server'
   const sink = isServer && secret !== undefined ? serverQueue(tree, secret) : undefined
   const options = resolveOptions({
     cluster: tree,

@@ -1,4 +1,4 @@
-import { type ClusterSnapshot, runsStores } from '@backpack/cluster-model'
+import type { ClusterSnapshot } from '@backpack/cluster-model'
 import { CliError } from '@backpack/command-line'
 
 /** The origins of the coordinators that have registered. */
@@ -13,8 +13,9 @@ export function requireCoordinators(snapshot: ClusterSnapshot, given: URL | unde
   const urls = given === undefined ? coordinatorUrls(snapshot) : [given.origin]
   if (urls.length > 0) return urls
   throw new CliError('No coordinator is registered.', {
-    advice: runsStores(snapshot)
-      ? 'Start the server: backpack start <directory>'
-      : 'Give one: --coordinator http://host:port',
+    advice:
+      snapshot.setup === 'daemons'
+        ? 'Give one: --coordinator http://host:port'
+        : 'Start the server: backpack start <directory>',
   })
 }

@@ -1,5 +1,5 @@
 // Gives an admin access to the queue of a cluster: on Redis directly, or in an embedded cluster through its coordinator.
-import { type ClusterWatch, isOneProcess, type ParkedTask, type QueueFigures } from '@backpack/cluster-model'
+import type { ClusterWatch, ParkedTask, QueueFigures } from '@backpack/cluster-model'
 import { CliError, type RedisAccessArguments } from '@backpack/command-line'
 import { messageOf } from '@backpack/protocol'
 import * as z from 'zod'
@@ -35,9 +35,10 @@ function coordinatorAccess(watch: ClusterWatch): QueueAccess {
   const url = daemons.find((daemon) => daemon.kind === 'coordinator' && daemon.url !== undefined)?.url
   if (url === undefined) {
     throw new CliError('The queue of this cluster is part of the server process, which is not running.', {
-      advice: isOneProcess(watch.snapshot)
-        ? 'Start it: backpack start <directory>'
-        : 'Start it: backpack start <directory>. A cluster on several machines has its queue on Redis: queue set',
+      advice:
+        watch.snapshot.setup === 'server'
+          ? 'Start it: backpack start <directory>'
+          : 'Start it: backpack start <directory>. A cluster on several machines has its queue on Redis: queue set',
     })
   }
   const base = url.replace(/\/$/, '')

@@ -6,7 +6,6 @@ import {
   type ClusterSnapshot,
   type ClusterTree,
   type ClusterWatch,
-  isOneProcess,
   openTree,
   readCheckpoint,
   readCluster,
@@ -131,7 +130,7 @@ export class Server {
     const { address } = this
     if (!('file' in address) || basename(address.file) !== dataFiles.model) return undefined
     const { snapshot } = await this.watch()
-    const isServer = isOneProcess(snapshot) && (snapshot.queue?.servers.length ?? 0) === 0
+    const isServer = snapshot.setup === 'server' && (snapshot.queue?.servers.length ?? 0) === 0
     const isRunning = snapshot.daemons.some(({ kind }) => kind === 'coordinator')
     return isServer && !isRunning ? dirname(address.file) : undefined
   }

@@ -3,7 +3,6 @@ import {
   type BackupRecord,
   changeBackupRecords,
   readCluster,
-  runsStores,
   withBackupRecord,
 } from '@backpack/cluster-model'
 import { existsSync } from 'node:fs'
@@ -47,7 +46,7 @@ async function changeRecords(
   if (!existsSync(path)) return
   await using tree = await openServerTree(path)
   // The backups of a removed machine would be reported as late for ever.
-  if (tree.machine !== undefined && !runsStores(await readCluster(tree))) return
+  if (tree.machine !== undefined && (await readCluster(tree)).setup === 'daemons') return
   await changeBackupRecords(tree, change)
 }
 

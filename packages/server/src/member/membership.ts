@@ -15,7 +15,6 @@ import {
   readCheckpoint,
   readCluster,
   readIfValid,
-  runsStores,
   saveCheckpoint,
   saveModel,
   treePaths,
@@ -158,7 +157,7 @@ export class Membership {
     await refuseOlderTree(tree, context, this.#checkpoint)
     const isRestored = !(await hasCheckpoint(tree, machine))
     const model = isRestored || this.#wasAway ? await readCluster(tree) : snapshot
-    if (!runsStores(model) || clusterIdOf(model) !== cluster)
+    if (model.setup === 'daemons' || clusterIdOf(model) !== cluster)
       throw new ClusterError('START_REFUSED', `The machine of ${directory} was removed from its cluster`)
     if (isRestored && record !== undefined) {
       for (const warning of await checkRestored(tree, model, context)) onNote?.(`Warning: ${warning}.`)

@@ -1,5 +1,5 @@
 // Warns of the buckets whose visitors can have any variant generated. Pure.
-import { anonymousAccessOf, type ClusterSnapshot, runsStores } from '@backpack/cluster-model'
+import { anonymousAccessOf, type ClusterSnapshot } from '@backpack/cluster-model'
 
 const namesMax = 10
 
@@ -9,7 +9,7 @@ export function allowListWarning(
   { option = '--images-config', servesOthers = false } = {},
 ): { readonly says: string; readonly remedy: string } | undefined {
   // Until a one-process server has a key, all its buckets are open, but only to its own machine, unless it `servesOthers`.
-  const isOpenPublic = servesOthers || snapshot.requiresKeys || !runsStores(snapshot)
+  const isOpenPublic = servesOthers || snapshot.requiresKeys || snapshot.setup === 'daemons'
   const names = [...snapshot.buckets.values()]
     .filter(
       (bucket) => (isOpenPublic && bucket.access === 'open') || anonymousAccessOf(bucket).objects.length > 0,

@@ -5,7 +5,6 @@ import type { PeriodicJob } from '@backpack/system'
 import {
   type BackupRecord,
   type ClusterTree,
-  runsStores,
   type MassDeletion,
   massDeletionCodec,
   type QueueFigures,
@@ -189,10 +188,11 @@ export class AlarmWatch {
     const { tree, watch, health, nodeStats, incompleteNodes, incompleteShards, limits } = this.#context
     const [epochs, repairs] = await Promise.all([incompleteNodes.records(), this.#repairs.read()])
     const parked = await this.#countParked(figures)
-    if (runsStores(watch.snapshot)) this.#backups = await readBackupRecords(tree).catch(() => this.#backups)
+    if (watch.snapshot.setup !== 'daemons')
+      this.#backups = await readBackupRecords(tree).catch(() => this.#backups)
     return {
       ...(await this.#members?.read()),
-      machine: tree.machine?.host ?? (runsStores(watch.snapshot) ? undefined : hostname()),
+      machine: tree.machine?.host ?? (watch.snapshot.setup === 'daemons' ? hostname() : undefined),
       failures: await this.#failures.read(),
       backups: this.#backups,
       events: await this.#context.events?.backlogs(),

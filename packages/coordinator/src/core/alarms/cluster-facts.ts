@@ -58,7 +58,10 @@ export interface ClusterFacts {
   /** Only a coordinator has them. */
   readonly failures?: FailureFacts | undefined
   readonly atMs: number
-  readonly model: Pick<ClusterSnapshot, 'servers' | 'dataDirectory' | 'shards' | 'daemons' | 'problems'> &
+  readonly model: Pick<
+    ClusterSnapshot,
+    'setup' | 'servers' | 'dataDirectory' | 'shards' | 'daemons' | 'problems'
+  > &
     Partial<Pick<ClusterSnapshot, 'buckets' | 'retention'>>
   readonly isTreeUnreachable: boolean
   /** Undefined if no server of the queue responds. */

@@ -7,9 +7,7 @@ import {
   nameOfTarget,
   type QueueFigures,
   type RepairState,
-  runsStores,
   type ServerNode,
-  setupOf,
   warnOfSharedHosts,
 } from '@backpack/cluster-model'
 import { describeVersion } from '../../package-version.js'
@@ -99,9 +97,10 @@ function showRepair(id: string, { phase, done, total, restMs }: RepairState): [s
 
 function alarmsOfSpool({ isSpoolFull = false, model, machine }: ClusterFacts): RaisedAlarm[] {
   if (!isSpoolFull) return []
-  const message = runsStores(model)
-    ? 'The disk of the data directory is full: large uploads fail, and so may changes of buckets and keys'
-    : "The disk of a coordinator's spool directory is full: large uploads fail"
+  const message =
+    model.setup === 'daemons'
+      ? "The disk of a coordinator's spool directory is full: large uploads fail"
+      : 'The disk of the data directory is full: large uploads fail, and so may changes of buckets and keys'
   return [raise('DISK_FULL', message, { machine })]
 }
 
@@ -187,7 +186,7 @@ const queueLagMsMax = 120_000
 /** What is wrong with the queue of missing copies. */
 function alarmsOfQueue(facts: ClusterFacts): RaisedAlarm[] {
   const { queue } = facts
-  if (setupOf(facts.model) === 'server' && (queue?.serversTaking ?? queue?.serversUp ?? 0) === 0)
+  if (facts.model.setup === 'server' && (queue?.serversTaking ?? queue?.serversUp ?? 0) === 0)
     return [raise('QUEUE_AWAY', 'The queue is unavailable: uploads need all nodes of a shard')]
   if (queue === undefined || queue.serversUp === 0)
     return [raise('QUEUE_AWAY', 'No queue server responds: uploads need all nodes of a shard')]
@@ -234,7 +233,7 @@ const kinds = ['store', 'replicator', 'coordinator'] as const
 function alarmsOfModel(facts: ClusterFacts): RaisedAlarm[] {
   const { isTreeUnreachable, model } = facts
   const unreachable =
-    setupOf(model) === 'server' ? 'The cluster configuration file cannot be read' : 'ZooKeeper is unreachable'
+    model.setup === 'server' ? 'The cluster configuration file cannot be read' : 'ZooKeeper is unreachable'
   return [
     ...(isTreeUnreachable ? [raise('ZOOKEEPER_AWAY', unreachable)] : []),
     ...model.problems.map((problem) => raise('MODEL_PROBLEM', problem)),

@@ -1,11 +1,5 @@
 // What is wrong with single nodes. Pure.
-import {
-  type EpochRecord,
-  runsStores,
-  nameOfStore,
-  type ServerNode,
-  unverifiedProblem,
-} from '@backpack/cluster-model'
+import { type EpochRecord, nameOfStore, type ServerNode, unverifiedProblem } from '@backpack/cluster-model'
 import { countOf, formatCount } from '@backpack/command-line'
 import type { NodeFigures } from '../nodes/measurements.js'
 import { type RaisedAlarm, raise } from './alarm.js'
@@ -32,7 +26,7 @@ export function alarmsOfNode(
   const { isUp, downSinceMs, figures } = facts.node(node.id)
   const name = nameOfStore(facts.model, 'Node', node.id)
   if (!isUp) {
-    const where = runsStores(facts.model) ? '' : ` (${node.url})`
+    const where = facts.model.setup === 'daemons' ? ` (${node.url})` : ''
     return [
       raise('NODE_DOWN', `${name}${where} is unreachable`, {
         ...about,
@@ -71,7 +65,7 @@ function alarmsOfFigures(
     const photos = countOf(damagedBlobs, 'damaged photo')
     alarms.push(raise('PHOTOS_DAMAGED', `${name} has ${photos}`, about))
   }
-  const isServer = runsStores(facts.model)
+  const isServer = facts.model.setup !== 'daemons'
   const hasRoomElsewhere = isServer && canUploadElsewhere(facts.model, about.shard)
   alarms.push(...alarmsOfDisk(about, figures, { name, isServer, hasRoomElsewhere }))
   if (Math.abs(clockAheadMs) > facts.clockDifferenceMsMax) {

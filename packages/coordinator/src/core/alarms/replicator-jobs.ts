@@ -1,5 +1,5 @@
 // The jobs of replicators that run as separate daemons. A replicator without a status port reports none.
-import { type ClusterSnapshot, runsStores } from '@backpack/cluster-model'
+import type { ClusterSnapshot } from '@backpack/cluster-model'
 import { jobStatusSchema } from '@backpack/system'
 import * as z from 'zod'
 import type { FailureFacts } from './cluster-facts.js'
@@ -11,7 +11,7 @@ export async function queryReplicatorJobs(
   snapshot: ClusterSnapshot,
   timeoutMs: number,
 ): Promise<FailureFacts['replicators']> {
-  if (runsStores(snapshot)) return []
+  if (snapshot.setup !== 'daemons') return []
   const replicators = snapshot.daemons.filter(({ kind, url }) => kind === 'replicator' && url !== undefined)
   const results = await Promise.allSettled(
     replicators.map(async ({ hostname, url }) => {

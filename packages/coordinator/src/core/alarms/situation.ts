@@ -1,6 +1,6 @@
 // What a remedy may depend on, and the commands that it advises, with the owner's paths filled in. Pure.
 import { resolve } from 'node:path'
-import { type ServerNode, type Setup, setupOf, type Shard } from '@backpack/cluster-model'
+import { programFor, type ServerNode, type Setup, type Shard } from '@backpack/cluster-model'
 import { shellWord } from '@backpack/command-line'
 import type { RaisedAlarm } from './alarm.js'
 import type { ClusterFacts } from './cluster-facts.js'
@@ -35,14 +35,10 @@ export function textOf(remedy: Remedy, situation: Situation): string {
   return typeof remedy === 'string' ? remedy : remedy(situation)
 }
 
-export function situationOf(
-  alarm: Partial<RaisedAlarm>,
-  facts: RemedyFacts,
-  setup: Setup = setupOf(facts.model),
-): Situation {
-  const { servers, shards, dataDirectory } = facts.model
+export function situationOf(alarm: Partial<RaisedAlarm>, facts: RemedyFacts): Situation {
+  const { setup, servers, shards, dataDirectory } = facts.model
   const node = servers.get(alarm.node ?? '')
-  const program = setup === 'daemons' ? 'backpack-cluster' : 'backpack'
+  const program = programFor(facts.model)
   // Any member may send the alert, so its text has neither the sender's data directory nor its backup target.
   const file =
     setup === 'server' && dataDirectory !== undefined ? ` --file ${shellWord(resolve(dataDirectory))}` : ''
@@ -81,8 +77,8 @@ function argumentsOfTarget(target: string): string {
 /** A situation of which only the setup is known. */
 export function generalSituation(setup: Setup): Situation {
   const facts: RemedyFacts = {
-    model: { servers: new Map(), shards: new Map(), daemons: [], problems: [] },
+    model: { setup, servers: new Map(), shards: new Map(), daemons: [], problems: [] },
     node: () => ({ isUp: true, downSinceMs: undefined, figures: undefined }),
   }
-  return situationOf({}, facts, setup)
+  return situationOf({}, facts)
 }

@@ -2,7 +2,7 @@
 // tree what it has sent, so that neither a restart nor the next sender repeats that. A coordinator that knows of no working
 // sender sends for itself, because a repeated alert is better than none. See docs/design/formats/alerts.md.
 import { hostname } from 'node:os'
-import { type HeldNode, isOneProcess, keepNode, treePaths, writeNode } from '@backpack/cluster-model'
+import { type HeldNode, keepNode, treePaths, writeNode } from '@backpack/cluster-model'
 import { retryAfterMsOf, WebhookError } from '@backpack/store-client'
 import { backoffMs, parseJson, type PeriodicJob, within } from '@backpack/system'
 import * as z from 'zod'
@@ -55,7 +55,7 @@ export class AlertSender {
     this.#target = target
     this.#ledger = new AlertLedger(limits.alertQuietMs)
     this.#ownLedger = new AlertLedger(limits.alertQuietMs)
-    if (isOneProcess(watch.snapshot)) this.#sendsFromMs = 0
+    if (watch.snapshot.setup === 'server') this.#sendsFromMs = 0
     else this.#election = keepNode(tree, treePaths.alertSender, Buffer.from(`${hostname()}:${process.pid}`))
     this.#stops = [
       alarms.onChanges(({ begun, ended }) => {

@@ -3,7 +3,6 @@
 import {
   type ClusterSnapshot,
   type ClusterWatch,
-  isOneProcess,
   ownMachineId,
   type ServerNode,
 } from '@backpack/cluster-model'
@@ -56,7 +55,7 @@ export class ClusterClock {
     const voters = votersOf(watch.snapshot)
     // The stores of one machine share its clock, so their agreement proves nothing.
     const isAlone =
-      isOneProcess(watch.snapshot) ||
+      watch.snapshot.setup === 'server' ||
       voters.flat().every(({ localDirectory }) => localDirectory !== undefined)
     if (isAlone && this.#steady.aheadMs !== 0) return false
     const originMs = systemOriginMs()

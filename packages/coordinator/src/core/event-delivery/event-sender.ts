@@ -1,12 +1,6 @@
 // Delivers queued events. Every coordinator that may lead runs one, and the leases of the queue divide the work among them. An event leaves
 // the queue only when its receiver has accepted it, or when its target was removed. See docs/design/formats/events.md.
-import {
-  type Claim,
-  type EventQueue,
-  isOneProcess,
-  type QueuedEvent,
-  treePaths,
-} from '@backpack/cluster-model'
+import { type Claim, type EventQueue, type QueuedEvent, treePaths } from '@backpack/cluster-model'
 import { ClusterError, messageOf } from '@backpack/protocol'
 import { retryAfterMsOf, WebhookConnections, WebhookError } from '@backpack/store-client'
 import { backoffMs, type PeriodicJob, within } from '@backpack/system'
@@ -85,7 +79,7 @@ export class EventSender {
     if (this.#settings.size > 0) return this.#start()
     if (this.#job !== undefined || watch.snapshot.retention?.eraseAfterMs === undefined) return
     // The queue may still have the events of a target that was removed. A Redis that never had events is left alone.
-    if (isOneProcess(watch.snapshot)) return this.#start()
+    if (watch.snapshot.setup === 'server') return this.#start()
     tree.get(treePaths.eventTargets).then(
       (node) => node && this.#start(),
       () => undefined,

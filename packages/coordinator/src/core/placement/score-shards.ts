@@ -63,7 +63,7 @@ export function isRated(score: ShardScore): score is RatedShard {
 
 /** Rates or excludes every shard of the model as the place of a new blob of `sizeBytes`. Pure. */
 export function scoreShards(
-  snapshot: Omit<ClusterSnapshot, 'buckets'>,
+  snapshot: Omit<ClusterSnapshot, 'buckets' | 'setup'>,
   measurements: Measurements,
   sizeBytes: number,
 ): ShardScore[] {
@@ -75,7 +75,7 @@ export function scoreShards(
 
 /** Undefined if every shard is excluded. Pure, except for `measurements.random`. */
 export function pickShard(
-  snapshot: Omit<ClusterSnapshot, 'buckets'>,
+  snapshot: Omit<ClusterSnapshot, 'buckets' | 'setup'>,
   measurements: Measurements,
   sizeBytes: number,
 ): Shard | undefined {

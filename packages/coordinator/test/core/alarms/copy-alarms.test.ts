@@ -15,6 +15,7 @@ function alarmsOf(stores: CopyEntries, changes: Parameters<typeof someFacts>[0] 
     ...(host === 'two' && { localDirectory: '/mnt/a' }),
   }))
   const model = {
+    setup: 'member' as const,
     servers: new Map(nodes.map((node) => [node.id, node])),
     shards: new Map([['1', shardOf('1', nodes)]]),
     daemons: [daemonOf('replicator')],

@@ -298,7 +298,7 @@ test('a one-process server gets its own remedies, except for a replica, and its 
   const servers = new Map(nodes.map((node) => [node.id, node]))
   const { alarms } = judgeCluster(
     someFacts({
-      model: { ...model, servers, shards: new Map([['1', shardOf('1', nodes)]]) },
+      model: { ...model, setup: 'server', servers, shards: new Map([['1', shardOf('1', nodes)]]) },
       nodes: { 1: { availableBytes: 0 }, 2: 'down', 3: 'down' },
       isTreeUnreachable: true,
       queue: undefined,
@@ -328,7 +328,7 @@ test.for([
     const servers = new Map(nodes.map((node) => [node.id, node]))
     const { alarms } = judgeCluster(
       someFacts({
-        model: { ...model, servers, shards: new Map([['1', shardOf('1', nodes)]]) },
+        model: { ...model, setup: 'server', servers, shards: new Map([['1', shardOf('1', nodes)]]) },
         nodes: { 1: 'down', 2: others[0] === 'down' ? 'down' : {} },
       }),
     )

@@ -27,6 +27,7 @@ test.each<[string, number, BackupRecord[], string]>([
   const model = {
     ...someFacts().model,
     dataDirectory: '/data',
+    setup: 'server' as const,
     servers: new Map(nodes.map((node) => [node.id, node])),
     shards: new Map([['1', shardOf('1', nodes)]]),
   }
@@ -54,6 +55,7 @@ test.each([false, true])(
     const model = {
       ...someFacts().model,
       dataDirectory: '/data',
+      setup: 'server' as const,
       servers,
       shards: new Map([['1', shardOf('1', nodes)]]),
     }

@@ -50,6 +50,7 @@ export function someFacts({ nodes = {}, ...changes }: Changes = {}): ClusterFact
   return {
     atMs,
     model: {
+      setup: 'daemons',
       servers: new Map(servers.map((server) => [server.id, server])),
       shards: new Map([
         ['1', shardOf('1', [one, two])],

@@ -1,4 +1,4 @@
-import type { ClusterSnapshot } from '@backpack/cluster-model'
+import type { ClusterSnapshot, Setup } from '@backpack/cluster-model'
 import { formatVersion, msOfVersion } from '@backpack/protocol'
 import { silentLog } from '@backpack/system'
 import { LocalCluster } from '@backpack/test-cluster/local-cluster'
@@ -13,9 +13,14 @@ const hourMs = 3_600_000
 const versionAt = (ms: number) => formatVersion((BigInt(ms) << 16n) | 0xffffn)
 
 /** One shard whose stores' clocks are this far ahead. Undefined: the store is unreachable. */
-function clockWith(aheadMs: readonly (number | undefined)[], server = {}, own: readonly object[] = []) {
-  const nodes = aheadMs.map((_, at) => ({ id: String(at), ...server, ...own[at] }))
+function clockWith(
+  aheadMs: readonly (number | undefined)[],
+  setup: Setup = 'daemons',
+  own: readonly object[] = [],
+) {
+  const nodes = aheadMs.map((_, at) => ({ id: String(at), ...own[at] }))
   const model = {
+    setup,
     servers: new Map(nodes.map((node) => [node.id, node])),
     shards: new Map([['1', { nodes }]]),
   }
@@ -72,7 +77,7 @@ test.each([
 )
 
 test('a jump ends the agreement until the stores confirm it, which those of a one-process server cannot', async () => {
-  const clocks = [clockWith([0]).clock, clockWith([0], { localDirectory: 'store-1' }).clock]
+  const clocks = [clockWith([0]).clock, clockWith([0], 'server', [{ localDirectory: 'store-1' }]).clock]
   for (const clock of clocks) expect(await clock.confirm()).toBe(true)
   advanceClock(hourMs)
   expect(clocks.map(({ agrees }) => agrees)).toEqual([false, false])
@@ -133,7 +138,7 @@ test('coordinators whose times differ do not keep raising each other', async () 
 test('a member has one vote, so its own disks do not confirm a wrong clock', async () => {
   const own = { localDirectory: '/mnt/a', machine: { id: 'one' } }
   const withOther = (aheadMs: number | undefined) =>
-    clockWith([0, 0, aheadMs], {}, [own, own, { machine: { id: 'two' } }]).clock
+    clockWith([0, 0, aheadMs], 'member', [own, own, { machine: { id: 'two' } }]).clock
   const [wrong, alone, right] = [withOther(-hourMs), withOther(undefined), withOther(0)]
   expect([await wrong.confirm(), await alone.confirm(), await right.confirm()]).toEqual([false, false, true])
   expect(Date.now() - wrong.nowMs()).toBeGreaterThan(hourMs - 1_000)

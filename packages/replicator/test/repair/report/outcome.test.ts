@@ -15,7 +15,7 @@ test.each([
   const damage = damagedAt2(1)
   const progress = new RepairProgress(['1', '2'], damage)
   const ended = {
-    model: { servers: new Map() },
+    model: { setup: 'daemons' as const, servers: new Map() },
     report,
     progress,
     damage,

@@ -5,7 +5,6 @@ import {
   isMachineRunning,
   nameOfStore,
   readCluster,
-  runsStores,
   type ServerNode,
   type Shard,
 } from '@backpack/cluster-model'
@@ -68,7 +67,7 @@ export async function diskContextOf(
   const watch = await server.watch()
   const { snapshot } = watch
   const directory = 'file' in address ? dirname(address.file) : '.'
-  if (!runsStores(snapshot) || existsSync(join(directory, dataFiles.migrated)))
+  if (snapshot.setup === 'daemons' || existsSync(join(directory, dataFiles.migrated)))
     throw new CliError(`${directory} is not the data directory of a server.`, {
       advice: 'A cluster manages its stores with `backpack-cluster server` and `backpack-cluster shard`.',
     })

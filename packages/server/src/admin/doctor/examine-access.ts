@@ -1,5 +1,5 @@
 // Finds what can be written to without a secret. Each finding is only a warning: on a private network it may be intended.
-import { type ClusterSnapshot, runsStores, type ShardAccess, programFor } from '@backpack/cluster-model'
+import { type ClusterSnapshot, type ShardAccess, programFor } from '@backpack/cluster-model'
 import type { Finding } from '@backpack/command-line'
 import { anySignal } from '@backpack/system'
 import { unsignedUsersOf } from '@backpack/coordinator/internal'
@@ -52,9 +52,9 @@ function judgeAccess(snapshot: ClusterSnapshot, areShardsServed: boolean): Findi
   if (open.length > 0) {
     warn(
       `Everybody who reaches the plain API or a gateway can write to shard ${open.join(', ')}, whatever the buckets allow`,
-      runsStores(snapshot)
-        ? `The first key closes all shard addresses: ${program} key create NAME --admin`
-        : `Give each shard an access list: ${importLists}`,
+      snapshot.setup === 'daemons'
+        ? `Give each shard an access list: ${importLists}`
+        : `The first key closes all shard addresses: ${program} key create NAME --admin`,
     )
   }
   for (const { id, access } of served)
@@ -69,7 +69,7 @@ function judgeAccess(snapshot: ClusterSnapshot, areShardsServed: boolean): Findi
       `Change the admin list: ${importLists}`,
     )
   const lists: ShardAccess[] = [...buckets.values(), ...shards.values()].map(({ access }) => access)
-  if (runsStores(snapshot) && [adminAccess, ...lists].every((access) => access === 'open'))
+  if (snapshot.setup !== 'daemons' && [adminAccess, ...lists].every((access) => access === 'open'))
     warn('Everybody can create buckets through S3', `Create an admin key: ${program} key create NAME --admin`)
   return findings.length > 0 ? findings : [{ check, state: 'ok', says: 'Every write needs a key' }]
 }

@@ -1,6 +1,6 @@
 // Finds out whether a replicator accepts requests for a shard.
 import { parseJson, pollUntil } from '@backpack/system'
-import { type ClusterTree, runsStores, readCluster, treePaths } from '@backpack/cluster-model'
+import { type ClusterTree, readCluster, treePaths } from '@backpack/cluster-model'
 import { CliError } from '@backpack/command-line'
 import * as z from 'zod'
 
@@ -39,15 +39,17 @@ export async function requireLeader(tree: ClusterTree, shardId: string, signal: 
     replicators = daemons.filter((name) => name.startsWith('replicator-')).length
     if (replicators > 0) return false
     throw new CliError('No replicator is running, so the nodes cannot be compared or repaired.', {
-      advice: runsStores(await readCluster(tree))
-        ? 'Start the server, which includes a replicator: backpack start <directory>'
-        : 'Start one: backpack-replicator <ZooKeeper servers> <root>',
+      advice:
+        (await readCluster(tree)).setup === 'daemons'
+          ? 'Start one: backpack-replicator <ZooKeeper servers> <root>'
+          : 'Start the server, which includes a replicator: backpack start <directory>',
     })
   }
   if (await pollUntil(isLed, { everyMs: pollMs, withinMs: leaderWaitMs, signal })) return
   throw new CliError(`No replicator repairs shard ${shardId}, although ${replicators} are running.`, {
-    advice: runsStores(await readCluster(tree))
-      ? 'Try again. If the error stays, see the log of `backpack start`.'
-      : 'Were they started with --repair-every never? At least one needs another value.',
+    advice:
+      (await readCluster(tree)).setup === 'daemons'
+        ? 'Were they started with --repair-every never? At least one needs another value.'
+        : 'Try again. If the error stays, see the log of `backpack start`.',
   })
 }

@@ -3,7 +3,6 @@ import {
   type MassDeletion,
   massDeletionCodec,
   processActor,
-  programFor,
   readIfValid,
   treePaths,
   withAudit,
@@ -30,7 +29,7 @@ const resultSchema = z.object({
 export async function runAlarmTest(given: unknown, signal: AbortSignal): Promise<void> {
   const { json, ...args } = parseArguments(testSchema, given)
   const snapshot = await readConfiguration(args)
-  const daemon = programFor(snapshot) === 'backpack' ? '`backpack start`' : '`backpack-coordinator`'
+  const daemon = snapshot.setup === 'daemons' ? '`backpack-coordinator`' : '`backpack start`'
   const urls = coordinatorUrls(snapshot)
   let problem = urls.length === 0 ? `${daemon} is not running` : `${daemon} has no URL for alerts`
   for (const url of urls) {

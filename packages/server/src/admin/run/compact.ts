@@ -1,5 +1,5 @@
 // Compacts the stores of a server or cluster, one after another, so that the other copies of a shard stay fast.
-import { type ClusterSnapshot, runsStores, nameOfStore } from '@backpack/cluster-model'
+import { type ClusterSnapshot, nameOfStore } from '@backpack/cluster-model'
 import {
   CliError,
   exitCodes,
@@ -70,7 +70,7 @@ async function compactStores(
   for (const { id, url, localDirectory: directory } of snapshot.servers.values()) {
     if (signal.aborted) break
     const name = nameOfStore(snapshot, 'Store', id)
-    if (!settings.json) printLine(showName(runsStores(snapshot) ? name : `${name} (${url})`))
+    if (!settings.json) printLine(showName(snapshot.setup === 'daemons' ? `${name} (${url})` : name))
     let report: CompactionReport | undefined
     const onReport = (latest: CompactionReport) => {
       report = latest

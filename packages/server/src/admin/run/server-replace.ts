@@ -2,7 +2,6 @@ import {
   type ClusterTree,
   type EditOptions,
   type EditReport,
-  runsStores,
   readCluster,
   replaceDisk,
   replaceServer,
@@ -115,7 +114,7 @@ async function replace(
   { id, url }: { readonly id: string; readonly url: string },
   options: EditOptions & { readonly signal: AbortSignal; readonly clusterSecret: Secret | undefined },
 ): Promise<EditReport> {
-  const { servers, shards } = await readCluster(tree)
+  const { setup, servers, shards } = await readCluster(tree)
   // Errors in the request itself are reported before any store is queried.
   const planned = await replaceServer(tree, { id, url }, { dryRun: true })
   const old = servers.get(id)
@@ -155,7 +154,7 @@ async function replace(
     done.push(`Follow them: backpack-cluster repair --shard ${shard.id} --watch`)
     if ((await readLeader(tree, shard.id)) === undefined)
       warnings.push(
-        `No replicator is running, so nothing is copied: ${runsStores({ servers }) ? 'run backpack start' : 'start one'}`,
+        `No replicator is running, so nothing is copied: ${setup === 'daemons' ? 'start one' : 'run backpack start'}`,
       )
   }
   const report = options.dryRun === true ? planned : await replaceServer(tree, { id, url }, options)

@@ -1,4 +1,4 @@
-import { addServer, runsStores, removeServer } from '@backpack/cluster-model'
+import { addServer, removeServer } from '@backpack/cluster-model'
 import { countOf, formatTable, parseArguments, printJson, printLine, showName } from '@backpack/command-line'
 import * as z from 'zod'
 import { clusterShape } from '../cluster-options.js'
@@ -28,7 +28,7 @@ const listSchema = z.object({ json: z.boolean(), ...clusterShape })
 
 export async function runServerList(given: unknown): Promise<number | void> {
   const { json, ...args } = parseArguments(listSchema, given)
-  const { servers, shards } = await readConfiguration(args)
+  const { setup, servers, shards } = await readConfiguration(args)
   const rows = [...servers.values()].map(({ id, host, port, url, localDirectory: directory }) => {
     const all = [...shards.values()]
     const shard = all.find(({ nodes }) => nodes.some((node) => node.id === id))
@@ -36,7 +36,7 @@ export async function runServerList(given: unknown): Promise<number | void> {
     return { id, host, port, url, directory, shard: shard?.id ?? null, ...(left && { leaving: left.id }) }
   })
   if (json) return printJson(rows)
-  const hasLocal = runsStores({ servers })
+  const hasLocal = setup !== 'daemons'
   const cells = rows.map(({ id, url, directory = '', shard, leaving }) => {
     const membership = shard ?? (leaving === undefined ? 'none' : `${leaving}, leaving`)
     return [id, url, membership, ...(hasLocal ? [showName(directory)] : [])]

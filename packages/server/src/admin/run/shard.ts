@@ -2,7 +2,6 @@ import {
   addShard,
   type ClusterTree,
   type EditOptions,
-  runsStores,
   readCluster,
   resizeShard,
   setMaxAge,
@@ -44,7 +43,7 @@ export function runShardAdd(given: unknown, signal: AbortSignal): Promise<number
     const address = clusterAddress(args)
     const before = await readCluster(tree)
     const report = await addShard(tree, request, options)
-    if (!('file' in address) || !runsStores(before)) return report
+    if (!('file' in address) || before.setup === 'daemons') return report
     const { warnOfShard } = await import('../disks/warn-of-shard.js')
     const warnings = await warnOfShard(before, request, { directory: dirname(address.file), signal })
     return { ...report, warnings: [...report.warnings, ...warnings] }

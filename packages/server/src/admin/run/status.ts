@@ -1,4 +1,3 @@
-import { runsStores } from '@backpack/cluster-model'
 import {
   exitCodes,
   parseArguments,
@@ -45,7 +44,7 @@ export async function runStatus(given: unknown, signal: AbortSignal): Promise<nu
     const show = async () => {
       const collected = await collectStatus(server, signal)
       const { snapshot } = watch
-      const directory = 'file' in address && runsStores(snapshot) ? dirname(address.file) : undefined
+      const directory = 'file' in address && snapshot.setup !== 'daemons' ? dirname(address.file) : undefined
       const forecast =
         directory === undefined ? undefined : await forecastFor(directory, collected.atMs, collected.shards)
       const status = { ...collected, forecast }

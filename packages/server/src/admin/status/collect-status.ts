@@ -2,7 +2,6 @@
 import {
   type BackupRecord,
   type DaemonEntry,
-  runsStores,
   type QueueFigures,
   readBackupRecords,
 } from '@backpack/cluster-model'
@@ -101,7 +100,8 @@ export async function collectStatus(server: Server, signal: AbortSignal): Promis
   )
   signal.throwIfAborted()
   const figures = 'error' in queue ? undefined : queue.figures
-  const backups = runsStores(snapshot) ? await readBackupRecords(tree).catch(() => undefined) : undefined
+  const backups =
+    snapshot.setup !== 'daemons' ? await readBackupRecords(tree).catch(() => undefined) : undefined
   const { judgeHere } = await import('./judge-here.js')
   const condition =
     reported ??

@@ -40,7 +40,7 @@ interface RenderOptions {
 
 export function renderStatus(
   status: ClusterStatus,
-  { verbose = false, owner, model = { servers: new Map() } }: RenderOptions = {},
+  { verbose = false, owner, model = { setup: 'daemons', servers: new Map() } }: RenderOptions = {},
 ): string[] {
   const isStopped = owner?.isRunning === false
   // The alarms of a stopped server would all have that one cause.

@@ -25,6 +25,7 @@ beforeEach(() => {
 
 function modelOf(...args: Parameters<typeof snapshotOf>): ClusterSnapshot {
   return {
+    setup: 'daemons',
     servers: new Map(),
     queue: undefined,
     daemons: [],

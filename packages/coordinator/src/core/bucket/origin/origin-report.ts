@@ -21,7 +21,7 @@ import { mayOmitObjects, unlistedCaveat } from '../objects/unlisted-objects.js'
 /** Fewer failures wait for the pass that verifies, which tries them again. */
 const failedShareMax = 0.05
 
-type Model = Pick<ClusterSnapshot, 'buckets' | 'servers'>
+type Model = Pick<ClusterSnapshot, 'buckets' | 'setup'>
 
 export interface OriginReport
   extends Omit<Tallies, 'causes'>,
