@@ -1,8 +1,9 @@
 // What the owner of one server can do when a disk has missed writes.
+import { addStores, FileTree } from '@backpack/cluster-model'
 import { runHosted } from '@backpack/test-cluster/command-host'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { untilSettled } from '@backpack/test-cluster/until-settled'
-import { cpSync, renameSync, rmSync } from 'node:fs'
+import { cpSync, mkdirSync, readFileSync, renameSync, rmSync, symlinkSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { Machine, serve, unmount } from '../backup/machine.js'
@@ -85,4 +86,32 @@ test('a takeover says since when writes may be missing', async () => {
   expect((await backpack('takeover', disks[1])).stdout).toMatch(
     new RegExp(`has missed writes ${cost.source}`),
   )
+})
+
+test('both commands that replace a failed disk refuse the same directories, and change nothing', async () => {
+  const { directory, disks, snapshot, run } = await withOutdatedDisk()
+  const path = join(directory, 'cluster.json')
+  const [nested, leftOver, link] = [join(disks[0], 'new'), temporaryDirectory(), `${disks[1]}-link`]
+  mkdirSync(nested)
+  symlinkSync(leftOver, link)
+  await using tree = await FileTree.open({ path })
+  await addStores(tree, [{ id: '3', place: leftOver, isLocal: true, storeUuid: undefined }])
+  unmount(disks[1])
+  const before = readFileSync(path, 'utf8')
+  const replaceServer = (id: string, place: string) =>
+    runHosted('backpack-cluster', ['server', 'replace', id, place, '--file', directory])
+  for (const [place, text] of [
+    [join(leftOver, 'missing'), /is not a directory/],
+    [snapshot, /is not empty|has a copy of the store/],
+    [nested, /is inside the disk/],
+    [leftOver, /was left over/],
+    [link, /is the same directory/],
+  ] as const) {
+    expect(await run('disk', 'replace', disks[1], place, '--force')).toMatchObject(saying(1, text))
+    expect(await replaceServer('2', place)).toMatchObject(saying(1, text))
+  }
+  expect(await replaceServer('1', disks[1])).toMatchObject(saying(1, /is in use/))
+  expect(await replaceServer('1', temporaryDirectory())).toMatchObject(saying(1, /other disks are missing/))
+  expect(readFileSync(path, 'utf8')).toBe(before)
+  expect(await replaceServer('2', disks[1])).toMatchObject({ code: 0 })
 })

@@ -1,13 +1,6 @@
 // `backpack disk replace` and `backpack disk remove`. A disk that still works leaves only when the other copies have all of its photos.
 // Neither command deletes a file.
-import {
-  readCluster,
-  replaceDisk,
-  replaceServer,
-  type ServerNode,
-  setLocalStores,
-  type Shard,
-} from '@backpack/cluster-model'
+import { readCluster, replaceDisk, replaceServer, setLocalStores, type Shard } from '@backpack/cluster-model'
 import { CliError, parseArguments, pathArgument, shellWord } from '@backpack/command-line'
 import { findWeakenings, layoutOf, type Place, withShard } from '@backpack/coordinator/internal'
 import { messageOf } from '@backpack/protocol'
@@ -29,6 +22,7 @@ import {
   refuseUnfinishedDrain,
   whenRunning,
 } from '../disks/disk-commands.js'
+import { planReplacement } from '../disks/plan-replacement.js'
 import { promoteCopies } from '../disks/promote-copies.js'
 import { describeLoss } from '../disks/what-only-disk-has.js'
 import { withServer } from '../with-server.js'
@@ -128,17 +122,7 @@ async function replaceFailed(
       advice:
         'Mount or start it, and wait for `backpack repair --watch`. If it is lost, repeat this with --force, and then restore what the backup has: backpack rewind BUCKET --to now --from-backup TARGET',
     })
-  // The new disk may be mounted where the old one was.
-  const without = {
-    ...snapshot,
-    servers: new Map([...snapshot.servers].filter(([id]) => id !== node.id)),
-    shards: new Map([...snapshot.shards, [shard.id, withoutNode(shard, node)]]),
-  }
-  const plan = await planPlaces(without, { places: [next], shard, replaced: place, force: true }, context)
-  if (plan.places.some(({ id }) => id !== undefined))
-    throw new CliError(`${next.place} was left over by an interrupted command.`, {
-      advice: `Remove it first: backpack disk remove ${shellWord(next.place)}`,
-    })
+  const plan = await planReplacement(snapshot, { id: node.id, next }, context)
   const before = layoutOf(snapshot, context.directory)
   acceptWeakenings(findWeakenings(before, shard.id, plan.after.get(shard.id) ?? []), args.force)
   if (!isLost) await checkRoom([{ ...next, shard }])
@@ -229,10 +213,6 @@ async function remove(context: DiskContext, old: OldDisk, args: DiskArguments): 
   )
   if (!args.dryRun) warnings.push(...(await retire(context, old, args)))
   printChange(change, { shard: shard?.id ?? null, done: [describeRemoved(old)], warnings }, args)
-}
-
-function withoutNode(shard: Shard, { id }: ServerNode): Shard {
-  return { ...shard, nodes: shard.nodes.filter((node) => node.id !== id) }
 }
 
 function describeRemoved({ node, place }: OldDisk): string {

@@ -9,10 +9,12 @@ import {
 import { CliError, parseArguments } from '@backpack/command-line'
 import { type Secret, detailOf, lineageTarget } from '@backpack/protocol'
 import { anySignal } from '@backpack/system'
-import { existsSync, readdirSync, realpathSync, statSync } from 'node:fs'
+import { existsSync, statSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
 import { type ClusterArguments, clusterAddress, clusterSecretOf } from '../cluster-options.js'
+import { entriesOf } from '../../directory/data-directory.js'
 import { whyAbsent } from '../../disks/local-stores.js'
+import { planReplacement } from '../disks/plan-replacement.js'
 import { findLoss } from '../disks/what-only-disk-has.js'
 import { readLeader } from '../repair/find-leader.js'
 import { editShape, runEdits } from '../run-edit.js'
@@ -61,22 +63,14 @@ async function replaceLocalDisk(
   options: EditOptions,
 ): Promise<EditReport> {
   await replaceDisk(tree, { id, directory }, { dryRun: true })
-  if (!existsSync(directory) || !statSync(directory).isDirectory())
-    throw new CliError(`${directory} is not a directory.`, {
-      advice: 'Mount the new disk, and create the directory.',
-    })
-  if (readdirSync(directory).some((name) => name !== 'lost+found' && name !== '.ballast'))
+  // Unlike `backpack disk replace`, this command refuses even a store without photos, which may be the old store and still in use.
+  if (existsSync(directory) && statSync(directory).isDirectory() && entriesOf(directory).length > 0)
     throw new CliError(`${directory} is not empty.`, { advice: 'Give an empty directory on the new disk.' })
   const address = clusterAddress(args)
   const base = 'file' in address ? dirname(address.file) : '.'
-  // The mount point of another store is empty while its disk is not mounted.
-  for (const { id: other, localDirectory } of (await readCluster(tree)).servers.values()) {
-    const path = localDirectory === undefined || other === id ? undefined : resolve(base, localDirectory)
-    if (path !== undefined && existsSync(path) && realpathSync(path) === realpathSync(directory))
-      throw new CliError(`${directory} is the directory of server ${other}.`, {
-        advice: 'Each copy needs a directory of its own.',
-      })
-  }
+  // Only the checks of a replica need the secret and the version.
+  const context = { directory: base, clusterSecret: undefined, version: undefined }
+  await planReplacement(await readCluster(tree), { id, next: { place: directory, isLocal: true } }, context)
   await refuseLastCurrentCopy(tree, id, base)
   const report = await replaceDisk(tree, { id, directory }, options)
   return {
