@@ -148,9 +148,6 @@ importers:
       '@backpack/test-cluster':
         specifier: workspace:*
         version: link:../../test-cluster
-      '@types/bytes':
-        specifier: ^3.1.5
-        version: 3.1.6
       '@types/cli-progress':
         specifier: ^3.11.6
         version: 3.11.6
@@ -160,9 +157,6 @@ importers:
       '@types/yargs':
         specifier: ^17.0.0
         version: 17.0.35
-      bytes:
-        specifier: ^3.1.2
-        version: 3.1.2
       cli-progress:
         specifier: ^3.12.0
         version: 3.12.0
@@ -727,9 +721,15 @@ importers:
       '@backpack/test-cluster':
         specifier: workspace:*
         version: link:../../test-cluster
+      '@types/bytes':
+        specifier: ^3.1.5
+        version: 3.1.6
       '@types/node':
         specifier: ^20.19.0
         version: 20.19.43
+      bytes:
+        specifier: ^3.1.2
+        version: 3.1.2
       fast-check:
         specifier: ^4.10.0
         version: 4.10.2

@@ -1,6 +1,5 @@
 // Results go to standard output. Everything else goes to standard error.
 import { escapeControls } from '@backpack/system'
-import bytes from 'bytes'
 import { once } from 'node:events'
 
 const batchCharactersMax = 64 * 1024
@@ -40,26 +39,6 @@ export async function printLines(
   process.stdout.write(batch)
 }
 
-/** A human-readable size: `1.5 GB`, where 1 GB is 2^30 bytes, as everywhere in Backpack. */
-export function formatBytes(sizeBytes: number): string {
-  return bytes.format(sizeBytes, { unitSeparator: ' ', decimalPlaces: 1 }) ?? `${sizeBytes} B`
-}
-
-/** A human-readable integer: `1,234,567`. Intl is not used, because loading it takes longer than many commands run. */
-export function formatCount(count: number): string {
-  return String(count).replace(/\B(?=(\d{3}){1,7}$)/g, ',')
-}
-
-/** A human-readable time, to the second: `2026-01-02T03:04:05Z`. */
-export function formatTime(ms: number): string {
-  return `${new Date(ms).toISOString().slice(0, 19)}Z`
-}
-
-/** `1 blob`, `2 blobs`. */
-export function countOf(count: number, noun: string): string {
-  return `${formatCount(count)} ${noun}${count === 1 ? '' : 's'}`
-}
-
 /** Makes a name or path safe for a terminal: escapes the characters that could control it. */
 export function showName(name: string): string {
   return escapeControls(name)
@@ -82,7 +61,4 @@ export function formatTable(headings: readonly string[], rows: readonly (readonl
   )
 }
 
-/** For commands that are printed to be pasted. */
-export function shellWord(text: string): string {
-  return /^[\w./:@%+,=-]+$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`
-}
+export { countOf, formatBytes, formatCount, formatTime, shellWord } from '@backpack/system'

@@ -1,9 +1,8 @@
 // Past times as people type them: ISO 8601, a local date and time, or a duration such as `2h`.
-import { parseDuration } from '@backpack/system'
+import { formatLocalTime, localOffset, parseDuration, type ZoneOffset } from '@backpack/system'
 import * as z from 'zod'
 
-/** How many minutes a time zone is ahead of UTC at a time. */
-export type ZoneOffset = (timeMs: number) => number
+export { formatLocalTime, type ZoneOffset } from '@backpack/system'
 
 /** `problem` continues a sentence that begins with the name of the option. */
 export type ParsedTime = { readonly timeMs: number } | { readonly problem: string }
@@ -13,8 +12,6 @@ const dayMs = 86_400_000
 const timePattern =
   /^(\d{4})-?(\d\d)-?(\d\d)(?:[T ](\d\d):?(\d\d)(?::?(\d\d)(?:[.,](\d{1,9}))?)?(?: ?(Z|UTC|[+-]\d\d(?::?\d\d)?))?)?$/i
 const forms = 'must be a time such as 2026-01-31T14:30:00Z, a local time such as "2026-01-31 14:30", or 2h'
-
-const localOffset: ZoneOffset = (timeMs) => -new Date(timeMs).getTimezoneOffset()
 
 /** In ms since 1970. */
 export const pastTimeArgument = argumentBy((text) => parsePastTime(text, Date.now()))
@@ -54,14 +51,6 @@ function parseTime(text: string, nowMs: number, offsetAt: ZoneOffset): ParsedTim
   const agoMs = text.trim() === 'now' ? 0 : parseDuration(text.trim().replace(/^-| ago$/, ''))
   const parsed = agoMs === undefined ? parseDateTime(text.trim(), offsetAt) : { timeMs: nowMs - agoMs }
   return 'timeMs' in parsed && parsed.timeMs < 0 ? { problem: 'is before 1970' } : parsed
-}
-
-/** ISO 8601 with the local offset, which parsePastTime() reads back exactly: `2026-01-31T14:30:00.250+01:00`. */
-export function formatLocalTime(timeMs: number, offsetAt = localOffset): string {
-  const offset = Math.round(offsetAt(timeMs))
-  const clock = new Date(timeMs + offset * minuteMs).toISOString().replace(/(?:\.000)?Z$/, '')
-  if (offset === 0) return `${clock}Z`
-  return `${clock}${offset < 0 ? '-' : '+'}${new Date(Math.abs(offset) * minuteMs).toISOString().slice(11, 16)}`
 }
 
 function parseDateTime(text: string, offsetAt: ZoneOffset): ParsedTime {

@@ -60,8 +60,8 @@ test.each(commands)('%s --version loads nothing but the launcher', async (comman
   ])
 })
 
-test.each(commands)('%s without arguments loads no heavy library', async (command) => {
-  expect((await loadedBy(command)).libraries).toEqual(['bytes'])
+test.each(commands)('%s without arguments loads no library', async (command) => {
+  expect((await loadedBy(command)).libraries).toEqual([])
 })
 
 test.each([

@@ -15,6 +15,16 @@ export {
 } from './disk-identity.js'
 export { isDiskFull, spaceOf, SpaceGuard } from './disk-space.js'
 export { restoreFastStrings } from './fast-strings.js'
+export {
+  countOf,
+  formatBytes,
+  formatCount,
+  formatLocalTime,
+  formatTime,
+  localOffset,
+  shellWord,
+  type ZoneOffset,
+} from './format.js'
 export { followDisk, type IdentifiedDisk, identifyDisk } from './identify-disk.js'
 export { lazily } from './lazily.js'
 export { type DaemonLog, isExpected, logFailure, silentLog } from './log.js'

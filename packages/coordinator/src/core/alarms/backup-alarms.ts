@@ -1,6 +1,6 @@
 // The failures and the damage that the runs of a backup have recorded. Pure.
 import { type BackupRecord, nameOfTarget } from '@backpack/cluster-model'
-import { countOf, formatTime } from '@backpack/command-line'
+import { countOf, formatTime } from '@backpack/system'
 import { raise, type RaisedAlarm } from './alarm.js'
 
 export function alarmsOfTarget(record: BackupRecord): RaisedAlarm[] {

@@ -1,5 +1,5 @@
 // What is wrong with buckets. There is one alarm of each kind, however many buckets it concerns. Pure.
-import { countOf, formatCount } from '@backpack/command-line'
+import { countOf, formatCount } from '@backpack/system'
 import { type RaisedAlarm, raise } from './alarm.js'
 import type { BucketFacts, ClusterFacts } from './cluster-facts.js'
 

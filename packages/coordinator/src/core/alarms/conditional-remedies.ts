@@ -7,7 +7,7 @@ import {
   shardCopiesOf,
   shortfallOf,
 } from '@backpack/cluster-model'
-import { formatBytes, formatLocalTime, shellWord } from '@backpack/command-line'
+import { formatBytes, formatLocalTime, shellWord } from '@backpack/system'
 import type { NodeFigures } from '../nodes/measurements.js'
 import { hasGarbage, hasTrash } from './disk-alarms.js'
 import { type Remedy, type Situation, textOf } from './situation.js'

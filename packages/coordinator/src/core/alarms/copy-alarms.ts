@@ -9,7 +9,7 @@ import {
   type Shard,
   shardCopiesOf,
 } from '@backpack/cluster-model'
-import { formatTime } from '@backpack/command-line'
+import { formatTime } from '@backpack/system'
 import { type RaisedAlarm, type AlarmCode, raise } from './alarm.js'
 import type { ClusterFacts } from './cluster-facts.js'
 

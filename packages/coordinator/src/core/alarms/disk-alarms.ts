@@ -1,6 +1,6 @@
 // Whether the disk of a node is full, and what holds the space of its deleted photos. Pure.
 import type { Shard } from '@backpack/cluster-model'
-import { formatBytes, formatTime } from '@backpack/command-line'
+import { formatBytes, formatTime } from '@backpack/system'
 import type { NodeFigures } from '../nodes/measurements.js'
 import { type RaisedAlarm, raise } from './alarm.js'
 import type { ClusterFacts } from './cluster-facts.js'

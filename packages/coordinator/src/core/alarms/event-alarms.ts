@@ -1,5 +1,5 @@
 // What is wrong with the delivery of events. Pure.
-import { countOf, formatCount } from '@backpack/command-line'
+import { countOf, formatCount } from '@backpack/system'
 import type { EventBacklog } from '../events/event-link.js'
 import { type RaisedAlarm, raise } from './alarm.js'
 

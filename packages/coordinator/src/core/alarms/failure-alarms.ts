@@ -1,8 +1,7 @@
 // Raises an alarm for any job and any kind of request that keeps failing, unless a specific alarm explains the failure. A failure that
 // the table below does not know is never explained, so a new job needs no entry. Pure.
 import { nameOfStore } from '@backpack/cluster-model'
-import { formatCount } from '@backpack/command-line'
-import type { ReportedJob } from '@backpack/system'
+import { formatCount, type ReportedJob } from '@backpack/system'
 import { skewedCode } from '../request-outcomes.js'
 import { type AlarmCode, raise, type RaisedAlarm } from './alarm.js'
 import type { ClusterFacts, FailureFacts } from './cluster-facts.js'

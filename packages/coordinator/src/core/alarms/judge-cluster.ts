@@ -10,6 +10,7 @@ import {
   type ServerNode,
   warnOfSharedHosts,
 } from '@backpack/cluster-model'
+import { countOf, formatBytes, formatCount, formatTime } from '@backpack/system'
 import { describeVersion } from '../../package-version.js'
 import { type Alarm, raise, type RaisedAlarm, sortAlarms } from './alarm.js'
 import { alarmsOfTarget } from './backup-alarms.js'
@@ -19,7 +20,6 @@ import { alarmsOfCopies } from './copy-alarms.js'
 import { isFull } from './disk-alarms.js'
 import { copiesOf, type ShardCopies, sumOfMissing } from './missing-copies.js'
 import { alarmsOfNode } from './node-alarms.js'
-import { countOf, formatCount, formatBytes, formatTime } from '@backpack/command-line'
 import { withRemedy } from './remedies.js'
 import { alarmsOfMassDeletions } from './mass-deletion-alarms.js'
 import { alarmsOfMembers } from './member-alarms.js'

@@ -1,5 +1,5 @@
 // The alarms for the mass deletions that the leading coordinator has recorded. Pure.
-import { formatCount, formatLocalTime } from '@backpack/command-line'
+import { formatCount, formatLocalTime } from '@backpack/system'
 import { type RaisedAlarm, raise } from './alarm.js'
 import type { ClusterFacts } from './cluster-facts.js'
 

@@ -1,6 +1,6 @@
 // What is wrong with single nodes. Pure.
 import { type EpochRecord, nameOfStore, type ServerNode, unverifiedProblem } from '@backpack/cluster-model'
-import { countOf, formatCount } from '@backpack/command-line'
+import { countOf, formatCount } from '@backpack/system'
 import type { NodeFigures } from '../nodes/measurements.js'
 import { type RaisedAlarm, raise } from './alarm.js'
 import type { ClusterFacts } from './cluster-facts.js'

@@ -1,7 +1,7 @@
 // What a remedy may depend on, and the commands that it advises, with the owner's paths filled in. Pure.
 import { resolve } from 'node:path'
 import { programFor, type ServerNode, type Setup, type Shard } from '@backpack/cluster-model'
-import { shellWord } from '@backpack/command-line'
+import { shellWord } from '@backpack/system'
 import type { RaisedAlarm } from './alarm.js'
 import type { ClusterFacts } from './cluster-facts.js'
 

@@ -1,5 +1,5 @@
 // The JSON of an alert. docs/server/alerts.md describes it. Pure.
-import { countOf, showName } from '@backpack/command-line'
+import { countOf, escapeControls } from '@backpack/system'
 import { type Alarm, sortAlarms } from '../alarms/alarm.js'
 import type { AlarmNews } from '../alarms/alarm-changes.js'
 
@@ -75,6 +75,6 @@ export function stopAlertBodyOf(reason: string, host: string): AlertBody {
 }
 
 function shorten(text: string): string {
-  const line = showName(text)
+  const line = escapeControls(text)
   return line.length <= partLengthMax ? line : `${line.slice(0, partLengthMax).toWellFormed()}…`
 }

@@ -1,9 +1,8 @@
 // Decides whether the bucket has an entry of its origin. The background copy and the commands share it. The rules are in
 // docs/design/formats/origin.md#comparing-an-entry.
 import { type BucketOrigin, originSetAtMs } from '@backpack/cluster-model'
-import { formatBytes, formatTime } from '@backpack/command-line'
 import { ClusterError, checksumOfBytes, codeOf, messageOf, msOfVersion } from '@backpack/protocol'
-import { anySignal, type Throttle, within } from '@backpack/system'
+import { anySignal, formatBytes, formatTime, type Throttle, within } from '@backpack/system'
 import type { Origin, SourceEntry, SourceItem, SourceRejection } from '@backpack/transfer'
 import { findName, liveIn } from '../../consistency/find-name.js'
 import { fetchedVersionOf } from '../../origin-reader.js'

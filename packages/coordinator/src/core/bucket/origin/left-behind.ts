@@ -1,6 +1,6 @@
 // What can become of an entry of an origin, and what the owner can do about one that is left behind. Pure.
 import { type BucketOrigin, defaultOriginBytesPerSecond } from '@backpack/cluster-model'
-import { formatCount, shellWord } from '@backpack/command-line'
+import { formatCount, shellWord } from '@backpack/system'
 
 export const leftBehindCauses = [
   'not-copied',

@@ -1,6 +1,6 @@
 // What status, doctor, the console and the alarms say about a move.
 import { type ClusterSnapshot, type ClusterTree, programFor } from '@backpack/cluster-model'
-import { countOf, formatBytes, formatCount, formatTime } from '@backpack/command-line'
+import { countOf, formatBytes, formatCount, formatTime } from '@backpack/system'
 import {
   describeLeftBehind,
   type LeftBehind,
