@@ -37,20 +37,7 @@ export {
 } from './daemon-arguments.js'
 export { confirm } from './confirm.js'
 export { exitCodeOf, type Finding, hasFailed, printFindings } from './findings.js'
-export {
-  countOf,
-  formatBytes,
-  formatCount,
-  formatTable,
-  formatTime,
-  printJson,
-  printLine,
-  printLines,
-  printNote,
-  showName,
-  toJson,
-  shellWord,
-} from './output.js'
+export { formatTable, printJson, printLine, printLines, printNote, showName, toJson } from './output.js'
 export { Progress } from './progress.js'
 export {
   readClusterSecret,
@@ -92,13 +79,7 @@ export {
   connectionsOption,
   workersOption,
 } from './shared-options.js'
-export {
-  formatLocalTime,
-  describeFuture,
-  pastTimeArgument,
-  timeArgument,
-  untilTimeArgument,
-} from './time-argument.js'
+export { describeFuture, pastTimeArgument, timeArgument, untilTimeArgument } from './time-argument.js'
 export { workerCountOf, workersArgument } from './workers-argument.js'
 export {
   alertArguments,

@@ -60,5 +60,3 @@ export function formatTable(headings: readonly string[], rows: readonly (readonl
       .trimEnd(),
   )
 }
-
-export { countOf, formatBytes, formatCount, formatTime, shellWord } from '@backpack/system'

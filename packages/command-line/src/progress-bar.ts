@@ -1,6 +1,6 @@
 // The progress bar itself, drawn by cli-progress. It is loaded only for long-running work.
+import { formatBytes, formatCount } from '@backpack/system'
 import cliProgress from 'cli-progress'
-import { formatBytes, formatCount } from './output.js'
 
 const lineEveryMs = 5_000
 /** The estimate of the time left uses this many redraws. */

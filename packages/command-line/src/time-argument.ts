@@ -2,8 +2,6 @@
 import { formatLocalTime, localOffset, parseDuration, type ZoneOffset } from '@backpack/system'
 import * as z from 'zod'
 
-export { formatLocalTime, type ZoneOffset } from '@backpack/system'
-
 /** `problem` continues a sentence that begins with the name of the option. */
 export type ParsedTime = { readonly timeMs: number } | { readonly problem: string }
 

@@ -1,6 +1,7 @@
+import { formatLocalTime, type ZoneOffset } from '@backpack/system'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { formatLocalTime, parsePastTime, type ZoneOffset, untilTimeArgument } from '../src/time-argument.js'
+import { parsePastTime, untilTimeArgument } from '../src/time-argument.js'
 
 const nowMs = Date.parse('2026-12-01T12:00:00Z')
 const [summerMs, winterMs] = [Date.parse('2026-03-29T01:00:00Z'), Date.parse('2026-10-25T01:00:00Z')]

@@ -1,6 +1,6 @@
 // Where a server keeps the copies of each shard, and which failures that survives. Pure.
 import type { ClusterSnapshot, ServerNode } from '@backpack/cluster-model'
-import { countOf } from '@backpack/command-line'
+import { countOf } from '@backpack/system'
 import { resolve } from 'node:path'
 
 export interface Place {

@@ -1,6 +1,7 @@
 // The table of lifecycle rules in `backpack-cluster bucket show`. Pure.
 import { formatSize, type LifecycleRule, type NamedBucket } from '@backpack/cluster-model'
-import { countOf, formatTable, showName } from '@backpack/command-line'
+import { formatTable, showName } from '@backpack/command-line'
+import { countOf } from '@backpack/system'
 
 export function renderLifecycle(buckets: readonly Pick<NamedBucket, 'name' | 'lifecycle'>[]): string[] {
   const rows = buckets.flatMap(({ name, lifecycle = [] }) =>

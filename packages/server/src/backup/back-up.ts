@@ -1,16 +1,9 @@
 // One run of a backup: copy → index → keep the previous state as a generation → replace the manifest → remove what has expired →
 // verify a share.
-import {
-  actAsOwnerOfBackup,
-  countOf,
-  formatBytes,
-  formatCount,
-  formatLocalTime,
-  type Progress,
-} from '@backpack/command-line'
+import { actAsOwnerOfBackup, type Progress } from '@backpack/command-line'
 import { type BackupRecord, isInFuture } from '@backpack/cluster-model'
 import { messageOf } from '@backpack/protocol'
-import { isDiskFull } from '@backpack/system'
+import { countOf, formatBytes, formatCount, formatLocalTime, isDiskFull } from '@backpack/system'
 import { readDeadline } from '@backpack/store/internal'
 import { isDeepStrictEqual } from 'node:util'
 import { listFiles, refuse, refuseMissing } from './problems.js'

@@ -1,6 +1,6 @@
 // `backpack backup --forget`. It changes only the server's records, so it needs neither the target nor its key.
 import { type BackupRecord, changeBackupRecords } from '@backpack/cluster-model'
-import { countOf } from '@backpack/command-line'
+import { countOf } from '@backpack/system'
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { dataFiles } from '../directory/data-directory.js'

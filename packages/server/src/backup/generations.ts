@@ -1,5 +1,5 @@
 // The states of a backup: backup.json is the latest, and each earlier one has a manifest in `generations`.
-import { formatLocalTime } from '@backpack/command-line'
+import { formatLocalTime } from '@backpack/system'
 import { dataFiles } from '../directory/data-directory.js'
 import { refuse } from './problems.js'
 import { type BackupContents, readManifest, readManifestFile } from './manifest.js'

@@ -1,15 +1,6 @@
 // `backpack restore --list`.
-import {
-  countOf,
-  exitCodes,
-  formatBytes,
-  formatCount,
-  formatLocalTime,
-  formatTable,
-  printJson,
-  printLine,
-  printNote,
-} from '@backpack/command-line'
+import { exitCodes, formatTable, printJson, printLine, printNote } from '@backpack/command-line'
+import { countOf, formatBytes, formatCount, formatLocalTime } from '@backpack/system'
 import { exitCodeOfProblems } from './problems.js'
 import { readGenerations } from './generations.js'
 import { isProtected, keepsHistory, periodMsOf } from './keep-policy.js'

@@ -1,5 +1,6 @@
 // How a backup or a restore reports what went wrong.
-import { CliError, formatCount } from '@backpack/command-line'
+import { CliError } from '@backpack/command-line'
+import { formatCount } from '@backpack/system'
 
 /** The command has done its work, but found damage or missing data. restic uses the same code. */
 export const exitCodeOfProblems = 3

@@ -1,6 +1,6 @@
 // Decides over the earlier generations during a run, and removes them. A manifest always goes before its segments, so a kill never
 // leaves a listed generation without its data.
-import { formatLocalTime } from '@backpack/command-line'
+import { formatLocalTime } from '@backpack/system'
 import type { Generation } from './generations.js'
 import { chooseKept, chooseYoung, isProtected, type Keep, keepsHistory, periodMsOf } from './keep-policy.js'
 import type { BackupContents } from './manifest.js'

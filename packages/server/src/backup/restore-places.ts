@@ -1,7 +1,6 @@
 // The directories that a restore writes to, and what an interrupted restore has left in them.
-import { formatBytes } from '@backpack/command-line'
 import { volumesDirectory } from '@backpack/store/internal'
-import { identifyDisk, spaceOf } from '@backpack/system'
+import { formatBytes, identifyDisk, spaceOf } from '@backpack/system'
 import { rm } from 'node:fs/promises'
 import { join, resolve } from 'node:path'
 import { dataFiles, entriesOf } from '../directory/data-directory.js'

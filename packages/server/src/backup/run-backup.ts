@@ -1,10 +1,8 @@
 // `backpack backup`: its arguments, what it prints, and the record that it leaves in the server's configuration.
 import type { BackupRecord } from '@backpack/cluster-model'
 import {
-  countOf,
   durationArgument,
   exitCodes,
-  formatBytes,
   parseArguments,
   pathArgument,
   printJson,
@@ -12,12 +10,11 @@ import {
   printNote,
   Progress,
   rateArgument,
-  shellWord,
   showName,
-  formatLocalTime,
   usageError,
 } from '@backpack/command-line'
 import { messageOf } from '@backpack/protocol'
+import { countOf, formatBytes, formatLocalTime, shellWord } from '@backpack/system'
 import * as z from 'zod'
 import { backUp, type BackupResult } from './back-up.js'
 import { exitCodeOfProblems, TargetInUse, withAdvice } from './problems.js'

@@ -1,20 +1,16 @@
 // `backpack restore`. Until it has finished, the new directory has a `backup.json`, which makes `backpack start` refuse it.
-import { anySignal, syncDirectory } from '@backpack/system'
+import { anySignal, countOf, formatBytes, formatLocalTime, shellWord, syncDirectory } from '@backpack/system'
 import { isInFuture, type ShardStore, writeModelForStores } from '@backpack/cluster-model'
 import {
   actAsOwner,
-  countOf,
   describeFuture,
   exitCodes,
-  formatBytes,
-  formatLocalTime,
   parseArguments,
   pathArgument,
   printJson,
   printLine,
   printNote,
   Progress,
-  shellWord,
   untilTimeArgument,
   usageError,
 } from '@backpack/command-line'

@@ -1,7 +1,7 @@
 // The smallest copy of a shard determines its capacity, so a new copy that fills up would stop the uploads of all others.
 import type { Shard } from '@backpack/cluster-model'
-import { formatBytes } from '@backpack/command-line'
 import type { Place } from '@backpack/coordinator/internal'
+import { formatBytes } from '@backpack/system'
 import { existsSync, statSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { refuseStart } from '../directory/data-directory.js'

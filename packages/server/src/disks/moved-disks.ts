@@ -7,8 +7,8 @@ import {
   moveLocalStores,
   readCluster,
 } from '@backpack/cluster-model'
-import { shellWord } from '@backpack/command-line'
 import { compareVersions, type ModelVersion, readModelCopy } from '@backpack/store-client'
+import { shellWord } from '@backpack/system'
 import { realpath } from 'node:fs/promises'
 import { isAbsolute, join, resolve, sep } from 'node:path'
 import {

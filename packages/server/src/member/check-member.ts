@@ -15,10 +15,9 @@ import {
   type ServerNode,
   treePaths,
 } from '@backpack/cluster-model'
-import { shellWord } from '@backpack/command-line'
 import { codeOf, isReachable, type Secret, showAddress } from '@backpack/protocol'
 import { fingerprintsOf } from '@backpack/store-client'
-import { pollUntil } from '@backpack/system'
+import { pollUntil, shellWord } from '@backpack/system'
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { isStoreRunning } from '../backup/store-facts.js'

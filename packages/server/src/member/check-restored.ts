@@ -12,8 +12,8 @@ import {
   readRemovedBuckets,
   treePaths,
 } from '@backpack/cluster-model'
-import { shellWord } from '@backpack/command-line'
 import { ClusterError, codeOf } from '@backpack/protocol'
+import { shellWord } from '@backpack/system'
 import { existsSync } from 'node:fs'
 import { copyFile } from 'node:fs/promises'
 import { join } from 'node:path'

@@ -1,7 +1,7 @@
 // What a machine says after it was removed from its cluster. If that was forced, its disks may have the only copy of some photos.
 import { FileTree, readCluster } from '@backpack/cluster-model'
-import { shellWord } from '@backpack/command-line'
 import { codeOf } from '@backpack/protocol'
+import { shellWord } from '@backpack/system'
 import { existsSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { dataFiles, readMember } from '../directory/data-directory.js'

@@ -1,6 +1,6 @@
 // Backups, alerts and the heartbeat are options of a single machine, so they can end when it is removed.
 import { type ClusterTree, type Machine, readBackupRecords } from '@backpack/cluster-model'
-import { countOf } from '@backpack/command-line'
+import { countOf } from '@backpack/system'
 import { featuresOf } from '../options/record-options.js'
 import { parseStartOptions, readStartOptions } from '../options/start-options.js'
 

@@ -1,9 +1,9 @@
 // `backpack migrate` without --advertise: hands a server over to separate daemons, and prints the commands that start them.
 import { type ClusterTree, readCluster, readCopyRecord, shardCopiesOf } from '@backpack/cluster-model'
-import { countOf, printJson, printLine, printNote } from '@backpack/command-line'
+import { printJson, printLine, printNote } from '@backpack/command-line'
 import { describeLag } from '@backpack/coordinator/core'
 import { showAddress } from '@backpack/protocol'
-import { parseJson, replacePrivateFile } from '@backpack/system'
+import { countOf, parseJson, replacePrivateFile } from '@backpack/system'
 import { existsSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import { join, resolve } from 'node:path'

@@ -13,7 +13,8 @@ import {
   writeMemberFile,
   writeNode,
 } from '@backpack/cluster-model'
-import { countOf, printJson, printLine, printNote, readRedisAccess } from '@backpack/command-line'
+import { printJson, printLine, printNote, readRedisAccess } from '@backpack/command-line'
+import { countOf } from '@backpack/system'
 import { randomUUID } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'

@@ -7,8 +7,9 @@ import {
   type ServerNode,
   treePaths,
 } from '@backpack/cluster-model'
-import { shellWord, usageError } from '@backpack/command-line'
+import { usageError } from '@backpack/command-line'
 import { type HostAndPort, isReachable, showAddress, urlOf } from '@backpack/protocol'
+import { shellWord } from '@backpack/system'
 import { resolve } from 'node:path'
 import { defaultFirstPort } from '../member/member-options.js'
 

@@ -1,9 +1,10 @@
 // Records the options of a start, and says what the previous start did that this one does not.
 import { resolve } from 'node:path'
 import { type ClusterTree, readOwnBackupRecords, writeNode } from '@backpack/cluster-model'
-import { type AlertUrls, alertVariables, redisAccessOptions, shellWord } from '@backpack/command-line'
+import { type AlertUrls, alertVariables, redisAccessOptions } from '@backpack/command-line'
 import { readImageSettings } from '@backpack/coordinator/internal'
 import { messageOf } from '@backpack/protocol'
+import { shellWord } from '@backpack/system'
 import { startOptionTable } from './option-table.js'
 import {
   optionIn,

@@ -1,8 +1,8 @@
 // The record of the options of `backpack start`, from which another machine can start the same server. It has no secrets. See
 // docs/design/formats/start-options.md.
 import { type ClusterTree, treePaths } from '@backpack/cluster-model'
-import { shellWord, showName } from '@backpack/command-line'
-import { parseJson } from '@backpack/system'
+import { showName } from '@backpack/command-line'
+import { parseJson, shellWord } from '@backpack/system'
 import * as z from 'zod'
 
 export interface StartOptions {

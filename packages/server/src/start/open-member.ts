@@ -23,9 +23,8 @@ import {
   treePaths,
   writeMemberFile,
 } from '@backpack/cluster-model'
-import { shellWord } from '@backpack/command-line'
 import { ClusterError, type Secret } from '@backpack/protocol'
-import { type Ballast, ProcessLock } from '@backpack/system'
+import { type Ballast, ProcessLock, shellWord } from '@backpack/system'
 import { randomUUID } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'

@@ -13,7 +13,7 @@ import {
   setStoreUuid,
 } from '@backpack/cluster-model'
 import { type Place, placeOf } from '@backpack/coordinator/internal'
-import { shellWord } from '@backpack/command-line'
+import { shellWord } from '@backpack/system'
 import { existsSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { dataFiles, readStoreIdentity, refuseForeignCopy, refuseStart } from '../directory/data-directory.js'

@@ -10,7 +10,6 @@ import {
 } from '@backpack/cluster-model'
 import {
   actAsOwner,
-  formatTime,
   parseArguments,
   pathArgument,
   printJson,
@@ -27,6 +26,7 @@ import {
   writeModelCopy,
 } from '@backpack/store-client'
 import { Store } from '@backpack/store/internal'
+import { formatTime } from '@backpack/system'
 import { randomBytes, randomUUID } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { join, resolve } from 'node:path'

@@ -1,10 +1,8 @@
 // Runs `backpack serve`, from opening the store to responding to the last request.
 import {
   actAsOwner,
-  countOf,
   type DaemonLifecycle,
   exitCodes,
-  formatBytes,
   listenError,
   printNote,
   runDaemon,
@@ -18,6 +16,7 @@ import type { StoreOptions } from '../engine/options.js'
 import { Store } from '../store.js'
 import { refuseDirectoryOf2013 } from './open-store.js'
 import { isRetiredSecret, readModelCopy } from '@backpack/store-client'
+import { countOf, formatBytes } from '@backpack/system'
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 

@@ -1,9 +1,6 @@
 // Runs a copy for a user. It shows progress, failures and a summary, and can write a report with a line for each file.
 import {
-  countOf,
   exitCodes,
-  formatBytes,
-  formatCount,
   printJson,
   printLine,
   printNote,
@@ -11,7 +8,7 @@ import {
   showName,
   toJson,
 } from '@backpack/command-line'
-import { anySignal } from '@backpack/system'
+import { anySignal, countOf, formatBytes, formatCount } from '@backpack/system'
 import { once } from 'node:events'
 import { createWriteStream, type WriteStream } from 'node:fs'
 import { formatChecksum } from '@backpack/protocol'

@@ -1,5 +1,6 @@
 // Refuses what cannot be imported, with the command that does what was probably meant.
-import { CliError, printNote, shellWord } from '@backpack/command-line'
+import { CliError, printNote } from '@backpack/command-line'
+import { shellWord } from '@backpack/system'
 import { basename, join, resolve, dirname, isAbsolute, relative, sep } from 'node:path'
 import fs from 'node:fs/promises'
 

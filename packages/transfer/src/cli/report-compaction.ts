@@ -1,14 +1,7 @@
 // Runs the compaction of one store for a command, and shows its progress and its result.
-import {
-  countOf,
-  formatBytes,
-  printLine,
-  printNote,
-  Progress,
-  rateArgument,
-  wholeNumberArgument,
-} from '@backpack/command-line'
+import { printLine, printNote, Progress, rateArgument, wholeNumberArgument } from '@backpack/command-line'
 import type { ReportedCompaction, ReportedVolume } from '@backpack/store-client'
+import { countOf, formatBytes } from '@backpack/system'
 import * as z from 'zod'
 import type { CompactionOptions } from '../client/request-compaction.js'
 

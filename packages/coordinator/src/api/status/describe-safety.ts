@@ -1,8 +1,8 @@
 // Answers the questions at the top of the console's health page: copies, backups, how far back a rewind reaches, and space.
 import { isBackupLate, nameOfTarget, programFor, readBackupRecords } from '@backpack/cluster-model'
-import { shellWord } from '@backpack/command-line'
 import type { Advice, DiskView, MoveView, Safety } from '@backpack/console'
 import { describeRetention, effectiveRetention, mayBeEmptiedAtMs } from '@backpack/protocol'
+import { shellWord } from '@backpack/system'
 import { type Core, readOriginReports } from '../../core/index.js'
 import { forecastFor } from '../../disks/growth.js'
 import { describeCopies, findWeaknesses, layoutOf, placeOf } from '../../disks/layout.js'

@@ -8,16 +8,7 @@ import {
   type ServerNode,
   type Shard,
 } from '@backpack/cluster-model'
-import {
-  actAsOwner,
-  CliError,
-  formatBytes,
-  printJson,
-  printLine,
-  printNote,
-  shellWord,
-  showName,
-} from '@backpack/command-line'
+import { actAsOwner, CliError, printJson, printLine, printNote, showName } from '@backpack/command-line'
 import {
   copiesIn,
   describeCopies,
@@ -26,7 +17,7 @@ import {
   placeOf,
   takeoverHostsIn,
 } from '@backpack/coordinator/internal'
-import { pollUntil } from '@backpack/system'
+import { formatBytes, pollUntil, shellWord } from '@backpack/system'
 import { realpathSync, existsSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import * as z from 'zod'

@@ -1,7 +1,8 @@
 // Checks the place that takes over the id of a store, for `backpack disk replace` and `backpack-cluster server replace`.
 import type { ClusterSnapshot, ServerNode } from '@backpack/cluster-model'
-import { CliError, shellWord } from '@backpack/command-line'
+import { CliError } from '@backpack/command-line'
 import { type Place, placeOf } from '@backpack/coordinator/internal'
+import { shellWord } from '@backpack/system'
 import { type PlacePlan, planPlaces } from '../../disks/add-places.js'
 import { checkDisks, type PlaceContext } from '../../disks/check-places.js'
 

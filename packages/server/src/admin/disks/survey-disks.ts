@@ -10,10 +10,10 @@ import {
   type Shard,
   shardCopiesOf,
 } from '@backpack/cluster-model'
-import { formatBytes, formatLocalTime, formatTable } from '@backpack/command-line'
+import { formatTable } from '@backpack/command-line'
 import { shareRoom } from '@backpack/coordinator/core'
 import { hostOf, type Layout, type Place, placeOf } from '@backpack/coordinator/internal'
-import { identifyDisk, locateDisks } from '@backpack/system'
+import { formatBytes, formatLocalTime, identifyDisk, locateDisks } from '@backpack/system'
 import { roomOf } from '../../disks/add-places.js'
 import { whyAbsent } from '../../disks/local-stores.js'
 import { queryStats } from '../../disks/query-stats.js'

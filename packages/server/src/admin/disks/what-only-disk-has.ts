@@ -7,10 +7,10 @@ import {
   type Shard,
   shardCopiesOf,
 } from '@backpack/cluster-model'
-import { countOf, formatLocalTime } from '@backpack/command-line'
 import { effectiveRetention } from '@backpack/protocol'
 import { describeLag } from '@backpack/coordinator/core'
 import { placeOf } from '@backpack/coordinator/internal'
+import { countOf, formatLocalTime } from '@backpack/system'
 import { readBacklog } from '../../backup/read-backlog.js'
 import { readStoreIdentity } from '../../directory/data-directory.js'
 import { costOfMissedWrites } from '../../takeover/operator-messages.js'

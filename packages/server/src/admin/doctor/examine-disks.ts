@@ -1,8 +1,9 @@
 // Checks the disks of a server, for `backpack doctor`.
 import type { ClusterSnapshot } from '@backpack/cluster-model'
-import { type Finding, shellWord } from '@backpack/command-line'
+import type { Finding } from '@backpack/command-line'
 import { canUploadElsewhere } from '@backpack/coordinator/core'
 import { examineStore } from '@backpack/store/internal'
+import { shellWord } from '@backpack/system'
 import { resolve } from 'node:path'
 import { localStoresIn, volumeBytesFor, whyAbsent } from '../../disks/local-stores.js'
 import { queryStats } from '../../disks/query-stats.js'

@@ -1,5 +1,6 @@
-import { type Finding, shellWord, showName } from '@backpack/command-line'
+import { type Finding, showName } from '@backpack/command-line'
 import { describeOrigin } from '@backpack/coordinator/core'
+import { shellWord } from '@backpack/system'
 import type { ClusterStatus } from '../status/collect-status.js'
 
 export function examineOrigins({ origins = [] }: ClusterStatus): Finding[] {

@@ -7,9 +7,9 @@ import {
   type RedisInspection,
   type ZooKeeperState,
 } from '@backpack/cluster-model'
-import { countOf, type Finding } from '@backpack/command-line'
+import type { Finding } from '@backpack/command-line'
 import { type HostAndPort, messageOf, showAddress } from '@backpack/protocol'
-import type { RedisAccess } from '@backpack/system'
+import { countOf, type RedisAccess } from '@backpack/system'
 
 const check = 'zookeeper'
 /** A daemon's session expires after a few seconds without contact. */

@@ -1,6 +1,7 @@
 // The current problems of a cluster, as findings of `doctor`. `status` reports the same. Pure.
-import { type Finding, shellWord } from '@backpack/command-line'
+import type { Finding } from '@backpack/command-line'
 import type { AlarmCode } from '@backpack/coordinator/core'
+import { shellWord } from '@backpack/system'
 import type { ClusterStatus } from '../status/collect-status.js'
 
 /** The subject of each check, and its message if there is no such alarm. */

@@ -1,6 +1,7 @@
 // The commands that `rewind` and `trash list` suggest, ready to be pasted.
 import type { RemovedBucket } from '@backpack/cluster-model'
-import { formatLocalTime, shellWord, showName } from '@backpack/command-line'
+import { showName } from '@backpack/command-line'
+import { formatLocalTime, shellWord } from '@backpack/system'
 import type { CoreArguments } from '../cluster-options.js'
 
 const namesakesMax = 5

@@ -1,8 +1,9 @@
 // Brings a removed bucket back, as the first step of its rewind.
 import { confirmEdits, processActor, recoverBucket, type RemovedBucket } from '@backpack/cluster-model'
-import { CliError, formatLocalTime, printNote } from '@backpack/command-line'
+import { CliError, printNote } from '@backpack/command-line'
 import { isNamespaceFor } from '@backpack/protocol'
 import type { Core } from '@backpack/coordinator/core'
+import { formatLocalTime } from '@backpack/system'
 import { commandText } from './command-text.js'
 import type { CoreArguments } from '../cluster-options.js'
 

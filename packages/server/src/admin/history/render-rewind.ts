@@ -1,6 +1,7 @@
 // The plan and the result of a rewind, as text. Pure, except for the time zone.
-import { countOf, formatBytes, formatCount, formatLocalTime, showName } from '@backpack/command-line'
+import { showName } from '@backpack/command-line'
 import type { RewindReport } from '@backpack/coordinator/core'
+import { countOf, formatBytes, formatCount, formatLocalTime } from '@backpack/system'
 
 const namesMax = 3
 

@@ -1,7 +1,8 @@
 // Verifies that the parts of all listed multipart objects exist, for `check` and `repair`.
-import { countOf, formatCount, showName } from '@backpack/command-line'
+import { showName } from '@backpack/command-line'
 import { codeOf, detailOf, messageOf } from '@backpack/protocol'
 import type { Core } from '@backpack/coordinator/core'
+import { countOf, formatCount } from '@backpack/system'
 
 /** A store builds its name index at the first listing. Each try waits a few seconds for it. */
 const triesMax = 120

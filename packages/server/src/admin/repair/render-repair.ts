@@ -6,7 +6,8 @@ import {
   type RepairResult,
   type RepairState,
 } from '@backpack/cluster-model'
-import { countOf, formatCount, showName } from '@backpack/command-line'
+import { showName } from '@backpack/command-line'
+import { countOf, formatCount } from '@backpack/system'
 import { describeAge } from '../status/describe-figures.js'
 import type { ShardRepairView } from './follow-repairs.js'
 

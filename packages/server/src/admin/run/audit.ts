@@ -1,7 +1,5 @@
 import { type Actor, type AuditRecord, readAuditLog } from '@backpack/cluster-model'
 import {
-  countOf,
-  formatLocalTime,
   formatTable,
   parseArguments,
   pastTimeArgument,
@@ -10,6 +8,7 @@ import {
   showName,
 } from '@backpack/command-line'
 import { describeRetention, type RetentionPeriods } from '@backpack/protocol'
+import { countOf, formatLocalTime } from '@backpack/system'
 import * as z from 'zod'
 import { clusterShape } from '../cluster-options.js'
 import { withServer } from '../with-server.js'

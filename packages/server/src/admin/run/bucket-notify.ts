@@ -9,7 +9,6 @@ import {
 } from '@backpack/cluster-model'
 import {
   CliError,
-  countOf,
   parseArguments,
   pathArgument,
   printJson,
@@ -21,7 +20,7 @@ import {
 import { type EventTarget, readEventTarget, sendEvent, testMessageOf } from '@backpack/coordinator/core'
 import { eventKinds, generateWebhookSecret } from '@backpack/protocol'
 import { HttpNodeClient, queryStoreFeatures, WebhookError } from '@backpack/store-client'
-import { isWebhookUrl, webhookUrlRule } from '@backpack/system'
+import { countOf, isWebhookUrl, webhookUrlRule } from '@backpack/system'
 import { randomBytes } from 'node:crypto'
 import * as z from 'zod'
 import { clusterSecretOf } from '../cluster-options.js'

@@ -13,7 +13,6 @@ import {
 } from '@backpack/cluster-model'
 import {
   CliError,
-  countOf,
   exitCodes,
   parseArguments,
   pathArgument,
@@ -26,6 +25,7 @@ import {
 } from '@backpack/command-line'
 import { describeOrigin, readOriginReports } from '@backpack/coordinator/core'
 import { HttpNodeClient, queryStoreFeatures } from '@backpack/store-client'
+import { countOf } from '@backpack/system'
 import * as z from 'zod'
 import { clusterSecretOf, coreShape } from '../cluster-options.js'
 import { editShape, printReport, withConfirmation } from '../run-edit.js'

@@ -1,11 +1,7 @@
 // Lists or deletes the orphaned multipart uploads of a bucket. The command is a coordinator of its own while it runs.
 import {
   CliError,
-  countOf,
-  formatBytes,
-  formatCount,
   formatTable,
-  formatTime,
   parseArguments,
   printJson,
   printLine,
@@ -13,6 +9,7 @@ import {
   showName,
 } from '@backpack/command-line'
 import type { OrphanedUpload } from '@backpack/coordinator/core'
+import { countOf, formatBytes, formatCount, formatTime } from '@backpack/system'
 import * as z from 'zod'
 import { type Server, withServer } from '../with-server.js'
 import { coreShape } from '../cluster-options.js'

@@ -1,5 +1,5 @@
 // The commands that show buckets, and the one that imports Backrunner's bucket file.
-import { parseJson } from '@backpack/system'
+import { countOf, formatBytes, formatCount, formatTime, parseJson } from '@backpack/system'
 import {
   type ClusterSnapshot,
   describePublicAccess,
@@ -14,10 +14,7 @@ import {
 import {
   capacityArgument,
   CliError,
-  countOf,
   exitCodes,
-  formatBytes,
-  formatCount,
   formatTable,
   parseArguments,
   pathArgument,
@@ -25,7 +22,6 @@ import {
   printLine,
   printNote,
   showName,
-  formatTime,
 } from '@backpack/command-line'
 import { requestCounts, usageOf } from '@backpack/coordinator/core'
 import {

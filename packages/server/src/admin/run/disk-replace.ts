@@ -1,11 +1,12 @@
 // `backpack disk replace` and `backpack disk remove`. A disk that still works leaves only when the other copies have all of its photos.
 // Neither command deletes a file.
 import { readCluster, replaceDisk, replaceServer, setLocalStores, type Shard } from '@backpack/cluster-model'
-import { CliError, parseArguments, pathArgument, shellWord } from '@backpack/command-line'
+import { CliError, parseArguments, pathArgument } from '@backpack/command-line'
 import { findWeakenings, layoutOf, type Place, withShard } from '@backpack/coordinator/internal'
 import { messageOf } from '@backpack/protocol'
 import { HttpNodeClient, sendHistoryGap } from '@backpack/store-client'
 import { Store } from '@backpack/store/internal'
+import { shellWord } from '@backpack/system'
 import * as z from 'zod'
 import { acceptWeakenings, applyPlaces, planPlaces, withMachinesLock } from '../../disks/add-places.js'
 import { parsePlace } from '../../disks/check-places.js'

@@ -1,6 +1,7 @@
 // `backpack disk set-url`. The replica keeps its id and its record of comparisons, so the store at the new address must be the same one.
 import { addServer } from '@backpack/cluster-model'
-import { CliError, parseArguments, pathArgument, shellWord } from '@backpack/command-line'
+import { CliError, parseArguments, pathArgument } from '@backpack/command-line'
+import { shellWord } from '@backpack/system'
 import * as z from 'zod'
 import { checkReplicas, replicaUrlOf } from '../../disks/check-places.js'
 import { diskContextOf, findDisk } from '../disks/disk-commands.js'

@@ -1,6 +1,5 @@
 import { createKey, generateToken, processActor, revokeKey } from '@backpack/cluster-model'
 import {
-  countOf,
   formatTable,
   parseArguments,
   printJson,
@@ -10,6 +9,7 @@ import {
   usageError,
 } from '@backpack/command-line'
 import { describeKeys, type Grant } from '@backpack/coordinator/internal'
+import { countOf } from '@backpack/system'
 import * as z from 'zod'
 import { clusterShape } from '../cluster-options.js'
 import { editShape, printReport, runEdits, withConfirmation } from '../run-edit.js'

@@ -1,5 +1,5 @@
 // The commands for the model as a whole, and for the place of the queue in it.
-import { parseJson } from '@backpack/system'
+import { countOf, parseJson } from '@backpack/system'
 import {
   restoreModel,
   saveModel,
@@ -8,7 +8,7 @@ import {
   readCluster,
   setQueue,
 } from '@backpack/cluster-model'
-import { countOf, parseArguments, pathArgument, printJson, printLine } from '@backpack/command-line'
+import { parseArguments, pathArgument, printJson, printLine } from '@backpack/command-line'
 import { clusterSecretOf, clusterShape } from '../cluster-options.js'
 import { placeOfFault, repeatedKeys } from '../json-problems.js'
 import { editShape, runEdits } from '../run-edit.js'

@@ -1,7 +1,6 @@
 import type { ParkedTask } from '@backpack/cluster-model'
 import {
   CliError,
-  countOf,
   parseArguments,
   printJson,
   printLine,
@@ -9,6 +8,7 @@ import {
   showName,
   wholeNumberArgument,
 } from '@backpack/command-line'
+import { countOf } from '@backpack/system'
 import * as z from 'zod'
 import { clusterShape } from '../cluster-options.js'
 import { describeFigures } from '../status/describe-figures.js'

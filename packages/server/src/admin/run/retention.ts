@@ -12,8 +12,6 @@ import {
 import {
   CliError,
   confirm,
-  countOf,
-  formatBytes,
   keepingArgument,
   durationArgument,
   parseArguments,
@@ -22,7 +20,7 @@ import {
   showName,
 } from '@backpack/command-line'
 import { defaultRetention, effectiveRetention, messageOf, type Retention } from '@backpack/protocol'
-import { pollUntil } from '@backpack/system'
+import { countOf, formatBytes, pollUntil } from '@backpack/system'
 import * as z from 'zod'
 import { type ClusterArguments } from '../cluster-options.js'
 import { editShape, printReport } from '../run-edit.js'

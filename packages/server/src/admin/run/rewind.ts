@@ -2,8 +2,6 @@ import { processActor } from '@backpack/cluster-model'
 import {
   CliError,
   exitCodes,
-  formatBytes,
-  formatLocalTime,
   parseArguments,
   describeFuture,
   timeArgument,
@@ -16,6 +14,7 @@ import {
 } from '@backpack/command-line'
 import { codeOf, detailOf } from '@backpack/protocol'
 import { auditedRewind, type Core, type RewindOptions, type RewindReport } from '@backpack/coordinator/core'
+import { formatBytes, formatLocalTime } from '@backpack/system'
 import * as z from 'zod'
 import { type OpenSavedBucket, withSavedBucket } from '../../backup/names/saved-bucket.js'
 import { targetShape, targetWords, withTarget } from '../../backup/open-target.js'

@@ -1,5 +1,6 @@
 import { addServer, removeServer } from '@backpack/cluster-model'
-import { countOf, formatTable, parseArguments, printJson, printLine, showName } from '@backpack/command-line'
+import { formatTable, parseArguments, printJson, printLine, showName } from '@backpack/command-line'
+import { countOf } from '@backpack/system'
 import * as z from 'zod'
 import { clusterShape } from '../cluster-options.js'
 import { editShape, runEdits } from '../run-edit.js'

@@ -10,15 +10,14 @@ import {
 } from '@backpack/cluster-model'
 import {
   capacityArgument,
-  countOf,
   durationArgument,
-  formatBytes,
   formatTable,
   parseArguments,
   printJson,
   printLine,
 } from '@backpack/command-line'
 import { accessWord } from '@backpack/coordinator/internal'
+import { countOf, formatBytes } from '@backpack/system'
 import { dirname } from 'node:path'
 import * as z from 'zod'
 import { clusterAddress, clusterShape } from '../cluster-options.js'

@@ -1,5 +1,6 @@
 import { type ClusterSnapshot } from '@backpack/cluster-model'
-import { countOf, formatBytes, parseArguments, printJson, printLine } from '@backpack/command-line'
+import { parseArguments, printJson, printLine } from '@backpack/command-line'
+import { countOf, formatBytes } from '@backpack/system'
 import * as z from 'zod'
 import { clusterShape } from '../cluster-options.js'
 import { readConfiguration } from '../with-server.js'

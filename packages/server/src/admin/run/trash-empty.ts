@@ -2,8 +2,6 @@
 import { type NamedStores, nameOfStore, processActor } from '@backpack/cluster-model'
 import {
   CliError,
-  countOf,
-  formatBytes,
   formatTable,
   parseArguments,
   printJson,
@@ -11,6 +9,7 @@ import {
   printNote,
 } from '@backpack/command-line'
 import type { NodeTrash } from '@backpack/coordinator/core'
+import { countOf, formatBytes } from '@backpack/system'
 import * as z from 'zod'
 import { findBucket, folderArgument } from '../history/find-bucket.js'
 import { type Server, withServer } from '../with-server.js'

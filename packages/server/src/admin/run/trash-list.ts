@@ -1,7 +1,4 @@
 import {
-  countOf,
-  formatBytes,
-  formatLocalTime,
   parseArguments,
   pastTimeArgument,
   printLine,
@@ -11,6 +8,7 @@ import {
   toJson,
 } from '@backpack/command-line'
 import type { TrashEntry } from '@backpack/coordinator/core'
+import { countOf, formatBytes, formatLocalTime } from '@backpack/system'
 import * as z from 'zod'
 import { commandText, describeNamesakes, folderText } from '../history/command-text.js'
 import { findBucket, folderArgument } from '../history/find-bucket.js'

@@ -1,9 +1,7 @@
 import { readCluster } from '@backpack/cluster-model'
 import {
   CliError,
-  formatBytes,
   formatTable,
-  formatTime,
   parseArguments,
   printJson,
   printLine,
@@ -15,6 +13,7 @@ import {
 import { detailOf, messageOf, pathOfName, versionPattern } from '@backpack/protocol'
 import { type Core, parseBucketAddress } from '@backpack/coordinator/core'
 import { listOf, photoAt, undelete } from '@backpack/coordinator/internal'
+import { formatBytes, formatTime } from '@backpack/system'
 import * as z from 'zod'
 import {
   type ListedPhoto,

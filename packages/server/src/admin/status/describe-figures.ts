@@ -7,7 +7,7 @@ import {
   nameOfTarget,
   type QueueFigures,
 } from '@backpack/cluster-model'
-import { countOf, formatBytes, formatCount, formatTime } from '@backpack/command-line'
+import { countOf, formatBytes, formatCount, formatTime } from '@backpack/system'
 
 const secondMs = 1_000
 const minuteMs = 60 * secondMs

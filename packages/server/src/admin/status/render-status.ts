@@ -1,16 +1,9 @@
 // Turns the collected status into the lines of `status`. Pure functions.
 import { type DaemonEntry, type NamedStores } from '@backpack/cluster-model'
-import {
-  countOf,
-  formatBytes,
-  formatCount,
-  formatLocalTime,
-  formatTable,
-  formatTime,
-  showName,
-} from '@backpack/command-line'
+import { formatTable, showName } from '@backpack/command-line'
 import { describeVersion } from '@backpack/coordinator/internal'
 import { describeOrigin } from '@backpack/coordinator/core'
+import { countOf, formatBytes, formatCount, formatLocalTime, formatTime } from '@backpack/system'
 import type { ShownBacklog } from './query-condition.js'
 import { describeStopped, renderVerdict, section, type SeenDisk } from './render-verdict.js'
 import { renderRetention } from './collect-retention.js'

@@ -1,7 +1,8 @@
 // The beginning of `status`: the verdict, the problems with their remedies, and what could not be checked. Pure.
 import { type NamedStores, nameOfStore, nameOfTarget } from '@backpack/cluster-model'
-import { countOf, shellWord, showName } from '@backpack/command-line'
+import { showName } from '@backpack/command-line'
 import { verdictOf } from '@backpack/coordinator/internal'
+import { countOf, shellWord } from '@backpack/system'
 import type { ClusterStatus } from './collect-status.js'
 import { describeAge } from './describe-figures.js'
 import type { ShownAlarm } from './query-condition.js'

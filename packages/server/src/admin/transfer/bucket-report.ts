@@ -1,6 +1,6 @@
 // What an import into a bucket and an export from it report: the lines of --map, and one checksum for all photos.
-import { countOf, formatBytes, formatCount } from '@backpack/command-line'
 import { formatChecksum } from '@backpack/protocol'
+import { countOf, formatBytes, formatCount } from '@backpack/system'
 import type { CopyResult, CopySummary, ReportStyle } from '@backpack/transfer'
 import { hash } from 'node:crypto'
 

@@ -1,15 +1,6 @@
 // The forms of `bucket origin` that read the whole origin, and what they print.
 import { type BucketOrigin, type ClusterSnapshot, programFor } from '@backpack/cluster-model'
-import {
-  CliError,
-  countOf,
-  formatBytes,
-  formatCount,
-  Progress,
-  printLines,
-  showName,
-  toJson,
-} from '@backpack/command-line'
+import { CliError, Progress, printLines, showName, toJson } from '@backpack/command-line'
 import {
   describeLeftBehind,
   describeShrinkage,
@@ -27,6 +18,7 @@ import {
   unlistedCaveat,
 } from '@backpack/coordinator/core'
 import { codeOf, messageOf } from '@backpack/protocol'
+import { countOf, formatBytes, formatCount } from '@backpack/system'
 import { statSync } from 'node:fs'
 import type { Server } from '../with-server.js'
 

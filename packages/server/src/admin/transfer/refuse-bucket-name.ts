@@ -1,6 +1,7 @@
 // Without --file, `backpack import uploads photos` would create a single store in ./photos. Beside a server with a bucket of that name,
 // the owner has meant the bucket.
-import { CliError, exitCodes, parseArguments, shellWord, showName } from '@backpack/command-line'
+import { CliError, exitCodes, parseArguments, showName } from '@backpack/command-line'
+import { shellWord } from '@backpack/system'
 import * as z from 'zod'
 import { clusterShape } from '../cluster-options.js'
 import { commandText } from '../history/command-text.js'

@@ -1,6 +1,7 @@
 // Turns the collected responses into the lines of `why`. Pure functions.
 import type { Shard } from '@backpack/cluster-model'
-import { formatBytes, formatCount, formatTable, showName } from '@backpack/command-line'
+import { formatTable, showName } from '@backpack/command-line'
+import { formatBytes, formatCount } from '@backpack/system'
 import type { CoordinatorResponse, ShardExplanation } from './query-coordinators.js'
 import type { ShardHolders } from './find-holders.js'
 

@@ -1,7 +1,7 @@
 // A bucket in a backup, as a rewind reads it.
-import { formatLocalTime } from '@backpack/command-line'
 import { crc32, formatChecksum, headersInLines, namespaceOf } from '@backpack/protocol'
 import { fetchedVersionOf, gone, type SavedBucket, type SavedVersion } from '@backpack/coordinator/core'
+import { formatLocalTime } from '@backpack/system'
 import { buffer } from 'node:stream/consumers'
 import { refuse } from '../problems.js'
 import { byTime, pickGeneration, readGenerations } from '../generations.js'

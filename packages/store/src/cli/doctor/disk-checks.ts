@@ -1,7 +1,7 @@
 // The checks of the disk: space, inodes and syncs. Each measures, and a pure function judges the result.
 import fs from 'node:fs'
-import { type Finding, formatBytes, formatCount } from '@backpack/command-line'
-import { spaceOf, privateFileMode } from '@backpack/system'
+import type { Finding } from '@backpack/command-line'
+import { formatBytes, formatCount, privateFileMode, spaceOf } from '@backpack/system'
 import { reserveOf } from '../../engine/disk/space-guard.js'
 import type { DirectorySurvey } from './survey-directory.js'
 import { statfs } from 'node:fs/promises'

@@ -1,6 +1,6 @@
 // The checks of the machine: memory, open files and the clock. Each measures, and a pure function judges the result.
-import { countOf, type Finding, formatBytes, formatCount, formatTime } from '@backpack/command-line'
-import { descriptorLimit, spaceOf } from '@backpack/system'
+import type { Finding } from '@backpack/command-line'
+import { countOf, descriptorLimit, formatBytes, formatCount, formatTime, spaceOf } from '@backpack/system'
 import { freeMemoryBytes, memoryLimitBytes } from '../../engine/disk/free-memory.js'
 import type { ResolvedOptions } from '../../engine/options.js'
 import type { DirectorySurvey } from './survey-directory.js'

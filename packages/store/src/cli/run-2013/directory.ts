@@ -5,12 +5,12 @@ import {
   showName,
   toJson,
   printLines,
-  countOf,
   parseArguments,
   printNote,
   wholeNumberArgument,
   portArgument,
 } from '@backpack/command-line'
+import { countOf } from '@backpack/system'
 import { StoreError } from '../../errors.js'
 import { openWritable, openReadOnly, refuseDirectoryOf2013 } from '../open-store.js'
 import { describeBlob } from '../describe-blob.js'

@@ -1,8 +1,5 @@
 import {
-  countOf,
   exitCodes,
-  formatBytes,
-  formatCount,
   formatTable,
   parseArguments,
   pathArgument,
@@ -11,6 +8,7 @@ import {
   Progress,
   showName,
 } from '@backpack/command-line'
+import { countOf, formatBytes, formatCount } from '@backpack/system'
 import * as z from 'zod'
 import { StoreError } from '../../errors.js'
 import { checkDirectory } from '../../maintenance/check/check-directory.js'

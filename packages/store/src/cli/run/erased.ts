@@ -1,7 +1,5 @@
 import {
-  countOf,
   exitCodes,
-  formatCount,
   formatTable,
   parseArguments,
   pathArgument,
@@ -10,6 +8,7 @@ import {
   Progress,
   showName,
 } from '@backpack/command-line'
+import { countOf, formatCount } from '@backpack/system'
 import { isAbsolute } from 'node:path'
 import type { NeedleOnDisk } from '../../maintenance/erase/find-name.js'
 import { findObject } from '../../maintenance/erase/find-object.js'

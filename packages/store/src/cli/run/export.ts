@@ -1,8 +1,6 @@
 import {
   CliError,
-  countOf,
   exitCodes,
-  formatBytes,
   parseArguments,
   pathArgument,
   printNote,
@@ -11,6 +9,7 @@ import {
   showName,
   usageError,
 } from '@backpack/command-line'
+import { countOf, formatBytes } from '@backpack/system'
 import { realpath } from 'node:fs/promises'
 import {
   checkLocalPath,

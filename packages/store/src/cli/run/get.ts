@@ -1,6 +1,5 @@
 import {
   CliError,
-  formatBytes,
   parseArguments,
   pathArgument,
   printNote,
@@ -8,6 +7,7 @@ import {
   readClusterSecret,
   urlArgument,
 } from '@backpack/command-line'
+import { formatBytes } from '@backpack/system'
 import { createWriteStream } from 'node:fs'
 import { rename, rm, stat } from 'node:fs/promises'
 import * as z from 'zod'

@@ -1,13 +1,12 @@
 import {
   CliError,
-  formatBytes,
-  formatCount,
   parseArguments,
   pathArgument,
   printJson,
   printLine,
   showName,
 } from '@backpack/command-line'
+import { formatBytes, formatCount } from '@backpack/system'
 import * as z from 'zod'
 import type { Store } from '../../store.js'
 import { type BlobDescription, describeBlob, headerLines } from '../describe-blob.js'

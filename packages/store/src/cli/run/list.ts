@@ -1,6 +1,4 @@
 import {
-  formatBytes,
-  formatTime,
   parseArguments,
   pathArgument,
   printLines,
@@ -9,6 +7,7 @@ import {
   toJson,
   usageError,
 } from '@backpack/command-line'
+import { formatBytes, formatTime } from '@backpack/system'
 import * as z from 'zod'
 import type { BlobInfo } from '../../engine/blob/blob-info.js'
 import type { ListEntry } from '../../names/list-options.js'

@@ -1,8 +1,6 @@
 import {
   actAsOwner,
-  countOf,
   exitCodes,
-  formatBytes,
   parseArguments,
   pathArgument,
   printJson,
@@ -10,6 +8,7 @@ import {
   printNote,
   Progress,
 } from '@backpack/command-line'
+import { countOf, formatBytes } from '@backpack/system'
 import { readdir, stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import * as z from 'zod'

@@ -1,7 +1,5 @@
 import {
-  formatBytes,
   formatTable,
-  formatTime,
   parseArguments,
   pathArgument,
   printJson,
@@ -11,6 +9,7 @@ import {
   usageError,
 } from '@backpack/command-line'
 import { versionPattern } from '@backpack/protocol'
+import { formatBytes, formatTime } from '@backpack/system'
 import type { BlobInfo } from '../../engine/blob/blob-info.js'
 import { defaultUrl } from '@backpack/transfer'
 import type { DeletedVersions } from '../../maintenance/undelete/deleted-versions.js'

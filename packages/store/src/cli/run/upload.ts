@@ -1,8 +1,6 @@
 import {
   CliError,
-  countOf,
   exitCodes,
-  formatBytes,
   parseArguments,
   pathArgument,
   printJson,
@@ -15,6 +13,7 @@ import {
   usageError,
 } from '@backpack/command-line'
 import { checksumOfFile, type Secret } from '@backpack/protocol'
+import { countOf, formatBytes } from '@backpack/system'
 import * as z from 'zod'
 import {
   blobAddress,

@@ -1,15 +1,12 @@
 import {
-  countOf,
-  formatBytes,
-  formatCount,
   formatTable,
-  formatTime,
   parseArguments,
   pathArgument,
   printJson,
   printLine,
   showName,
 } from '@backpack/command-line'
+import { countOf, formatBytes, formatCount, formatTime } from '@backpack/system'
 import * as z from 'zod'
 import type { LastCompaction } from '../../maintenance/compact/compactor.js'
 import type { DamagedBlobs } from '../../maintenance/scrub/damage-report.js'
