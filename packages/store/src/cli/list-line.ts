@@ -1,4 +1,5 @@
-import { formatBytes, formatTime, showName } from '@backpack/command-line'
+import { showName } from '@backpack/command-line'
+import { formatBytes, formatTime } from '@backpack/system'
 
 type Listed =
   | { readonly prefix: string }

@@ -1,5 +1,5 @@
 // The JSON of an alert. docs/design/formats/alerts.md describes it. Pure.
-import { countOf, showName } from '@backpack/command-line'
+import { countOf, escapeControls } from '@backpack/system'
 import { type Alarm, sortAlarms } from '../alarms/alarm.js'
 import type { AlarmNews } from '../alarms/alarm-changes.js'
 
@@ -29,7 +29,9 @@ export function alertBodyOf(news: AlarmNews, host: string): AlertBody {
       .filter((alarm) => {
         const line = lineOf(alarm)
         sizeBytes += Buffer.byteLength(line) + 1
-        return sizeBytes <= textBytesMax && lines.push(line) > 0
+        if (sizeBytes > textBytesMax) return false
+        lines.push(line)
+        return true
       })
   const begun = fitting(
     news.begun,
@@ -39,7 +41,10 @@ export function alertBodyOf(news: AlarmNews, host: string): AlertBody {
   const ended = fitting(news.ended, ({ message }) => `Backpack on ${host}: RESOLVED: ${message}.`)
   const omitted = news.begun.length + news.ended.length - lines.length
   let length = 0
-  const shown = lines.filter((line) => (length += line.length + 1) <= textLengthMax)
+  const shown = lines.filter((line) => {
+    length += line.length + 1
+    return length <= textLengthMax
+  })
   const more = omitted + lines.length - shown.length
   if (more > 0)
     shown.push(`${countOf(more, 'more alarm')} began or ended. The command \`status\` lists all that last.`)
@@ -70,6 +75,6 @@ export function stopAlertBodyOf(reason: string, host: string): AlertBody {
 }
 
 function shorten(text: string): string {
-  const line = showName(text)
+  const line = escapeControls(text)
   return line.length <= partLengthMax ? line : `${line.slice(0, partLengthMax).toWellFormed()}…`
 }

@@ -5,20 +5,10 @@ import {
   isMachineRunning,
   nameOfStore,
   readCluster,
-  runsStores,
   type ServerNode,
   type Shard,
 } from '@backpack/cluster-model'
-import {
-  actAsOwner,
-  CliError,
-  formatBytes,
-  printJson,
-  printLine,
-  printNote,
-  shellWord,
-  showName,
-} from '@backpack/command-line'
+import { actAsOwner, CliError, printJson, printLine, printNote, showName } from '@backpack/command-line'
 import {
   copiesIn,
   describeCopies,
@@ -27,7 +17,7 @@ import {
   placeOf,
   takeoverHostsIn,
 } from '@backpack/coordinator/internal'
-import { pollUntil } from '@backpack/system'
+import { formatBytes, pollUntil, shellWord } from '@backpack/system'
 import { realpathSync, existsSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import * as z from 'zod'
@@ -68,7 +58,7 @@ export async function diskContextOf(
   const watch = await server.watch()
   const { snapshot } = watch
   const directory = 'file' in address ? dirname(address.file) : '.'
-  if (!runsStores(snapshot) || existsSync(join(directory, dataFiles.migrated)))
+  if (snapshot.setup === 'daemons' || existsSync(join(directory, dataFiles.migrated)))
     throw new CliError(`${directory} is not the data directory of a server.`, {
       advice: 'A cluster manages its stores with `backpack-cluster server` and `backpack-cluster shard`.',
     })

@@ -1,7 +1,8 @@
 // For each command of a single store, the commands that do the same for a server. Capital letters stand for what is unknown. Pure.
 import type { NamedBucket } from '@backpack/cluster-model'
-import { shellWord, showName } from '@backpack/command-line'
+import { showName } from '@backpack/command-line'
 import { namespaceOf } from '@backpack/protocol'
+import { shellWord } from '@backpack/system'
 import { basename } from 'node:path'
 import { unescape } from 'node:querystring'
 import { startCommandOf, type StartOptions } from '../../options/start-options.js'

@@ -1,16 +1,9 @@
 // Turns the collected status into the lines of `status`. Pure functions.
 import { type DaemonEntry, type NamedStores } from '@backpack/cluster-model'
-import {
-  countOf,
-  formatBytes,
-  formatCount,
-  formatLocalTime,
-  formatTable,
-  formatTime,
-  showName,
-} from '@backpack/command-line'
+import { formatTable, showName } from '@backpack/command-line'
 import { describeVersion } from '@backpack/coordinator/internal'
 import { describeOrigin } from '@backpack/coordinator/core'
+import { countOf, formatBytes, formatCount, formatLocalTime, formatTime } from '@backpack/system'
 import type { ShownBacklog } from './query-condition.js'
 import { describeStopped, renderVerdict, section, type SeenDisk } from './render-verdict.js'
 import { renderRetention } from './collect-retention.js'
@@ -40,7 +33,7 @@ interface RenderOptions {
 
 export function renderStatus(
   status: ClusterStatus,
-  { verbose = false, owner, model = { servers: new Map() } }: RenderOptions = {},
+  { verbose = false, owner, model = { setup: 'daemons', servers: new Map() } }: RenderOptions = {},
 ): string[] {
   const isStopped = owner?.isRunning === false
   // The alarms of a stopped server would all have that one cause.

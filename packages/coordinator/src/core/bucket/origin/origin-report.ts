@@ -1,6 +1,6 @@
 // What status, doctor, the console and the alarms say about a move.
 import { type ClusterSnapshot, type ClusterTree, programFor } from '@backpack/cluster-model'
-import { countOf, formatBytes, formatCount, formatTime } from '@backpack/command-line'
+import { countOf, formatBytes, formatCount, formatTime } from '@backpack/system'
 import {
   describeLeftBehind,
   type LeftBehind,
@@ -21,7 +21,7 @@ import { mayOmitObjects, unlistedCaveat } from '../objects/unlisted-objects.js'
 /** Fewer failures wait for the pass that verifies, which tries them again. */
 const failedShareMax = 0.05
 
-type Model = Pick<ClusterSnapshot, 'buckets' | 'servers'>
+type Model = Pick<ClusterSnapshot, 'buckets' | 'setup'>
 
 export interface OriginReport
   extends Omit<Tallies, 'causes'>,
