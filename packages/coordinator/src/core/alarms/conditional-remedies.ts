@@ -186,7 +186,7 @@ function allowCompaction({ deletedSpace }: NodeFigures, { storeCommand, storeDir
 
 export function undoDeletion({ alarm: { bucket = 'BUCKET', rewindToMs }, command }: Situation): string {
   const time = rewindToMs === undefined ? 'TIME' : formatLocalTime(rewindToMs)
-  return `To undo it, run ${command(`rewind ${bucket} --to ${time}`)}, which first shows its plan. If it was intended, run ${command(`alarm dismiss ${bucket}`)}.`
+  return `To undo it, run ${command(`rewind ${bucket} --to ${time} --restore-newer`)}, which first shows its plan. If it was intended, run ${command(`alarm dismiss ${bucket}`)}.`
 }
 
 /** `ofQueue` applies if the queue of events does not respond. */

@@ -57,13 +57,15 @@ export function judgeStopped(directory: string, { problems, shards, servers }: C
 
 function judgeCopies(shards: ClusterStatus['shards'], servers: ClusterStatus['servers']): Finding {
   const check = 'copies'
-  const remedy = servers.some(({ directory }) => directory !== undefined)
+  const isServer = servers.some(({ directory }) => directory !== undefined)
+  const remedy = isServer
     ? 'Add a copy on another machine: backpack disk add <URL of a `backpack serve`>'
     : 'Use shards of two stores, on two machines'
   const single = shards.filter(({ nodes }) => nodes.length < 2).map(({ id }) => id)
   if (single.length > 0) {
     const says = `There is no second copy of the photos in shard ${single.join(', ')}`
-    return { check, state: 'warn', says, remedy }
+    const addDisk = 'Add a copy: backpack disk add <empty directory on another disk>'
+    return { check, state: 'warn', says, remedy: isServer ? addDisk : remedy }
   }
   if (new Set(servers.map(({ url }) => new URL(url).hostname)).size > 1)
     return { check, state: 'ok', says: 'Every photo has a second copy' }

@@ -4,7 +4,7 @@ import { CliError, printNote } from '@backpack/command-line'
 import { isNamespaceFor } from '@backpack/protocol'
 import type { Core } from '@backpack/coordinator/core'
 import { formatLocalTime } from '@backpack/system'
-import { commandText } from './command-text.js'
+import { commandText } from '../command-text.js'
 import type { CoreArguments } from '../cluster-options.js'
 
 export interface Recovery {

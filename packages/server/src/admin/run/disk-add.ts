@@ -26,6 +26,7 @@ import {
   summarise,
   whenRunning,
 } from '../disks/disk-commands.js'
+import { commandText } from '../command-text.js'
 import { withServer } from '../with-server.js'
 
 const growSchema = z.object({ places: z.array(pathArgument).min(1), ...diskShape })
@@ -76,7 +77,7 @@ async function addPlaces(
     ? [`Added shard ${plan.shardId}, with a copy in each of: ${places}`]
     : [
         `Added ${places} to shard ${plan.shardId}. It is filled ${isRunning ? 'in the background' : 'when the server starts'}.`,
-        'To wait until it is complete: backpack repair --watch',
+        `To wait until it is complete: ${commandText(args, ['repair', '--watch'])}`,
       ]
   printChange(change, { shard: plan.shardId, done, warnings }, args)
 }

@@ -26,6 +26,7 @@ import {
 import { planReplacement } from '../disks/plan-replacement.js'
 import { promoteCopies } from '../disks/promote-copies.js'
 import { describeLoss } from '../disks/what-only-disk-has.js'
+import { commandText } from '../command-text.js'
 import { withServer } from '../with-server.js'
 import { examine, type OldDisk, retire } from './retire-disk.js'
 
@@ -146,7 +147,7 @@ async function replaceFailed(
       ]
     : [
         `${next.place} has replaced ${place}. It is filled ${isRunning ? 'in the background' : 'when the server starts'}.`,
-        'To wait until it is complete: backpack repair --watch',
+        `To wait until it is complete: ${commandText(args, ['repair', '--watch'])}`,
       ]
   const warnings = [
     ...(lack === undefined ? [] : [`The changes that only ${place} has are given up: ${lack}`]),

@@ -10,7 +10,7 @@ import {
 import type { TrashEntry } from '@backpack/coordinator/core'
 import { countOf, formatBytes, formatLocalTime } from '@backpack/system'
 import * as z from 'zod'
-import { commandText, describeNamesakes, folderText } from '../history/command-text.js'
+import { commandText, describeNamesakes, folderText } from '../command-text.js'
 import { findBucket, folderArgument } from '../history/find-bucket.js'
 import { coreShape } from '../cluster-options.js'
 import { withServer } from '../with-server.js'

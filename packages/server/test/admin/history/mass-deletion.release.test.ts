@@ -42,8 +42,10 @@ test('the command of the alarm undoes a mass deletion, which ends the alarm', as
     '130 of the 520 objects of bucket photos were deleted or overwritten',
   )
   expect((await backpack('status', '--check')).code).toBe(1)
+  await bucket.put('late.jpg', Buffer.from('uploaded during the wipe'))
+  await bucket.delete('late.jpg')
   const { stdout } = await runHosted('backpack', [...rewind, '--yes', '--json'])
-  expect(JSON.parse(stdout)).toMatchObject({ restored: 30, reverted: 100 })
+  expect(JSON.parse(stdout)).toMatchObject({ restored: 31, reverted: 100 })
   await expect.poll(check, { interval: 500 }).toBe('')
   expect((await backpack('status', '--check')).code).toBe(0)
 })

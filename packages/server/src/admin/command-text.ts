@@ -1,8 +1,8 @@
-// The commands that `rewind` and `trash list` suggest, ready to be pasted.
+// The commands that another command suggests, ready to be pasted.
 import type { RemovedBucket } from '@backpack/cluster-model'
 import { showName } from '@backpack/command-line'
 import { formatLocalTime, shellWord } from '@backpack/system'
-import type { CoreArguments } from '../cluster-options.js'
+import type { CoreArguments } from './cluster-options.js'
 
 const namesakesMax = 5
 
