@@ -7,7 +7,7 @@ import {
   shardCopiesOf,
   shortfallOf,
 } from '@backpack/cluster-model'
-import { formatBytes, formatLocalTime, shellWord } from '@backpack/command-line'
+import { formatBytes, formatLocalTime, shellWord } from '@backpack/system'
 import type { NodeFigures } from '../nodes/measurements.js'
 import { hasGarbage, hasTrash } from './disk-alarms.js'
 import { type Remedy, type Situation, textOf } from './situation.js'
@@ -186,7 +186,7 @@ function allowCompaction({ deletedSpace }: NodeFigures, { storeCommand, storeDir
 
 export function undoDeletion({ alarm: { bucket = 'BUCKET', rewindToMs }, command }: Situation): string {
   const time = rewindToMs === undefined ? 'TIME' : formatLocalTime(rewindToMs)
-  return `To undo it, run ${command(`rewind ${bucket} --to ${time}`)}, which first shows its plan. If it was intended, run ${command(`alarm dismiss ${bucket}`)}.`
+  return `To undo it, run ${command(`rewind ${bucket} --to ${time} --restore-newer`)}, which first shows its plan. If it was intended, run ${command(`alarm dismiss ${bucket}`)}.`
 }
 
 /** `ofQueue` applies if the queue of events does not respond. */

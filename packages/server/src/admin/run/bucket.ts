@@ -1,5 +1,5 @@
 // The commands that show buckets, and the one that imports Backrunner's bucket file.
-import { parseJson } from '@backpack/system'
+import { countOf, formatBytes, formatCount, formatTime, parseJson } from '@backpack/system'
 import {
   type ClusterSnapshot,
   describePublicAccess,
@@ -14,10 +14,7 @@ import {
 import {
   capacityArgument,
   CliError,
-  countOf,
   exitCodes,
-  formatBytes,
-  formatCount,
   formatTable,
   parseArguments,
   pathArgument,
@@ -25,7 +22,6 @@ import {
   printLine,
   printNote,
   showName,
-  formatTime,
 } from '@backpack/command-line'
 import { requestCounts, usageOf } from '@backpack/coordinator/core'
 import {
@@ -94,6 +90,7 @@ export async function runBucketShow(given: unknown): Promise<number | void> {
   for (const problem of snapshot.problems) printNote(`Warning: ${showName(problem)}.`)
   for (const line of [
     ...renderNamed(named),
+    ...renderOrigins(named),
     ...renderAccepted(named),
     ...renderLifecycle(named),
     ...renderEvents(named),
@@ -141,7 +138,14 @@ function renderNamed(buckets: readonly NamedBucket[]): string[] {
   )
   return rows.length === 0
     ? []
-    : [...formatTable(['bucket', 'shards', 'origins', 'user', 'may', 'token'], rows), '']
+    : [...formatTable(['bucket', 'shards', 'CORS', 'user', 'may', 'token'], rows), '']
+}
+
+function renderOrigins(buckets: readonly NamedBucket[]): string[] {
+  const rows = buckets.flatMap(({ name, origin }) =>
+    origin === undefined ? [] : [[name, showName(origin.source)]],
+  )
+  return rows.length === 0 ? [] : [...formatTable(['bucket', 'origin'], rows), '']
 }
 
 function renderAccepted(buckets: readonly NamedBucket[]): string[] {

@@ -2,8 +2,6 @@ import { processActor } from '@backpack/cluster-model'
 import {
   CliError,
   exitCodes,
-  formatBytes,
-  formatLocalTime,
   parseArguments,
   describeFuture,
   timeArgument,
@@ -16,10 +14,11 @@ import {
 } from '@backpack/command-line'
 import { codeOf, detailOf } from '@backpack/protocol'
 import { auditedRewind, type Core, type RewindOptions, type RewindReport } from '@backpack/coordinator/core'
+import { formatBytes, formatLocalTime } from '@backpack/system'
 import * as z from 'zod'
 import { type OpenSavedBucket, withSavedBucket } from '../../backup/names/saved-bucket.js'
 import { targetShape, targetWords, withTarget } from '../../backup/open-target.js'
-import { commandText, describeNamesakes, folderText } from '../history/command-text.js'
+import { commandText, describeNamesakes, folderText } from '../command-text.js'
 import { findBucket, folderArgument, type FoundBucket } from '../history/find-bucket.js'
 import { describeGranting, describeRecovery, planRecovery, recover } from '../history/recover-bucket.js'
 import { renderPlan, renderResult } from '../history/render-rewind.js'

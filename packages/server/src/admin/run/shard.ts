@@ -2,7 +2,6 @@ import {
   addShard,
   type ClusterTree,
   type EditOptions,
-  runsStores,
   readCluster,
   resizeShard,
   setMaxAge,
@@ -11,15 +10,14 @@ import {
 } from '@backpack/cluster-model'
 import {
   capacityArgument,
-  countOf,
   durationArgument,
-  formatBytes,
   formatTable,
   parseArguments,
   printJson,
   printLine,
 } from '@backpack/command-line'
 import { accessWord } from '@backpack/coordinator/internal'
+import { countOf, formatBytes } from '@backpack/system'
 import { dirname } from 'node:path'
 import * as z from 'zod'
 import { clusterAddress, clusterShape } from '../cluster-options.js'
@@ -44,7 +42,7 @@ export function runShardAdd(given: unknown, signal: AbortSignal): Promise<number
     const address = clusterAddress(args)
     const before = await readCluster(tree)
     const report = await addShard(tree, request, options)
-    if (!('file' in address) || !runsStores(before)) return report
+    if (!('file' in address) || before.setup === 'daemons') return report
     const { warnOfShard } = await import('../disks/warn-of-shard.js')
     const warnings = await warnOfShard(before, request, { directory: dirname(address.file), signal })
     return { ...report, warnings: [...report.warnings, ...warnings] }
