@@ -68,7 +68,9 @@ describe('a 1.0.0 cluster', () => {
     await until(async () => (await cluster.queueLength()) === 0, 'the queue is empty', limitMs)
   })
 
-  it('goes back as docs/appendix/daemons-operations.md says, and has every photo', { timeout: limitMs }, async () => {
+  it('goes back as docs/appendix/daemons-operations.md says, and has every photo', {
+    timeout: limitMs,
+  }, async () => {
     expect(shardOf.size).toBeGreaterThan(0)
     for (const daemon of [1, 2]
       .map((id) => cluster.coordinator(id))
