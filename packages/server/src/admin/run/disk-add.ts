@@ -13,7 +13,7 @@ import * as z from 'zod'
 import { applyPlaces, type PlaceRequest, planPlaces, withMachinesLock } from '../../disks/add-places.js'
 import { parsePlace } from '../../disks/check-places.js'
 import { checkRoom } from '../../disks/check-room.js'
-import { clusterShape } from '../cluster-options.js'
+import { type ClusterArguments, clusterShape } from '../cluster-options.js'
 import { renderDisks, spaceIn, surveyDisks } from '../disks/survey-disks.js'
 import {
   compareLayouts,
@@ -58,7 +58,7 @@ export function runDiskAdd(given: unknown, signal: AbortSignal): Promise<void> {
 async function addPlaces(
   context: DiskContext,
   request: PlaceRequest,
-  args: { readonly dryRun: boolean; readonly json: boolean },
+  args: ClusterArguments & { readonly dryRun: boolean; readonly json: boolean },
 ): Promise<void> {
   const { tree, signal, isRunning } = context
   const add = async () => {

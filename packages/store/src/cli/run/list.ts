@@ -6,7 +6,6 @@ import {
   toJson,
   usageError,
 } from '@backpack/command-line'
-import { formatBytes, formatTime } from '@backpack/system'
 import * as z from 'zod'
 import type { BlobInfo } from '../../engine/blob/blob-info.js'
 import type { ListEntry } from '../../names/list-options.js'
