@@ -1,5 +1,9 @@
+import type { ClusterSnapshot as WholeSnapshot } from '@backpack/cluster-model'
+
+/** A program that makes a snapshot may leave out the setup. */
+export type ClusterSnapshot = Omit<WholeSnapshot, 'setup'> & Partial<Pick<WholeSnapshot, 'setup'>>
+
 export {
-  type ClusterSnapshot,
   type ClusterTree,
   FileTree,
   LocalQueue,

@@ -14,7 +14,7 @@ async function site() {
   mkdirSync(join(cwd, 'uploads'))
   writeFileSync(join(cwd, 'uploads/new.txt'), 'new')
   const backpack = (words: string) => runHosted('backpack', words.split(' '), { cwd })
-  return { server, backpack }
+  return { server, backpack, cwd }
 }
 
 test('list prints a bucket, unless a single store has its name', async () => {
@@ -45,7 +45,8 @@ test('the other commands print a command that works, with the same options', asy
     ['dump-index data', 'zebra.txt'],
     ['hold data --release', 'Released.'],
     ['erased photos cat.txt', ''],
-    ['undelete cat.txt photos --list', ''],
+    ['undelete cat.txt photos --list', 'is there now'],
+    ['undelete photos/cat.txt photos --list', 'is there now'],
     [`upload uploads/new.txt --url ${server.url}`, '/photos/new.txt'],
     [`get cat.txt --url ${server.url}`, 'cat.txt'],
     [`list --url ${server.url}/photos/pets`, 'pets/dog.txt'],
@@ -64,4 +65,35 @@ test('the other commands print a command that works, with the same options', asy
   expect((await backpack('serve data --port 0')).stderr).toContain('backpack start data')
   expect((await backpack('serve photos --port 0 --cluster-secret-file absent')).stderr).toContain('absent')
   expect((await backpack('erased data videos/cat.txt')).stderr).not.toContain('not of a single store')
+})
+
+test('a transfer with the folder of a bucket names the command for that folder', async () => {
+  const { backpack } = await site()
+  expect((await backpack('export photos/pets out')).stderr).toContain(
+    'export photos out --prefix pets/ --file data',
+  )
+  const { code, stderr } = await backpack('import uploads photos/2026')
+  expect(stderr).toMatch(/not into the server's bucket[^]*import uploads photos --prefix 2026\/ --file data/)
+  expect(code).toBe(0)
+})
+
+test('the directory of a server is not taken for a store if its configuration is damaged', async () => {
+  const { server, backpack, cwd } = await site()
+  await server.close()
+  writeFileSync(join(cwd, 'data/cluster.json'), '{')
+  const { code, stderr } = await backpack('import uploads data')
+  expect(stderr).toContain('backpack import uploads BUCKET --file data')
+  expect(code).toBe(2)
+})
+
+test('a listing and an export fail if they lack the objects of an origin', async () => {
+  const { server, backpack, cwd } = await site()
+  await server.close()
+  await backpack('bucket add moving')
+  expect((await backpack(`bucket origin moving ${join(cwd, 'uploads')} --partial-listings`)).code).toBe(0)
+  for (const words of ['list moving', 'export moving out --file data']) {
+    const { code, stderr } = await backpack(words)
+    expect(stderr).toContain('is still moving in')
+    expect(code).toBe(1)
+  }
 })

@@ -78,7 +78,7 @@ test('an upload of a file that grows is reported, and the other files are upload
     if (request.url === '/growing') request.once('data', () => fs.appendFileSync(growing, 'more'))
     void once(request.resume(), 'end').then(
       () => {
-        complete.push(request.url)
+        if (request.method === 'PUT') complete.push(request.url)
         response.writeHead(201).end()
       },
       () => undefined,

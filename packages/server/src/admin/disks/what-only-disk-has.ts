@@ -121,7 +121,7 @@ export async function warnOfTrash(
   const neededMs = Math.max(Date.now() - keepDeletedMs, (await createdAtMs(leavingId)) + 1_000)
   if (survivors.length > 0 && sinceMs <= neededMs) return []
   return [
-    `The trash is not copied, so what was deleted or overwritten in shard ${shard.id} before ${formatLocalTime(sinceMs)} can no longer be restored from it`,
+    `The trash is not copied, so the trash of shard ${shard.id} begins at ${formatLocalTime(sinceMs)}. If anything was deleted or overwritten earlier, it can no longer be restored from the trash`,
   ]
 }
 

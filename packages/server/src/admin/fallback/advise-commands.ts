@@ -30,28 +30,31 @@ export function adviseCommands(attempt: Attempt, server: KnownServer): string[] 
   const names = [...buckets.keys()]
   const bucket = named.bucket ?? (names.length === 1 ? names.join() : 'BUCKET')
   const object = `${bucket}/${named.key}`
+  const prefix = named.key === '' ? [] : ['--prefix', named.key]
   const url = clue.kind === 'S3 port' ? new URL(clue.text).origin : (server.url ?? 'SERVER_URL')
   const again = (...words: string[]) => line('backpack', command, ...words, ...options)
   const onServer = (...words: string[]) => again(...words, '--file', directory)
   const onDisks = disks.map((disk) => again(disk))
   const hasTriedBucket =
     clue.kind === 'S3 port' && named.bucket !== undefined && given.files?.includes(bucket) !== true
-  const transfer = (unsigned: string, from: string, to: string) => [
+  const transfer = (unsigned: string, copies: readonly (readonly [string, string])[]) => [
     ...(hasTriedBucket ? [] : ['If the bucket needs no key:', unsigned]),
     'If the bucket needs a key, use an S3 client, for example:',
-    line('aws', 's3', 'cp', from, to, '--endpoint-url', url),
+    ...copies.map(([from, to]) => line('aws', 's3', 'cp', from, to, '--endpoint-url', url)),
   ]
   switch (command) {
     case 'serve':
       return ['To start the server:', `  ${startCommandOf(directory, server.startOptions)}`]
     case 'upload': {
       const files = given.files?.filter((file, at) => at === 0 || file !== bucket) ?? []
-      const [first = 'FILE'] = files
-      const target = `s3://${object}${given.name === undefined ? basename(first) : ''}`
-      return transfer(again(...files, '--url', `${url}/${bucket}`), first, target)
+      const targetOf = (file: string) => `s3://${object}${given.name === undefined ? basename(file) : ''}`
+      return transfer(
+        again(...files, '--url', `${url}/${bucket}`),
+        files.map((file) => [file, targetOf(file)]),
+      )
     }
     case 'get':
-      return transfer(again(object, '--url', url), `s3://${object}`, given.output ?? '-')
+      return transfer(again(object, '--url', url), [[`s3://${object}`, given.output ?? '-']])
     case 'list': {
       const offersAll = named.bucket === undefined && names.length > 0
       const folders = offersAll ? names.slice(0, bucketsMax) : [named.key === '' ? bucket : object]
@@ -60,11 +63,13 @@ export function adviseCommands(attempt: Attempt, server: KnownServer): string[] 
     case 'import':
       return [
         'To import into the bucket:',
-        onServer(given.source ?? 'SOURCE', bucket, ...(named.key === '' ? [] : ['--prefix', named.key])),
-        ...(clue.kind === 'bucket' ? [`To create a single store of that name, write ./${bucket}.`] : []),
+        onServer(given.source ?? 'SOURCE', bucket, ...prefix),
+        ...(clue.kind === 'bucket'
+          ? [`To create a single store of that name, write ./${showName(clue.text)}.`]
+          : []),
       ]
     case 'export':
-      return ['To export the bucket:', onServer(bucket, given.target ?? 'TARGET')]
+      return ['To export the bucket:', onServer(bucket, given.target ?? 'TARGET', ...prefix)]
     case 'undelete':
       return ['For an object of the server:', onServer(object)]
     case 'erased':
@@ -95,7 +100,11 @@ function namedObject(
   { buckets }: KnownServer,
 ): { bucket?: string | undefined; key: string } {
   const { name = '', files = [] } = given
-  if (clue.kind === 'bucket') return { bucket: clue.text, key: name }
+  if (clue.kind === 'bucket') {
+    const start = clue.text.replace(/\/?$/, '/')
+    const [bucket, ...path] = (name.startsWith(start) ? name : start + name).split('/')
+    return { bucket, key: path.join('/') }
+  }
   const folder =
     clue.kind === 'S3 port' ? unescape(new URL(clue.text).pathname).replace(/\/?$/, '/').slice(1) : ''
   if (command === 'upload' && folder === '')

@@ -20,7 +20,12 @@ import { adviseCommands, type KnownServer } from './advise-commands.js'
 import type { Attempt } from './attempt.js'
 
 const program = 'backpack'
-const unknownServer: KnownServer = { directory: 'DATA_DIRECTORY', buckets: new Map(), disks: [] }
+const unknownServer: KnownServer = {
+  directory: 'DATA_DIRECTORY',
+  buckets: new Map(),
+  disks: ['DISK'],
+  indexFiles: ['INDEX_FILE'],
+}
 
 /** Returns the exit code of the work, or nothing if no server was meant. Throws CliError with the right command. */
 export async function fallBack(tried: unknown, signal: AbortSignal): Promise<number | void> {
@@ -32,6 +37,7 @@ export async function fallBack(tried: unknown, signal: AbortSignal): Promise<num
     const isThatServer = server?.url === new URL(clue.text).origin.replace('//localhost', '//127.0.0.1')
     throw refusal(attempt, isThatServer ? server : unknownServer)
   }
+  if (clue.kind === 'directory') throw refusal(attempt, server ?? { ...unknownServer, directory: clue.text })
   if (server === undefined) return undefined
   const isInBucket = (path = '') => server.buckets.has(path.split('/')[0] ?? '')
   const note = `Using the server in ${showName(server.directory)}.`
@@ -46,7 +52,15 @@ export async function fallBack(tried: unknown, signal: AbortSignal): Promise<num
     const { runUndelete } = await import('../run/undelete.js')
     return (await runUndelete({ ...given, photo: given.name, program }, signal)) ?? exitCodes.done
   }
-  if (clue.kind === 'bucket' && !server.buckets.has(clue.text)) return undefined
+  if (clue.kind === 'bucket' && !isInBucket(clue.text)) return undefined
+  // An import into a path such as photos/2026 is a valid command for a single store, so it must not be refused.
+  if (command === 'import' && clue.kind === 'bucket' && !server.buckets.has(clue.text)) {
+    printNote(
+      `Warning: This imports into a single store in ./${showName(clue.text)}, not into the server's bucket.`,
+    )
+    for (const line of adviseCommands(attempt, server)) printNote(line)
+    return undefined
+  }
   throw refusal(attempt, server)
 }
 
@@ -55,7 +69,7 @@ function refusal(attempt: Attempt, server: KnownServer): CliError {
   const tried = showName(clue.text)
   const problem = {
     directory: `${tried} is the data directory of a server, not of a single store.`,
-    bucket: `${tried} is a bucket of the server, not the directory of a single store.`,
+    bucket: `${tried} is ${clue.text.includes('/') ? 'in ' : ''}a bucket of the server, not the directory of a single store.`,
     'S3 port': `${tried} is an S3 address, not the address of a single store.`,
     'no store': `There is a server in ${showName(server.directory)}.`,
   }[clue.kind]
@@ -86,7 +100,7 @@ function readServer({ command, clue }: Attempt): Promise<KnownServer> {
 
 async function newestIndexOf(disk: string): Promise<string[]> {
   const folder = join(disk, 'volumes')
-  const names = (await readdir(folder)).filter((name) => name.endsWith('.index'))
+  const names = (await readdir(folder).catch(() => [])).filter((name) => name.endsWith('.index'))
   return names
     .sort()
     .slice(-1)

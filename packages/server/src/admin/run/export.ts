@@ -28,7 +28,7 @@ export async function runExport(given: unknown, signal: AbortSignal): Promise<nu
   const side = await otherSideOf(args.target, args)
   const rename = (name: string) => (side.kind === 'directory' ? name : side.folder + name)
   const style = new BucketReport('export', args.bucket)
-  return withBucket(args, signal, async (photos) => {
+  return withBucket({ ...args, needsListing: true }, signal, async (photos) => {
     const source = new ListedSource(photos, { prefix: args.prefix, rename, signal })
     const target = await openTarget(side, args, signal)
     try {

@@ -6,8 +6,8 @@ import * as z from 'zod'
 import { coreShape } from '../cluster-options.js'
 import { withBucket } from '../transfer/with-bucket.js'
 
-/** How long a page is retried, for example while a store builds its name index. */
-const waitMs = 60_000
+/** How long a page is retried, for example while a store restarts. */
+const waitMs = 10_000
 const onlyForStore = 'only for a single store, not for a bucket'
 
 const schema = z.object({
@@ -30,7 +30,8 @@ export async function runList(given: unknown, signal: AbortSignal): Promise<void
   if (folder !== '' && args.prefix !== undefined)
     throw usageError('prefix: is already given after the bucket')
   const { prefix = folder, delimiter } = args
-  await withBucket({ ...args, bucket, wait: waitMs, parallel: 1 }, signal, async (photos) => {
+  const options = { ...args, bucket, wait: waitMs, parallel: 1, needsListing: true }
+  await withBucket(options, signal, async (photos) => {
     for await (const page of photos.pages({ prefix, delimiter, after: args.after }, signal))
       await printLines(linesOf(page, args), signal)
   })

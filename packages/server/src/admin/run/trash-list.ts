@@ -52,7 +52,9 @@ export async function runTrashList(given: unknown, signal: AbortSignal): Promise
         const size = total.versions === 0 ? '' : `, ${formatBytes(total.sizeBytes)}`
         printLine(`${countOf(total.versions, 'version')} in the trash of ${showName(text)}${since}${size}`)
         if (total.versions > 0)
-          printNote(`To plan their return, run: ${commandText(args, ['rewind', text, '--to', 'TIME'])}`)
+          printNote(
+            `To plan their return, run: ${commandText(args, ['rewind', text, '--to', 'TIME', '--restore-newer'])}`,
+          )
       }
       const { completeSinceMs } = trash
       if (completeSinceMs === Infinity) printNote('The history is incomplete, so versions may be missing.')

@@ -8,12 +8,13 @@ import {
   showName,
   wholeNumberArgument,
 } from '@backpack/command-line'
-import { describeLag } from '@backpack/coordinator/core'
+import { describeLag, isMoving } from '@backpack/coordinator/core'
 import * as z from 'zod'
 import { BucketPhotos } from './bucket-photos.js'
 import { otherSideShape } from './other-side.js'
 import { type Server, type ServerArguments, withServer } from '../with-server.js'
 import { coreShape } from '../cluster-options.js'
+import { commandText } from '../command-text.js'
 
 /** Small photos go to the stores in batches, so more of them must be in flight. */
 const smallFactor = 16
@@ -48,10 +49,13 @@ export function connectionsFor({ parallel }: TransferArguments): number {
   return 4 * parallel
 }
 
-/** Only an import has `acls`. */
+/** Only an import has `acls`. With `needsListing`, it throws CliError after the work if the listing may have lacked objects. */
 export async function withBucket<Result>(
   args: ServerArguments &
-    Pick<TransferArguments, 'bucket' | 'parallel' | 'wait' | 'spool'> & { readonly acls?: boolean },
+    Pick<TransferArguments, 'bucket' | 'parallel' | 'wait' | 'spool'> & {
+      readonly acls?: boolean
+      readonly needsListing?: boolean
+    },
   signal: AbortSignal,
   work: (photos: BucketPhotos) => Promise<Result>,
 ): Promise<Result> {
@@ -82,9 +86,18 @@ export async function withBucket<Result>(
       program: programFor(core.snapshot()),
       signal,
     }
-    const photos = new BucketPhotos(core.bucket(args.bucket), options)
+    const bucket = core.bucket(args.bucket)
+    const isPartial = args.needsListing === true && isMoving(bucket.model())
+    const photos = new BucketPhotos(bucket, options)
     try {
-      return await work(photos)
+      const result = await work(photos)
+      if (!isPartial || signal.aborted) return result
+      throw new CliError(
+        `Bucket ${args.bucket} is still moving in, so the objects that are only in its origin were left out.`,
+        {
+          advice: `Repeat the command when the copy has finished. To see its progress: ${commandText(args, ['status'])}`,
+        },
+      )
     } finally {
       await photos.close()
     }

@@ -5,7 +5,7 @@ import { loadOwnerWork } from './load-work.js'
 
 export const listCommand: Command = {
   ...storeList,
-  describe: 'List the objects of a bucket or a single store',
+  describe: 'List the objects of a bucket',
   positionals: {
     directory: {
       type: 'string',

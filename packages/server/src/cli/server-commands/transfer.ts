@@ -15,7 +15,7 @@ const storeGroup = 'Only for a single store:'
 
 export const importCommand: Command = {
   ...storeImport,
-  describe: 'Import files into a bucket or a single store',
+  describe: 'Import files into a bucket',
   positionals: {
     source: {
       type: 'string',
@@ -54,7 +54,7 @@ export const importCommand: Command = {
 
 export const exportCommand: Command = {
   ...storeExport,
-  describe: 'Export a bucket or a single store',
+  describe: 'Export a bucket',
   positionals: {
     directory: {
       type: 'string',
