@@ -26,13 +26,19 @@ export function directoryOrigin(root: string, witness: string | undefined, optio
       )
     }
   }
-  const checked = async <Result>(result: Result) => {
-    if (!result) await requireAvailable()
-    return result
+  // A miss counts only if the directory was mounted both before and after the lookup. Otherwise a directory that is mounted between
+  // the lookup and the check would seem to lack the file.
+  const checked = async <Result>(lookUp: () => Promise<Result>) => {
+    const first = await lookUp()
+    if (first) return first
+    await requireAvailable()
+    const second = await lookUp()
+    if (!second) await requireAvailable()
+    return second
   }
   return {
-    find: async (name) => checked(await source.find(name)),
-    has: async (name) => checked(await source.has(name)),
+    find: (name) => checked(() => source.find(name)),
+    has: (name) => checked(() => source.has(name)),
     entries: () => source.entries(),
     requireAvailable,
     close: () => source.close(),

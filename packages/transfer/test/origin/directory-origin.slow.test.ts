@@ -268,3 +268,18 @@ test('a file that was replaced after its lookup is not read', async () => {
   fs.renameSync(join(root, 'b'), join(root, 'a'))
   await expect(contentOf(item)).rejects.toThrow('changed')
 })
+
+test.each(['find', 'has'] as const)(
+  '%s finds a file whose directory is mounted during the lookup',
+  async (call) => {
+    const root = temporaryDirectory()
+    const origin = await openOrigin({ source: root, witness: 'witness' })
+    onTestFinished(() => origin.close())
+    const { lstat } = fs.promises
+    vi.spyOn(fs.promises, 'lstat').mockImplementation((path, options) => {
+      if (String(path) === join(root, 'witness')) write(root, { witness: '', 'pets/cat.jpg': jpeg })
+      return lstat(path, options)
+    })
+    expect(await origin[call]('pets/cat.jpg', signal)).toBeTruthy()
+  },
+)
