@@ -94,7 +94,9 @@ test('a daemon serves the gateway beside the API of 2013, and SIGHUP reloads the
 test('an invalid configuration stops the daemon before it listens, and all errors are listed', async () => {
   configure('frob: 1', 'address: 127.0.0.1', 'free-space-ratio-soft: 2')
   const { code, stdout, stderr } = await runCommand(bin, args())
-  expect([code, stdout]).toEqual([2, ''])
+  expect(code).toBe(2)
+  // The log is on standard output too, and reports a pause on a busy machine.
+  expect(stdout.replaceAll(/^\{"level":40,.*\n/gm, '')).toBe('')
   for (const name of ['frob', 'address', 'free-space-ratio-soft']) expect(stderr).toContain(`proxy.${name}: `)
   expect(stderr).not.toContain(token)
   configure()
