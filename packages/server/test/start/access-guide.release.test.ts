@@ -1,4 +1,5 @@
 // The commands of docs/server/access.md, on a server that has its first key.
+// @module-tag curl
 import { findCommand, runAsTyped } from '@backpack/test-cluster/page-commands'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { join } from 'node:path'
