@@ -61,9 +61,12 @@ export function isRated(score: ShardScore): score is RatedShard {
   return 'weight' in score
 }
 
+/** Placement needs neither the buckets nor the setup. */
+type PlacementSnapshot = Omit<ClusterSnapshot, 'buckets' | 'setup'> & Partial<Pick<ClusterSnapshot, 'setup'>>
+
 /** Rates or excludes every shard of the model as the place of a new blob of `sizeBytes`. Pure. */
 export function scoreShards(
-  snapshot: Omit<ClusterSnapshot, 'buckets' | 'setup'>,
+  snapshot: PlacementSnapshot,
   measurements: Measurements,
   sizeBytes: number,
 ): ShardScore[] {
@@ -75,7 +78,7 @@ export function scoreShards(
 
 /** Undefined if every shard is excluded. Pure, except for `measurements.random`. */
 export function pickShard(
-  snapshot: Omit<ClusterSnapshot, 'buckets' | 'setup'>,
+  snapshot: PlacementSnapshot,
   measurements: Measurements,
   sizeBytes: number,
 ): Shard | undefined {
