@@ -72,15 +72,15 @@ export const backpack: ProgramOfCommands = {
   ],
   commands: [...serverCommands, doctorCommand, ...storeCommands.map(withServerFallback)],
   sections: [
-    { heading: 'Run a server', names: ['start', 'status', 'doctor', 'disk', 'repair', 'alarm'] },
+    { heading: 'Run a server', names: ['start', 'status', 'doctor', 'disk'] },
     { heading: 'Manage photos and access', names: ['bucket', 'key', 'list', 'import', 'export'] },
-    { heading: 'Back up and undo', names: ['backup', 'restore', 'trash', 'undelete', 'rewind'] },
+    { heading: 'Back up and undo', names: ['backup', 'restore', 'undelete', 'rewind'] },
     {
-      heading: 'Manage space',
-      names: ['grow', 'retention', 'compact', 'erased', 'shard'],
+      heading: 'Manage space and the trash',
+      names: ['grow', 'trash', 'retention', 'compact', 'erased', 'shard'],
       isRare: true,
     },
-    { heading: 'Investigate', names: ['audit', 'queue', 'why'], isRare: true },
+    { heading: 'Watch and repair', names: ['alarm', 'audit', 'repair', 'queue', 'why'], isRare: true },
     { heading: 'Share a photo', names: ['sign'], isRare: true },
     { heading: 'Use several machines', names: ['takeover', 'migrate', 'machine'], isRare: true },
     {

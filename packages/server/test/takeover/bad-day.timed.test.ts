@@ -97,7 +97,8 @@ test('each event reaches the receiver or stops the heartbeat, and the printed co
 
   renameSync(config, `${config}-lost`)
   await replica.stop()
-  const printed = (await run(fromManual('machines/replica', 'takeover', replica.path))).stdout
+  const takeover = fromManual('machines/replica', 'takeover', replica.path).replace(' --dry-run', '')
+  const printed = (await run(takeover)).stdout
   expect(printed).toContain('Set BACKPACK_HEARTBEAT_URL first')
   const lastLineOf = (text: string) => text.trim().split('\n').at(-1) ?? ''
   const second = await paste(lastLineOf(printed), secrets)

@@ -40,7 +40,7 @@ test.each(['--help', '-h', 'help'])(
     for (const command of everyday) expect(stdout).toContain(`\n  backpack ${command} `)
     for (const command of tools) expect(stdout).not.toContain(`backpack ${command} `)
     expect(stdout).toContain('backpack --help --all')
-    expect(stdout.split('\n').length).toBeLessThanOrEqual(33)
+    expect(stdout.split('\n').length).toBeLessThanOrEqual(30)
   },
 )
 

@@ -86,7 +86,7 @@ test('every block is one chain of commands for one place', () => {
   // Each daemon in the foreground gets its own terminal.
   const startsDaemon = (block: string) => /^(?:npx )?backpack (start|serve) /m.test(block)
   // These sections list alternatives, not steps.
-  const lists = ['A single store', 'Monitoring separate daemons']
+  const lists = ['Importing into a single store', 'Monitoring separate daemons']
   const procedures = [...blocks].flatMap(([heading, texts]) => (lists.includes(heading) ? [] : texts))
   const chains = procedures.filter((block) => !startsDaemon(block))
   const steps = chains.flatMap((block) =>
