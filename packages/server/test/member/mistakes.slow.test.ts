@@ -4,6 +4,7 @@
 import { runHosted } from '@backpack/test-cluster/command-host'
 import { sharedServers } from '@backpack/test-cluster/shared-servers'
 import { canMount, mountSmallDisk } from '@backpack/test-cluster/small-disk'
+import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { existsSync, readdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
@@ -65,6 +66,27 @@ test.skipIf(!canMount())('a server refuses a further --disk that is too small', 
   await expect.poll(() => coordinator.snapshot.shards.get('1')?.currentBytes).toBeGreaterThan(20_000_000)
   await expect(one.start({ member: undefined, disks: [one.disk, small.path] })).rejects.toThrow('has no room')
 })
+
+test.skipIf(!canMount())(
+  'both commands that replace a failed disk refuse one that is too small',
+  async () => {
+    const [small, failed] = [mountSmallDisk('16m'), temporaryDirectory()]
+    const one = await clusterOn(servers).machine()
+    const { coordinator } = await one.start({ member: undefined, disks: [one.disk, failed] })
+    await one.client.request('PUT', '/photos/large', Buffer.alloc(20_000_000))
+    await expect.poll(() => coordinator.snapshot.shards.get('1')?.currentBytes).toBeGreaterThan(20_000_000)
+    await one.stop()
+    rmSync(failed, { recursive: true })
+    for (const [program, ...words] of [
+      ['backpack', 'disk', 'replace', failed],
+      ['backpack-cluster', 'server', 'replace', '2'],
+    ] as const) {
+      const { code, stderr } = await runHosted(program, [...words, small.path, '--file', one.directory])
+      expect(stderr, program).toContain('has no room')
+      expect(code).toBe(1)
+    }
+  },
+)
 
 test('changed options apply after a migration and after the loss of the data directory, and ignored ones get a warning', async () => {
   const cluster = clusterOn(servers)

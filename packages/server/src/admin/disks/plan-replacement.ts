@@ -5,11 +5,19 @@ import { type Place, placeOf } from '@backpack/coordinator/internal'
 import { shellWord } from '@backpack/system'
 import { type PlacePlan, planPlaces } from '../../disks/add-places.js'
 import { checkDisks, type PlaceContext } from '../../disks/check-places.js'
+import { checkRoom } from '../../disks/check-room.js'
+
+interface Replacement {
+  readonly id: string
+  readonly next: Place
+  /** True if the shard has no other copy that works. The new store then stays empty, so it needs no room. */
+  readonly isLost: boolean
+}
 
 /** Changes nothing. The caller decides whether the old store may be given up. Throws START_REFUSED and CliError. */
 export async function planReplacement(
   snapshot: ClusterSnapshot,
-  { id, next }: { readonly id: string; readonly next: Place },
+  { id, next, isLost }: Replacement,
   context: PlaceContext,
 ): Promise<PlacePlan> {
   const stays = (node: ServerNode) => node.id !== id
@@ -29,5 +37,6 @@ export async function planReplacement(
     })
   // A symbolic link may lead to the directory of a store that is in no shard, which planPlaces() does not notice.
   if (next.isLocal) checkDisks([next.place], [...servers.values()].map(pathOf), { mayHaveModel: true })
+  if (shard !== undefined && !isLost) await checkRoom([{ ...next, shard }])
   return plan
 }

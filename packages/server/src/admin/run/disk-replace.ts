@@ -124,10 +124,9 @@ async function replaceFailed(
       advice:
         'Mount or start it, and wait for `backpack repair --watch`. If it is lost, repeat this with --force, and then restore what the backup has: backpack rewind BUCKET --to now --from-backup TARGET',
     })
-  const plan = await planReplacement(snapshot, { id: node.id, next }, context)
+  const plan = await planReplacement(snapshot, { id: node.id, next, isLost }, context)
   const before = layoutOf(snapshot, context.directory)
   acceptWeakenings(findWeakenings(before, shard.id, plan.after.get(shard.id) ?? []), args.force)
-  if (!isLost) await checkRoom([{ ...next, shard }])
   const change = await compareLayouts(context, plan.after)
   const request = { id: node.id, force: true }
   const options = { dryRun: args.dryRun, signal }

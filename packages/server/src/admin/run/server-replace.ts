@@ -5,6 +5,7 @@ import {
   readCluster,
   replaceDisk,
   replaceServer,
+  type Shard,
 } from '@backpack/cluster-model'
 import { CliError, parseArguments } from '@backpack/command-line'
 import { type Secret, detailOf, lineageTarget } from '@backpack/protocol'
@@ -70,8 +71,23 @@ async function replaceLocalDisk(
   const base = 'file' in address ? dirname(address.file) : '.'
   // Only the checks of a replica need the secret and the version.
   const context = { directory: base, clusterSecret: undefined, version: undefined }
-  await planReplacement(await readCluster(tree), { id, next: { place: directory, isLocal: true } }, context)
-  await refuseLastCurrentCopy(tree, id, base)
+  const snapshot = await readCluster(tree)
+  const shard = [...snapshot.shards.values()].find(({ nodes }) => nodes.some((node) => node.id === id))
+  const working = await findWorkingStores(shard?.nodes ?? [], base)
+  const survivors = working.filter((each) => each !== id)
+  const isLost = survivors.length === 0
+  await planReplacement(snapshot, { id, next: { place: directory, isLocal: true }, isLost }, context)
+  // This command swaps the disk at once, without copying from it.
+  if (shard !== undefined && shard.nodes.length > 1 && working.length > 0) {
+    const lack = isLost
+      ? 'the other disks are missing'
+      : (await findLoss({ tree, snapshot, directory: base }, shard, { leaving: [id], survivors })).lack
+    if (lack !== undefined)
+      throw new CliError(`Server ${id} has changes that no other copy has: ${lack}.`, {
+        advice:
+          'Use `backpack disk replace`, which copies from a disk that works, and has --force for one that is lost.',
+      })
+  }
   const report = await replaceDisk(tree, { id, directory }, options)
   return {
     ...report,
@@ -79,28 +95,15 @@ async function replaceLocalDisk(
   }
 }
 
-/** This command swaps the disk at once, without copying from it. */
-async function refuseLastCurrentCopy(tree: ClusterTree, id: string, directory: string): Promise<void> {
-  const snapshot = await readCluster(tree)
-  const shard = [...snapshot.shards.values()].find(({ nodes }) => nodes.some((node) => node.id === id))
-  if (shard === undefined || shard.nodes.length === 1) return
+/** Returns server ids. A store on another machine is assumed to work. */
+async function findWorkingStores(nodes: Shard['nodes'], directory: string): Promise<string[]> {
   const working: string[] = []
-  for (const { id: each, localDirectory, storeUuid } of shard.nodes) {
+  for (const { id, localDirectory, storeUuid } of nodes) {
     const store = localDirectory === undefined ? undefined : { directory: localDirectory, storeUuid }
     if (!store || (await whyAbsent(resolve(directory, store.directory), store)) === undefined)
-      working.push(each)
+      working.push(id)
   }
-  const survivors = working.filter((each) => each !== id)
-  if (working.length === 0) return
-  const lack =
-    survivors.length === 0
-      ? 'the other disks are missing'
-      : (await findLoss({ tree, snapshot, directory }, shard, { leaving: [id], survivors })).lack
-  if (lack === undefined) return
-  throw new CliError(`Server ${id} has changes that no other copy has: ${lack}.`, {
-    advice:
-      'Use `backpack disk replace`, which copies from a disk that works, and has --force for one that is lost.',
-  })
+  return working
 }
 
 async function replace(
