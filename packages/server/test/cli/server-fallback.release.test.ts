@@ -86,14 +86,15 @@ test('the directory of a server is not taken for a store if its configuration is
   expect(code).toBe(2)
 })
 
-test('a listing and an export fail if they lack the objects of an origin', async () => {
-  const { server, backpack, cwd } = await site()
-  await server.close()
-  await backpack('bucket add moving')
-  expect((await backpack(`bucket origin moving ${join(cwd, 'uploads')} --partial-listings`)).code).toBe(0)
-  for (const words of ['list moving', 'export moving out --file data']) {
-    const { code, stderr } = await backpack(words)
-    expect(stderr).toContain('is still moving in')
+test('a missing object and a directory are not blamed on the S3 address', async () => {
+  const { server, backpack } = await site()
+  for (const [words, cause] of [
+    ['get absent.txt', 'NoSuchKey'],
+    ['upload uploads', 'is a directory'],
+  ]) {
+    const { code, stderr } = await backpack(`${words} --url ${server.url}/photos`)
+    expect(stderr).toContain(cause)
+    expect(stderr).not.toContain('S3')
     expect(code).toBe(1)
   }
 })

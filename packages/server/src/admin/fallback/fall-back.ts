@@ -34,6 +34,8 @@ export async function fallBack(tried: unknown, signal: AbortSignal): Promise<num
   // A server that cannot be read must not prevent work on a single store, or hide the error of that work.
   const server = await readServer(attempt).catch(() => undefined)
   if (clue.kind === 'S3 port') {
+    // The request has reached a bucket, so the address was right.
+    if (attempt.failure?.includes('(NoSuchKey)') === true) return undefined
     const isThatServer = server?.url === new URL(clue.text).origin.replace('//localhost', '//127.0.0.1')
     throw refusal(attempt, isThatServer ? server : unknownServer)
   }

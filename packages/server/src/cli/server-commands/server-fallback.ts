@@ -70,6 +70,8 @@ async function findClue(
     const hasServerForm = ['compact', 'erased', 'undelete'].includes(command)
     return hasServerForm && clue?.kind === 'directory' ? undefined : clue
   }
+  // The error of `upload` already names the command for a directory. Only a directory exists with a slash after its name.
+  if (given.files?.every((path) => existsSync(`${path}/`)) === true) return undefined
   if (url !== defaultUrl) {
     const { isS3Port } = await import('./is-s3-port.js')
     return (await isS3Port(url, signal)) ? { kind: 'S3 port', text: url } : undefined

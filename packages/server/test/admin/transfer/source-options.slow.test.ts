@@ -97,6 +97,20 @@ test('followed links do not lead into the data directory, a disk or a backup', a
   expect(await read('up/linked/cat')).toBe('cat')
 })
 
+test('a listing and an export fail if they lack the objects of an origin', async () => {
+  const { root, old, server, run, origin } = await site({ cat: 'cat' })
+  await server.close()
+  await origin(old, '--partial-listings')
+  for (const words of [
+    ['list', 'photos'],
+    ['export', 'photos', join(root, 'out')],
+  ]) {
+    const { code, stderr } = await run(...words)
+    expect(stderr).toContain('is still moving in')
+    expect(code).toBe(1)
+  }
+})
+
 test('an export moves in with its metadata and its escaped names', async () => {
   const { old, succeed, origin, send } = await site()
   const headers = { 'content-type': 'image/x-own', 'cache-control': 'max-age=5', 'x-amz-meta-by': 'me' }
