@@ -155,7 +155,7 @@ export async function runStart(given: unknown, signal: AbortSignal): Promise<num
     if (signal.aborted) return
     announce(
       { ...server, warnings: [...shared, ...server.warnings] },
-      settings,
+      { ...settings, urls },
       options.allowForwarded || options.s3Domain.length > 0,
     )
     for (const { message, remedy } of waits) printNote(`Not ready yet: ${showName(message)}. ${remedy}`)
@@ -215,7 +215,12 @@ function readVariable(name: string, noun: string, bytesMin: number): Promise<Sec
 
 function announce(
   server: OnePortServer,
-  { directory, backups, workers }: { directory: string; workers: number; backups: readonly BackupSchedule[] },
+  {
+    directory,
+    backups,
+    workers,
+    urls,
+  }: { directory: string; workers: number; backups: readonly BackupSchedule[]; urls: AlertUrls },
   servesOthers: boolean,
 ): void {
   const { url, plainUrl, setupCode, coordinator, retention, warnings, queuedAtStart } = server
@@ -234,6 +239,8 @@ function announce(
     const time = [backup.at.hour, backup.at.minute].map((part) => String(part).padStart(2, '0')).join(':')
     printNote(`Backing up to ${backup.target} every day at ${time}.`)
   }
+  if (urls.alert !== undefined) printNote('Alerts are on. `backpack alarm test` checks that they arrive.')
+  if (urls.heartbeat !== undefined) printNote('The heartbeat is on.')
   if (queuedAtStart > 0) printNote(`Copies still queued from the previous run: ${queuedAtStart}`)
   for (const warning of warnings) printNote(`Warning: ${warning}.`)
   for (const each of snapshot.buckets.values()) {

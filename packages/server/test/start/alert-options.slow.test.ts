@@ -40,9 +40,11 @@ test('a server that loses its only disk sends a last alert', async () => {
   mkdirSync(disk)
   const receiver = await webhookReceiver()
   const directory = join(temporaryDirectory(), 'data')
-  const { command } = await startedCommand([directory, '--disk', disk], {
+  const { command, message } = await startedCommand([directory, '--disk', disk], {
     BACKPACK_ALERT_URL: receiver.alertUrl,
   })
+  expect(message).toContain('Alerts are on')
+  expect(message).not.toContain('heartbeat')
   renameSync(disk, `${disk}-dead`)
   expect((await command.ended()).code).toBe(70)
   expect(await receiver.untilLine(/CRITICAL: The server is stopping/)).toContain(disk)
