@@ -88,6 +88,15 @@ test('a takeover says since when writes may be missing', async () => {
   )
 })
 
+test('server replace does not give up the only current copy while all disks are unmounted', async () => {
+  const { directory, disks } = await withOutdatedDisk()
+  for (const disk of disks) unmount(disk)
+  const replace = (id: string) =>
+    runHosted('backpack-cluster', ['server', 'replace', id, temporaryDirectory(), '--file', directory])
+  expect(await replace('1')).toMatchObject(saying(1, /has changes that no other copy has/))
+  expect(await replace('2')).toMatchObject({ code: 0 })
+})
+
 test('both commands that replace a failed disk refuse the same directories, and change nothing', async () => {
   const { directory, disks, snapshot, run } = await withOutdatedDisk()
   const path = join(directory, 'cluster.json')

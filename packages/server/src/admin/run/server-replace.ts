@@ -74,14 +74,17 @@ async function replaceLocalDisk(
   const snapshot = await readCluster(tree)
   const shard = [...snapshot.shards.values()].find(({ nodes }) => nodes.some((node) => node.id === id))
   const working = await findWorkingStores(shard?.nodes ?? [], base)
-  const survivors = working.filter((each) => each !== id)
-  const isLost = survivors.length === 0
+  const isLost = working.every((each) => each === id)
   await planReplacement(snapshot, { id, next: { place: directory, isLocal: true }, isLost }, context)
   // This command swaps the disk at once, without copying from it.
-  if (shard !== undefined && shard.nodes.length > 1 && working.length > 0) {
-    const lack = isLost
-      ? 'the other disks are missing'
-      : (await findLoss({ tree, snapshot, directory: base }, shard, { leaving: [id], survivors })).lack
+  if (shard !== undefined && shard.nodes.length > 1) {
+    // If all disks are missing, they may only be unmounted. The other disks must then have every change when they return.
+    const expected = working.length > 0 ? working : shard.nodes.map((node) => node.id)
+    const survivors = expected.filter((each) => each !== id)
+    const lack =
+      survivors.length === 0
+        ? 'the other disks are missing'
+        : (await findLoss({ tree, snapshot, directory: base }, shard, { leaving: [id], survivors })).lack
     if (lack !== undefined)
       throw new CliError(`Server ${id} has changes that no other copy has: ${lack}.`, {
         advice:
