@@ -161,7 +161,7 @@ export function refuseForeignCopy(path: string): never {
     )
   refuseStart(
     `${path} has a copy of another server's photos, buckets and keys`,
-    `If that server's data directory is not mounted, mount it. If it is lost: backpack takeover ${path}`,
+    `To add a disk, give another directory. If that server's data directory is not mounted, mount it. If it is lost: backpack takeover ${path}`,
   )
 }
 

@@ -84,6 +84,7 @@ test('the directory of a server is not taken for a store if its configuration is
   const { code, stderr } = await backpack('import uploads data')
   expect(stderr).toContain('backpack import uploads BUCKET --file data')
   expect(code).toBe(2)
+  expect((await backpack('list photos')).stderr).toContain('TREE_DAMAGED')
 })
 
 test('a missing object and a directory are not blamed on the S3 address', async () => {

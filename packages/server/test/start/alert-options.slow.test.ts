@@ -28,7 +28,7 @@ test('`alarm test` fails unless the receiver accepts the alert', async () => {
   const silent = await started({ directory })
   expect(await failure()).toContain('has no URL for alerts')
   await silent.close()
-  expect(await failure()).toContain('is not running')
+  expect(await failure()).toContain(`is not running in ${directory}`)
   const receiver = await webhookReceiver()
   receiver.status = 403
   await started({ directory, alertUrl: receiver.alertUrl })

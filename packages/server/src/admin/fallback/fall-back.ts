@@ -31,8 +31,11 @@ const unknownServer: KnownServer = {
 export async function fallBack(tried: unknown, signal: AbortSignal): Promise<number | void> {
   const attempt = tried as Attempt
   const { command, clue, given } = attempt
-  // A server that cannot be read must not prevent work on a single store, or hide the error of that work.
-  const server = await readServer(attempt).catch(() => undefined)
+  const server = await readServer(attempt).catch((error: unknown) => {
+    if (command === 'list' && clue.kind === 'bucket' && !existsSync(clue.text)) throw error
+    // A server that cannot be read must not prevent work on a single store, or hide the error of that work.
+    return undefined
+  })
   if (clue.kind === 'S3 port') {
     // The request has reached a bucket, so the address was right.
     if (attempt.failure?.includes('(NoSuchKey)') === true) return undefined

@@ -31,7 +31,8 @@ export async function runAlarmTest(given: unknown, signal: AbortSignal): Promise
   const snapshot = await readConfiguration(args)
   const daemon = snapshot.setup === 'daemons' ? '`backpack-coordinator`' : '`backpack start`'
   const urls = coordinatorUrls(snapshot)
-  let problem = urls.length === 0 ? `${daemon} is not running` : `${daemon} has no URL for alerts`
+  const where = snapshot.dataDirectory === undefined ? '' : ` in ${snapshot.dataDirectory}`
+  let problem = urls.length === 0 ? `${daemon} is not running${where}` : `${daemon} has no URL for alerts`
   for (const url of urls) {
     const request = {
       url,

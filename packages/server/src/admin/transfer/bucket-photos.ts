@@ -180,7 +180,7 @@ export class BucketPhotos implements PhotoService, BlobTarget {
         const code = codeOf(error)
         if (isUnsigned(error)) {
           const advice =
-            'Give their secret in BACKPACK_CLUSTER_SECRET, or to `backpack-cluster` with --cluster-secret-file.'
+            'Give their secret in BACKPACK_CLUSTER_SECRET, or to `backpack-cluster` with --cluster-secret-file. If the secret is right, check the clock of this machine.'
           throw new CliError('The stores of the cluster rejected this command.', { advice, cause: error })
         }
         // This error affects only one photo.
