@@ -10,7 +10,7 @@ import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { until } from '@backpack/test-cluster/until'
 import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { credentials, startMinio } from '../../backup/off-site/minio.js'
 import { s3Client } from '../../start/s3-client.js'
 import { key } from '../../start/started.js'
@@ -90,11 +90,11 @@ async function startServer() {
   onTestFinished(() => replicator.close())
   command = await start()
 
+  // With the full count, a compaction or a comparison can outlast the deadline of runCommand().
+  const attempt = (...args: string[]) =>
+    startCommand('backpack', [...args, '--file', directory], { env: credentials }).ended()
   const run = async (...args: string[]) => {
-    // With the full count, a compaction or a comparison can outlast the deadline of runCommand().
-    const result = await startCommand('backpack', [...args, '--file', directory], {
-      env: credentials,
-    }).ended()
+    const result = await attempt(...args)
     expect(result.code, `${args.join(' ')}: ${result.stderr}`).toBe(0)
     return result.stdout
   }
@@ -106,7 +106,15 @@ async function startServer() {
     const repairs = async () => (await replicator.stats()).repairs
     const before = await repairs()
     await until(async () => (await repairs()) >= before + 2, 'a whole repair has run')
-    await run('compact', '--min-garbage', '0')
+    // The server compacts by itself a minute after each start, and refuses the command meanwhile.
+    const result = await vi.waitUntil(
+      async () => {
+        const ended = await attempt('compact', '--min-garbage', '0')
+        return !ended.stderr.includes('Another compaction is running') && ended
+      },
+      { timeout: hourMs },
+    )
+    expect(result.code, result.stderr).toBe(0)
   }
   const releasedBeforeMs = () => {
     const path = join(directory, 'store-1', 'tombstones.json')
