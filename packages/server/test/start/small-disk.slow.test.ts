@@ -18,9 +18,16 @@ test.skipIf(!canMount())(
     const first = await started({ directory })
     const photo = randomBytes(1_000_000)
     let stored = 0
-    while ((await first.status('PUT', `/photos/${stored}`, photo)) === 200) stored++
+    // A refusal can be temporary, so the uploads after it are counted too.
+    const fill = async () => {
+      for (; ; stored++) {
+        const status = await first.status('PUT', `/photos/${stored}`, photo)
+        if (status !== 200) return status
+      }
+    }
+    await fill()
     expect(stored).toBeGreaterThan(25)
-    await expect.poll(() => first.status('PUT', '/photos/more', photo), patiently).toBe(507)
+    await expect.poll(fill, patiently).toBe(507)
     await first.close()
 
     const { status, keys, get } = await started({ directory })
