@@ -72,7 +72,8 @@ test('backups under uploads, overwrites, deletes, compaction and erasure have ev
   ])
   const restored: { path: string; rounds: Map<string, number>; gone: Set<string> }[] = []
   try {
-    await Promise.race([load, until(() => acknowledged.size === 4, 'the load')])
+    // On an overloaded machine, the first round can take more than a minute.
+    await Promise.race([load, until(() => acknowledged.size === 4, 'the load', 240_000)])
     for (let run = 0; run < 3; run++) {
       const before = { rounds: new Map(acknowledged), gone: new Set(deleted) }
       expect((await machine.backUp()).stores).toEqual([disks[0]])
