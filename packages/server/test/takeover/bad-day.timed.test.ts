@@ -62,6 +62,7 @@ test('each event reaches the receiver or stops the heartbeat, and the printed co
   const site = { statuses: [200, 200, 403], width: '80' }
 
   const first = await paste(oldLine, oldEnvironment)
+  expect(first.message).toContain('The heartbeat is on.')
   expect(await describeSite('cat.jpg')).toEqual(site)
   expect(await run(`${fromManual('server/alerts', 'alarm test', one)} --file ${one}`)).toMatchObject({
     code: 0,
