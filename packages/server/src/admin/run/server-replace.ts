@@ -16,7 +16,7 @@ import { type ClusterArguments, clusterAddress, clusterSecretOf } from '../clust
 import { entriesOf } from '../../directory/data-directory.js'
 import { whyAbsent } from '../../disks/local-stores.js'
 import { planReplacement } from '../disks/plan-replacement.js'
-import { findLoss } from '../disks/what-only-disk-has.js'
+import { findLoss, warnOfTrash } from '../disks/what-only-disk-has.js'
 import { readLeader } from '../repair/find-leader.js'
 import { editShape, runEdits } from '../run-edit.js'
 import { HttpNodeClient, type StoreNode } from '@backpack/store-client'
@@ -76,25 +76,34 @@ async function replaceLocalDisk(
   const working = await findWorkingStores(shard?.nodes ?? [], base)
   const isLost = working.every((each) => each === id)
   await planReplacement(snapshot, { id, next: { place: directory, isLocal: true }, isLost }, context)
+  const warnings: string[] = []
   // This command swaps the disk at once, without copying from it.
   if (shard !== undefined && shard.nodes.length > 1) {
+    const server = { tree, snapshot, directory: base }
     // If all disks are missing, they may only be unmounted. The other disks must then have every change when they return.
     const expected = working.length > 0 ? working : shard.nodes.map((node) => node.id)
     const survivors = expected.filter((each) => each !== id)
     const lack =
       survivors.length === 0
         ? 'the other disks are missing'
-        : (await findLoss({ tree, snapshot, directory: base }, shard, { leaving: [id], survivors })).lack
+        : (await findLoss(server, shard, { leaving: [id], survivors })).lack
     if (lack !== undefined)
       throw new CliError(`Server ${id} has changes that no other copy has: ${lack}.`, {
         advice:
           'Use `backpack disk replace`, which copies from a disk that works, and has --force for one that is lost.',
       })
+    // The age of a missing disk is unknown, so its trash may begin later.
+    if (isLost)
+      warnings.push(
+        `The trash is not copied. Photos that are only in the trash of server ${id} can no longer be restored from it`,
+      )
+    else warnings.push(...(await warnOfTrash(server, { shard, leavingId: id, survivors })))
   }
   const report = await replaceDisk(tree, { id, directory }, options)
   return {
     ...report,
     done: [...report.done, `Follow the copying: backpack repair --node ${id} --watch`],
+    warnings: [...report.warnings, ...warnings],
   }
 }
 

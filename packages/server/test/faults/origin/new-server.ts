@@ -41,7 +41,7 @@ export class NewServer {
   }
 
   async attempt(...words: string[]): Promise<CommandResult> {
-    const result = await runHosted(this.#build.command, [...words, '--file', this.directory], {
+    const result = await runHosted(this.#build.pathOf('backpack'), [...words, '--file', this.directory], {
       env: credentials,
     })
     const output = (result.stdout + result.stderr).trim().replaceAll(/^/gm, '    ')

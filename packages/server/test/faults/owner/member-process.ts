@@ -83,7 +83,7 @@ export class MemberProcess implements Server {
 
   /** It is not started yet. */
   static async create({ zookeeper, places, monitor, build }: Places, place: Place): Promise<MemberProcess> {
-    const machine = new MemberProcess(place, build.command)
+    const machine = new MemberProcess(place, build.pathOf('backpack'))
     for (const { name, storePort, redis } of places.filter((other) => other !== place))
       for (const port of [redis.port, ...Array.from({ length: storePortCount }, (_, at) => storePort + at)])
         machine.#proxyPorts[port] = portOf(await machine.#addLink(name, port))

@@ -3,7 +3,7 @@ import { faultCount, fullFaults } from '@backpack/test-cluster/fault-count'
 import { afterAll, expect, test } from 'vitest'
 import { play } from './play.js'
 import { firstSeed, seedsToPlay } from './seeds.js'
-import { generate, lossDuringMove, shrink } from './sequences.js'
+import { generate, lossDuringMove, shrink, swapOfCurrentDisk, swapOfOldestDisk } from './sequences.js'
 import { Build } from './site.js'
 
 const { BACKPACK_MODEL_SHRINK_MS } = process.env
@@ -29,7 +29,17 @@ test.each(seeds)('the sequence of seed %i loses nothing, recovers, erases and wa
   expect(failure?.message, `\n${failure?.transcript}\n`).toBeUndefined()
 })
 
-test('a shard that is lost during a move is recovered without the deleted and outdated files of the origin', async () => {
-  const failure = await play(build, lossDuringMove)
+test.each([
+  [
+    'a shard that is lost during a move is recovered without the deleted and outdated files of the origin',
+    lossDuringMove,
+  ],
+  [
+    'the only current copy survives an attempt to replace it while all disks are unmounted',
+    swapOfCurrentDisk,
+  ],
+  ['the trash of a replaced disk is not given up without a warning', swapOfOldestDisk],
+])('%s', async (_title, sequence) => {
+  const failure = await play(build, sequence)
   expect(failure?.message, `\n${failure?.transcript}\n`).toBeUndefined()
 })

@@ -316,6 +316,19 @@ export class Owner implements Record<StepName, (choice: number) => Promise<Permi
     if (/Warning: .*trash/.test(stderr)) return 'trash'
   }
 
+  /** This command swaps a disk without copying from it. Every third time, the disks are unmounted while it runs. */
+  async serverReplace(choice: number): Promise<Permission> {
+    const { site } = this
+    const unmountsAll = choice % 3 === 0
+    if (unmountsAll) for (const disk of this.#fallible) await site.unmount(disk)
+    const { id } = pick(site.disks, choice >> 3)!
+    const args = ['server', 'replace', id, site.newDirectory('disk'), '--file', site.directory]
+    const { stderr } = await site.runProgram('backpack-cluster', args)
+    if (unmountsAll) await site.mountAll()
+    await site.readDisks()
+    if (/Warning: .*trash/.test(stderr)) return 'trash'
+  }
+
   async retention(choice: number) {
     const days = pick([2, 7, 30], choice)!
     if ((await this.site.admin('retention', '--keep-deleted', `${days}d`)).code === 0)

@@ -7,7 +7,7 @@ const routines = ['put', 'delete', 'backup', 'compact'] as const
 
 /** Each sequence takes its events from a few of these groups, because a fault needs the same few events in several orders. */
 const groups = [
-  ['unmount', 'unmount', 'replace', 'move'],
+  ['unmount', 'unmount', 'replace', 'serverReplace', 'move'],
   ['unmount', 'unmount', 'takeover'],
   ['lose', 'replace'],
   ['clock', 'clock', 'emptyTrash'],
@@ -103,6 +103,30 @@ export const lossDuringMove: Sequence = {
     { name: 'origin', choice: 1 },
     { name: 'backup', choice: 0 },
     { name: 'lose', choice: 0 },
+  ],
+  hasHeartbeat: false,
+}
+
+/** Only the first disk has the last uploads. The owner tries to replace it while both disks are unmounted. */
+export const swapOfCurrentDisk: Sequence = {
+  copies: 2,
+  shards: 1,
+  steps: [
+    { name: 'unmount', choice: 1 },
+    { name: 'put', choice: 2 },
+    { name: 'serverReplace', choice: 0 },
+  ],
+  hasHeartbeat: false,
+}
+
+/** The second disk is newer than a deletion, so only the first disk has the photo in its trash. */
+export const swapOfOldestDisk: Sequence = {
+  copies: 2,
+  shards: 1,
+  steps: [
+    { name: 'delete', choice: 0 },
+    { name: 'replace', choice: 5 },
+    { name: 'serverReplace', choice: 1 },
   ],
   hasHeartbeat: false,
 }

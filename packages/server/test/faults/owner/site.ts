@@ -10,8 +10,15 @@ import type { Server } from './outages.js'
 export const dayMs = 86_400_000
 /** Only guards against a server that hangs. */
 const orderMsMax = 60_000
+const programs = {
+  backpack: 'packages/store/bin/backpack.cjs',
+  'backpack-cluster': 'packages/coordinator/bin/backpack-cluster.cjs',
+}
+
+type Program = keyof typeof programs
 
 export interface Disk {
+  readonly id: string
   readonly place: string
   readonly shard: string
 }
@@ -21,8 +28,8 @@ export class Build {
   readonly #workspace = process.env['BACKPACK_MODEL_BUILD'] ?? join(import.meta.dirname, '../../../../..')
   #host: LineProcess | undefined
 
-  get command(): string {
-    return join(this.#workspace, 'packages/store/bin/backpack.cjs')
+  pathOf(program: Program): string {
+    return join(this.#workspace, programs[program])
   }
 
   async order(order: object): Promise<{ url?: string; error?: string }> {
@@ -127,14 +134,18 @@ export class Site implements Server {
     await this.start()
   }
 
-  async run(...args: string[]) {
-    const result = await runHosted(this.#build.command, args, { env: this.#env })
+  run(...args: string[]) {
+    return this.runProgram('backpack', args)
+  }
+
+  async runProgram(program: Program, args: string[]) {
+    const result = await runHosted(this.#build.pathOf(program), args, { env: this.#env })
     const output = args.includes('--json') ? result.stderr : result.stdout + result.stderr
     const comment = output
       .trim()
       .slice(0, 1_500)
       .replaceAll(/^(?=.)/gm, '    # ')
-    this.note(`backpack ${args.join(' ')}  # exit code ${result.code}\n${comment}`.trim())
+    this.note(`${program} ${args.join(' ')}  # exit code ${result.code}\n${comment}`.trim())
     return result
   }
 
