@@ -8,6 +8,7 @@ import type { SeededRandom } from '../../../src/helpers/seeded-random.js'
 import { passed } from '../../helpers/at-once.js'
 import type { Fault } from '../checker/history.js'
 import { recordSpreadsMs } from '../checker/safeguards.js'
+import { beginUploadsInFirstShard } from './begin-uploads.js'
 import { DiskFaults } from './disk-faults.js'
 import type { FaultKind } from './fault-kinds.js'
 import { coordinatorIds, type FaultyCluster, limits, sessionTimeoutMs } from './faulty-cluster.js'
@@ -466,11 +467,10 @@ export class Nemesis {
   /** Completes uploads while shard 1 is disabled, so that some objects have only their parts there. */
   async #spreadObjects(): Promise<void> {
     const client = { coordinator: 1, bucket: this.bucket, timeoutMs: patientMs }
-    const keys = keysOf(client.bucket, 'spread')
-    const uploads = await Promise.all(keys.map((key) => this.#workload.beginUpload(client, key)))
+    const uploads = await beginUploadsInFirstShard(this.#faulty, this.#workload, client)
     await this.#drain('1', async () => {
       await this.#untilDisabledIsKnown()
-      await Promise.all(uploads.flatMap((complete) => complete?.('none') ?? []))
+      await Promise.all(uploads.map((upload) => upload.complete('none')))
     })
   }
 

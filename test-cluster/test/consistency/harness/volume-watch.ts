@@ -91,6 +91,10 @@ export class VolumeWatch {
     return [...this.#partHolders].some(([part, nodes]) => part.startsWith(`${uploadId}/`) && nodes.size === 0)
   }
 
+  hasPartOn(node: number, uploadId: string): boolean {
+    return [...this.#partHolders].some(([part, nodes]) => part.startsWith(`${uploadId}/`) && nodes.has(node))
+  }
+
   close(): void {
     this.#closeVolumes('')
   }

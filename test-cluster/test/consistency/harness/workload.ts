@@ -40,6 +40,11 @@ interface Write {
   readonly expects?: { readonly is: Value } | undefined
 }
 
+export interface OpenUpload {
+  readonly id: string
+  complete(condition: Condition): Promise<void>
+}
+
 /**
  * The keys of a bucket by their use. `mixed` keys get every kind of write, `guarded` keys only conditional ones, and `archive` keys
  * rare multipart uploads, which stay long enough for the sweep of parts. A copy is read from a `mixed` key and written to a `copy` key, so
@@ -243,19 +248,17 @@ export class Workload {
   }
 
   async uploadInParts(client: Client, key: string, condition: Condition): Promise<void> {
-    await (await this.beginUpload(client, key))?.(condition)
+    await (await this.beginUpload(client, key))?.complete(condition)
   }
 
-  /** Uploads the parts. Returns a function that completes the upload, or undefined if a request failed. */
-  async beginUpload(
-    client: Client,
-    key: string,
-  ): Promise<((condition: Condition) => Promise<void>) | undefined> {
+  /** Uploads the parts. Returns undefined if a request failed. */
+  async beginUpload(client: Client, key: string): Promise<OpenUpload | undefined> {
     const value = this.nextId()
     const begin = { method: 'POST', path: `/${key}?uploads`, headers: { [writeHeader]: value } } as const
     const begun = await this.#send(client, 'begin upload', begin)
     if (begun.outcome !== '200') return undefined
-    const path = `/${key}?uploadId=${elementIn(String(begun.response?.body), 'UploadId')}`
+    const id = String(elementIn(String(begun.response?.body), 'UploadId'))
+    const path = `/${key}?uploadId=${id}`
     let parts = ''
     const whole = this.#bodyOf(value)
     for (const [at, body] of (this.#faulty.hasDefaultLimits ? [whole] : partsOf(whole)).entries()) {
@@ -265,12 +268,13 @@ export class Workload {
       parts += `<Part><PartNumber>${at + 1}</PartNumber><ETag>${String(response.headers['etag'])}</ETag></Part>`
     }
     const body = `<CompleteMultipartUpload>${parts}</CompleteMultipartUpload>`
-    return async (condition) => {
+    const complete = async (condition: Condition) => {
       const { headers, expects, name } = this.#conditionOf(key, condition)
       const method = `complete upload${name}`
       const exchange = await this.#send(client, method, { method: 'POST', path, body, headers })
       this.#recordWrite({ method, key, value, expects }, exchange)
     }
+    return { id, complete }
   }
 
   #bodyOf(value: string): string {
