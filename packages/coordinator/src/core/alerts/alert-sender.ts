@@ -177,8 +177,12 @@ export class AlertSender {
       return
     }
     this.#senderSeenAtMs = performance.now()
-    if (this.#isUnsaved) await this.#saveRecord((await this.#readRecord()) ?? [])
-    await this.#send(this.#ledger, signal, this.#ledger.leaveToOthers(performance.now()))
+    const handsOver = this.#isUnsaved
+    const { sent } = this.#ledger
+    // A record that cannot be read may have any of these alarms.
+    const recorded = sent.length === 0 ? [] : ((await this.#readRecord()) ?? sent)
+    await this.#send(this.#ledger, signal, this.#ledger.leaveToOthers(recorded, performance.now()))
+    if (handsOver) await this.#saveRecord((await this.#readRecord()) ?? [])
     this.#isUnsaved = false
     this.#failures = 0
   }

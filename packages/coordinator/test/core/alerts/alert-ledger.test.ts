@@ -60,5 +60,13 @@ test('a process that is no longer the sender still sends the end of what it has 
   ledger.note({ begun: [down('1'), down('2'), down('3')], ended: [] }, 0)
   ledger.noteSent({ begun: [down('1')], ended: [] })
   ledger.note({ begun: [], ended: [down('1'), down('2')] }, 1)
-  expect(ledger.leaveToOthers(1)).toEqual({ begun: [], ended: [down('1')] })
+  expect(ledger.leaveToOthers([], 1)).toEqual({ begun: [], ended: [down('1')] })
+})
+
+test('the end of a recorded alarm follows the end that the sender has sent', () => {
+  const ledger = new AlertLedger(30_000)
+  for (const nowMs of [0, 1]) ledger.note({ begun: [down()], ended: [down()] }, nowMs)
+  ledger.noteSent({ begun: [down()], ended: [] })
+  expect(ledger.leaveToOthers([down()], 2)).toEqual(nothing)
+  expect(ledger.leaveToOthers([], 3)).toEqual({ begun: [], ended: [down()] })
 })

@@ -8,7 +8,13 @@ import { inspect } from 'node:util'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import type { Core } from '../../../src/core/index.js'
 
-const limits = { sizesEveryMs: 50, alertsEveryMs: 20, heartbeatEveryMs: 60, probeFailedEveryMs: 50 }
+const limits = {
+  sizesEveryMs: 50,
+  alertsEveryMs: 20,
+  heartbeatEveryMs: 60,
+  probeFailedEveryMs: 50,
+  alertQuietMs: 2_000,
+}
 
 async function setUp() {
   const logged: unknown[] = []
@@ -43,6 +49,42 @@ test('two coordinators send each alert once, and the second sends the end of wha
     'WARNING',
     'RESOLVED',
   ])
+})
+
+test('an alarm that returns does not stay resolved because a coordinator has sent for itself', async () => {
+  const { cluster, receiver } = await setUp()
+  const node = cluster.node('12')
+  const changes = () => receiver.changesOf('NODE_DOWN')
+  cluster.coordinator.notify({ alertUrl: receiver.alertUrl })
+  // After this outage, the sender holds back the end of the next one.
+  await node.stop()
+  await receiver.untilLine(/WARNING: Node 12/)
+  await node.restart()
+  await receiver.untilLine(/RESOLVED: Node 12/)
+
+  const tree = await FileTree.open({ path: cluster.treeFile })
+  onTestFinished(() => tree.close())
+  const second = await coordinate(
+    { tree, queue: cluster.queue },
+    { limits: { ...patientLimits, ...limits, failingAfterMs: 100 } },
+  )
+  second.notify({ alertUrl: receiver.alertUrl })
+  const { status } = second.core as Core
+  const isDown = () => status.alarms.codes.includes('NODE_DOWN')
+  const state = vi.spyOn(tree, 'state', 'get').mockReturnValue('away')
+  await node.stop()
+  await expect.poll(() => changes().slice(2)).toEqual(['+NODE_DOWN', '+NODE_DOWN'])
+  state.mockReturnValue('connected')
+  await node.restart()
+  await until(() => !isDown(), 'the second coordinator has seen the end')
+  state.mockClear()
+  await until(() => state.mock.calls.length > 50, 'it has had several chances to send the end')
+
+  await node.stop()
+  await until(isDown, 'the alarm has returned')
+  await expect.poll(() => changes().at(-1)).toBe('+NODE_DOWN')
+  await node.restart()
+  await expect.poll(() => changes().at(-1)).toBe('-NODE_DOWN')
 })
 
 test('an alert is sent again until it is accepted, and the log has no part of the URL', async () => {
