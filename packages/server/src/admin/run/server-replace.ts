@@ -95,7 +95,7 @@ async function replaceLocalDisk(
     // The age of a missing disk is unknown, so its trash may begin later.
     if (isLost)
       warnings.push(
-        `The trash is not copied. Photos that are only in the trash of server ${id} can no longer be restored from it`,
+        `The trash is not copied. Photos that are only in the trash of server ${id} leave with its old disk`,
       )
     else warnings.push(...(await warnOfTrash(server, { shard, leavingId: id, survivors })))
   }
