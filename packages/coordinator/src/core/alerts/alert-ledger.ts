@@ -64,18 +64,15 @@ export class AlertLedger {
    * For a process that is not the sender. It keeps the alarms that last, in case it becomes the sender. Returns the ends that it still
    * owes, because the sender may never learn that this process has sent their beginning.
    *
-   * The end of a `recorded` alarm waits until the sender has taken it out of the record. No sender repeats a recorded alarm, so after an
-   * earlier end the receiver would not hear that the alarm has returned.
+   * A `recorded` alarm belongs to the sender, which does not repeat it. If this process sent its end, the receiver would not hear that
+   * the alarm has returned.
    */
   leaveToOthers(recorded: readonly Alarm[], nowMs: number): AlarmNews {
-    const recordedKeys = new Set(recorded.map(keyOf))
-    for (const [key, entry] of this.#entries) {
-      if (entry.endsAtMs === undefined) continue
-      if (!entry.isSent) this.#entries.delete(key)
-      // Only the sender holds this end back. Otherwise the entry would still count as sent after the sender's end.
-      else if (recordedKeys.has(key)) entry.endsAtMs = nowMs
-    }
-    return { begun: [], ended: this.due(nowMs).ended.filter((alarm) => !recordedKeys.has(keyOf(alarm))) }
+    for (const entry of recorded.flatMap((alarm) => this.#entries.get(keyOf(alarm)) ?? []))
+      entry.isSent = false
+    for (const [key, { isSent, endsAtMs }] of this.#entries)
+      if (!isSent && endsAtMs !== undefined) this.#entries.delete(key)
+    return { begun: [], ended: this.due(nowMs).ended }
   }
 
   /** An alarm that has ended before it could be sent is in both lists. */

@@ -46,6 +46,8 @@ export class AlertSender {
   #senderSeenAtMs = performance.now()
   #isRecordRead = false
   #isUnsaved = false
+  /** The alarms that the last run has added to the record. The next run checks that the sender has not overwritten them. */
+  #handedOver: readonly Alarm[] = []
   #failures = 0
   #retryAfterMs = 0
 
@@ -172,17 +174,22 @@ export class AlertSender {
         ? tree.state === 'connected'
         : reports.others.some((machine) => reports.of(machine)?.sendsAlerts === true)
     if (!hasSender) {
+      if (this.#handedOver.length > 0) this.#ledger.leaveToOthers(this.#handedOver, performance.now())
+      this.#handedOver = []
       if (performance.now() - this.#senderSeenAtMs >= limits.failingAfterMs / 2)
         await this.#send(this.#ledger, signal)
       return
     }
     this.#senderSeenAtMs = performance.now()
     const handsOver = this.#isUnsaved
-    const { sent } = this.#ledger
-    // A record that cannot be read may have any of these alarms.
-    const recorded = sent.length === 0 ? [] : ((await this.#readRecord()) ?? sent)
-    await this.#send(this.#ledger, signal, this.#ledger.leaveToOthers(recorded, performance.now()))
-    if (handsOver) await this.#saveRecord((await this.#readRecord()) ?? [])
+    const recorded = this.#ledger.sent.length === 0 ? [] : ((await this.#readRecord()) ?? this.#handedOver)
+    this.#handedOver = []
+    try {
+      await this.#send(this.#ledger, signal, this.#ledger.leaveToOthers(recorded, performance.now()))
+    } finally {
+      if (handsOver) await this.#saveRecord((await this.#readRecord()) ?? [])
+      if (handsOver && !this.#isUnsaved) this.#handedOver = this.#ledger.sent
+    }
     this.#isUnsaved = false
     this.#failures = 0
   }

@@ -63,10 +63,11 @@ test('a process that is no longer the sender still sends the end of what it has 
   expect(ledger.leaveToOthers([], 1)).toEqual({ begun: [], ended: [down('1')] })
 })
 
-test('the end of a recorded alarm follows the end that the sender has sent', () => {
+test('the sender ends a recorded alarm, and a process that is cut off again repeats it while it lasts', () => {
   const ledger = new AlertLedger(30_000)
-  for (const nowMs of [0, 1]) ledger.note({ begun: [down()], ended: [down()] }, nowMs)
-  ledger.noteSent({ begun: [down()], ended: [] })
-  expect(ledger.leaveToOthers([down()], 2)).toEqual(nothing)
-  expect(ledger.leaveToOthers([], 3)).toEqual({ begun: [], ended: [down()] })
+  const both = [down('1'), down('2')]
+  ledger.note({ begun: both, ended: [down('1')] }, 0)
+  ledger.noteSent({ begun: both, ended: [] })
+  expect(ledger.leaveToOthers(both, 1)).toEqual(nothing)
+  expect(ledger.due(2)).toEqual({ begun: [down('2')], ended: [] })
 })
