@@ -7,7 +7,7 @@ import { Reference } from './reference.js'
 import { restoreServer, tryDrill } from './restores.js'
 import type { Sequence, StepName } from './sequences.js'
 import type { Disk, Site } from './site.js'
-import { Violation } from './violation.js'
+import { eventually, Violation } from './violation.js'
 
 export const keys = ['a', 'b', 'c', 'd', 'e', 'f']
 /** Objects that never change. With them, a loss is too small for the protection against mass deletions. */
@@ -322,8 +322,14 @@ export class Owner implements Record<StepName, (choice: number) => Promise<Permi
     const unmountsAll = choice % 3 === 0
     if (unmountsAll) for (const disk of this.#fallible) await site.unmount(disk)
     const { id } = pick(site.disks, choice >> 3)!
-    const args = ['server', 'replace', id, site.newDirectory('disk'), '--file', site.directory]
-    const { stderr } = await site.runProgram('backpack-cluster', args)
+    const place = site.newDirectory('disk')
+    const args = ['server', 'replace', id, place, '--file', site.directory]
+    const { code, stderr } = await site.runProgram('backpack-cluster', args)
+    // A running server creates the store after the command has ended. Until then, the disk would count as missing.
+    if (code === 0 && site.url !== undefined)
+      await eventually(() =>
+        existsSync(`${place}/store.json`) ? undefined : 'Replacement: the new disk gets no store',
+      )
     if (unmountsAll) await site.mountAll()
     await site.readDisks()
     if (/Warning: .*trash/.test(stderr)) return 'trash'

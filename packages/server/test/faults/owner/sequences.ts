@@ -125,6 +125,8 @@ export const swapOfOldestDisk: Sequence = {
   shards: 1,
   steps: [
     { name: 'delete', choice: 0 },
+    // Disks that were created within one second count as equally old.
+    { name: 'wait', choice: 0 },
     { name: 'replace', choice: 5 },
     { name: 'serverReplace', choice: 1 },
   ],
