@@ -3,9 +3,11 @@ import { execFileSync } from 'node:child_process'
 import { defaultExclude, defineConfig, type TestUserConfig } from 'vitest/config'
 import { catalogue } from './tools/setup/programs.mjs'
 import { internalEntries, sourceOf } from './tools/setup/workspace.mjs'
-import { LongFilesFirst } from './tools/testing/long-files-first.js'
+import { FileOrder } from './tools/testing/file-order.js'
 import { programTags } from './tools/testing/program-tags.js'
+import { RunRecord } from './tools/testing/run-record.js'
 import { SummaryReporter } from './tools/testing/summary-reporter.js'
+import { maySkipTag } from './tools/testing/unexpected-skips.js'
 
 const minuteMs = 60_000
 const tests = '{packages/*,tools,test-cluster}/test/**'
@@ -16,7 +18,10 @@ const sharingWorkers = 5
 const overloadedWorkers = 8
 /** The seeds of the model tests mostly wait, so the long forms divide them among this many processes. */
 const modelShares = Math.min(6, process.env['BACKPACK_MODEL_SEEDS']?.split(',').length ?? Infinity)
-const fixedSeed = { BACKPACK_TEST_SEED: process.env['BACKPACK_TEST_SEED'] ?? '1' }
+const { BACKPACK_TEST_SEED: chosenSeed, BACKPACK_CI_RECORD: recordFolder } = process.env
+/** .ci/run empties the folder unless it resumes. */
+const record = recordFolder ? new RunRecord({ root: process.cwd(), folder: recordFolder }) : undefined
+const passedEarlier = record?.passedEarlier.map(({ path }) => path) ?? []
 
 /** The mutation tests use these settings too. Timeouts only end tests that hang. */
 export const sharedSettings = {
@@ -30,15 +35,16 @@ export const sharedSettings = {
   testTimeout: 8 * minuteMs,
   hookTimeout: 4 * minuteMs,
   expect: { poll: { timeout: minuteMs } },
-  tags: Object.keys(catalogue).map((name) => ({ name })),
+  tags: [...Object.keys(catalogue), maySkipTag].map((name) => ({ name })),
 } satisfies TestUserConfig
 
 export default defineConfig(({ mode }) => ({
   test: {
     projects: stagesOf(mode).map(project),
     globalSetup: 'tools/testing/global-setup.ts',
-    sequence: { sequencer: LongFilesFirst },
-    reporters: ['default', new SummaryReporter()],
+    sequence: { sequencer: FileOrder },
+    reporters: ['default', ...(record ? [record] : []), new SummaryReporter(record)],
+    passWithNoTests: passedEarlier.length > 0,
     // Long runs print their seeds and counts.
     silent: mode === 'faults' ? false : 'passed-only',
     slowTestThreshold: 10_000,
@@ -72,7 +78,7 @@ function stagesOf(mode: string): TestUserConfig[] {
   }
   if (mode === 'release') {
     const testTimeout = 30 * minuteMs
-    const releaseCounts = { ...fixedSeed, BACKPACK_FAULTS_RELEASE: '1' }
+    const releaseCounts = { BACKPACK_TEST_SEED: chosenSeed ?? seedOfCommit(), BACKPACK_FAULTS_RELEASE: '1' }
     const histories = 'test-cluster/test/consistency'
     const timed = `${tests}/*.timed.release.test.ts`
     return [
@@ -108,12 +114,19 @@ function stagesOf(mode: string): TestUserConfig[] {
 
 function project(stage: TestUserConfig, position: number) {
   const defaults = {
-    env: fixedSeed,
+    env: { BACKPACK_TEST_SEED: chosenSeed ?? '1' },
     setupFiles: ['tools/testing/file-setup.ts'],
     maxWorkers: sharingWorkers,
     sequence: { groupOrder: position + 1 },
   }
-  return { plugins: [programTags], test: { ...sharedSettings, ...defaults, ...stage } }
+  const exclude = [...(stage.exclude ?? defaultExclude), ...passedEarlier]
+  return { plugins: [programTags], test: { ...sharedSettings, ...defaults, ...stage, exclude } }
+}
+
+/** Each commit tries other sequences, and a failure can be repeated. Tests multiply the seed, so it stays far below 2 ** 32. */
+function seedOfCommit(): string {
+  const commit = execFileSync('git', ['rev-parse', 'HEAD'], { cwd: import.meta.dirname, encoding: 'utf8' })
+  return String(1 + Number.parseInt(commit.slice(0, 5), 16))
 }
 
 function filesWithLongCounts(): string[] {

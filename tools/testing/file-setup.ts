@@ -12,6 +12,9 @@ import { programsOf } from './program-tags.js'
 const { BACKPACK_TEST_SEED: seed, BACKPACK_UNTAGGED: untagged = '', PATH = '' } = process.env
 if (seed !== undefined) configureGlobal({ seed: Number(seed) })
 
+// A vitest that a test starts is no part of .ci/run, and must not use its record.
+delete process.env['BACKPACK_CI_RECORD']
+
 // A file can start only the programs in its tags, so a missing tag is also noticed where everything is installed.
 const { testPath = '' } = expect.getState()
 const tags = programsOf(testPath)

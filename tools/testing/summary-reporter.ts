@@ -7,6 +7,8 @@ import { howToInstall } from '../setup/programs.mjs'
 import { costTable, type StageCost } from './cost-table.js'
 import { endedChildrenCpuMs, treeCpuMs } from './process-tree.mjs'
 import { missingProgramsOf } from './program-tags.js'
+import type { RunRecord } from './run-record.js'
+import { maySkipTag, unexpectedSkipsOf } from './unexpected-skips.js'
 
 /** A point in the run: the time, and the CPU time that vitest's own process has used until then. */
 interface Moment {
@@ -20,6 +22,12 @@ export class SummaryReporter implements Reporter {
   /** By the name of the project. Projects run one after the other. */
   readonly #stages = new Map<string, { readonly start: Moment; end: Moment }>()
   readonly #unfinished = new Set<string>()
+  readonly #record: RunRecord | undefined
+
+  /** Only .ci/run has a record. Its earlier passes are then counted, and unexpected skips are failures. */
+  constructor(record: RunRecord | undefined) {
+    this.#record = record
+  }
 
   onTestRunStart(specifications: readonly TestSpecification[]): void {
     this.#unfinished.clear()
@@ -48,13 +56,23 @@ export class SummaryReporter implements Reporter {
     // Errors of hooks, and those that keep a file from loading, belong to no test.
     const suites = modules.flatMap((module) => [module, ...module.children.allSuites()])
     const errors = [...unhandledErrors, ...suites.flatMap((suite) => suite.errors())]
+    const skips = this.#record === undefined ? [] : modules.flatMap(unexpectedSkipsOf)
+    if (skips.length > 0) process.exitCode = 1
+    const resumed = this.#record?.resumed ?? []
+    const resumedCount = resumed.reduce((sum, { testCount }) => sum + testCount, 0)
+    const seed = modules[0]?.project.config.env['BACKPACK_TEST_SEED'] ?? '1'
     const lines = [
+      ...skips.map(
+        (test) => `Skipped without the tag ${maySkipTag}: ${pathOf(test.module)} > ${test.fullName}`,
+      ),
       ...describeSkipped(modules),
       // The error for a worker that has died names no file, and the later files of its stage may not run.
       ...(unhandledErrors.length > 0 ? [...this.#unfinished] : []).map((path) => `Did not finish: ${path}`),
       ...this.#measureStages(modules).flatMap(costTable),
+      ...(resumedCount > 0 ? [`Tests that passed earlier and did not run again: ${resumedCount}`] : []),
+      ...(seed === '1' ? [] : [`To repeat this run, set BACKPACK_TEST_SEED=${seed}`]),
       `Total time: ${formatDuration(Date.now() - this.#startedAtMs)}`,
-      `${count('passed')} passed, ${count('failed') + errors.length} failed`,
+      `${count('passed') + resumedCount} passed, ${count('failed') + errors.length + skips.length} failed`,
     ]
     console.log(lines.join('\n'))
   }

@@ -208,7 +208,7 @@ describe.each(treeKinds)('the audit log in %s', (kind) => {
     expect(records.at(-1)).toMatchObject({ outcome: 'done', details: { truncated: `"${'x'.repeat(4_095)}` } })
   })
 
-  describe.runIf(kind === 'file' && process.platform !== 'win32')('as files', () => {
+  describe.runIf(kind === 'file' && process.platform !== 'win32')('as files', { tags: 'may-skip' }, () => {
     const treeFile = () => (backend.address as { file: string }).file
     const segment = (number: number) => treeFile().replace('.json', `-audit-00000${number}.jsonl`)
     const fill = () => appendFileSync(segment(1), '\n'.repeat(tree.auditSegments!.segmentBytes))

@@ -76,7 +76,7 @@ test.each<[string, (path: string) => void]>([
   expect((await boundsAfterRestart(path)).keptSinceMs).toBe(keptSinceMs)
 })
 
-test('a copy of the files is complete only from its first start', async ({ skip }) => {
+test('a copy of the files is complete only from its first start', { tags: 'may-skip' }, async ({ skip }) => {
   const [path, copy] = [await usedStore(), join(temporaryDirectory(), 'copy')]
   const { birthtimeMs, mtimeMs } = statSync(join(path, 'volumes', '00000001.volume'))
   if (birthtimeMs === 0) skip('The file system has no creation times')

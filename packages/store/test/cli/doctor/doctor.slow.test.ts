@@ -103,13 +103,17 @@ test.skipIf(!isRoot)('a file that root left in the store of another user is foun
   })
 })
 
-test.skipIf(isRoot)('a directory without permissions is unsuitable for a store', async () => {
-  const parent = temporaryDirectory()
-  fs.chmodSync(parent, 0o500)
-  for (const path of [parent, join(parent, 'store')]) {
-    expect((await examined(path))['permissions']).toMatchObject({ state: 'fail' })
-  }
-})
+test.skipIf(isRoot)(
+  'a directory without permissions is unsuitable for a store',
+  { tags: 'may-skip' },
+  async () => {
+    const parent = temporaryDirectory()
+    fs.chmodSync(parent, 0o500)
+    for (const path of [parent, join(parent, 'store')]) {
+      expect((await examined(path))['permissions']).toMatchObject({ state: 'fail' })
+    }
+  },
+)
 
 test('a photo from the future is found, also if many volumes are older', async () => {
   const path = temporaryDirectory()
