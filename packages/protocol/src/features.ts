@@ -19,6 +19,7 @@ export const supportedFeatures = [
   'object-acls',
   'origin-options',
   'event-authorization',
+  'trash-thresholds',
 ] as const
 
 export type Feature = (typeof supportedFeatures)[number]

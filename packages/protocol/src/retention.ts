@@ -8,6 +8,9 @@ export const retentionTarget = '/-/retention'
 /** The retention of a new server. */
 export const defaultRetention = { keepDeletedMs: 7 * dayMs, yields: true } as const
 
+/** The `--min-garbage` that plans and remedies recommend. It rewrites at most nine bytes for each byte that it frees. */
+export const recommendedGarbagePercent = 10
+
 /** A trash that yields still keeps everything for this long. */
 const guaranteedMsMin = dayMs
 /** Erasure needs the rest of its period for several passes over the volumes. */
@@ -22,8 +25,17 @@ export interface RetentionPeriods {
   readonly eraseAfterMs?: number | undefined
 }
 
+/** Limits the compaction that follows the emptying of a trash. */
+export interface GarbageThreshold {
+  /** A volume is compacted for this trash only if at least this percentage of it is garbage. From 1 to 100. */
+  readonly percent: number
+  /** When the trash was last emptied without a threshold, or 0. The threshold applies only to what was replaced later. */
+  readonly sinceMs: number
+}
+
 export interface Retention extends RetentionPeriods {
-  readonly format: 1
+  /** 2 while there are `thresholds`. Version 1.5.0 would ignore them, and refuses this number. */
+  readonly format: 1 | 2
   /** Chosen when the setting is first written. It tells the settings of different clusters apart. */
   readonly origin: string
   /** Grows with every change. A store never replaces a setting with one of a lower revision. */
@@ -33,6 +45,8 @@ export interface Retention extends RetentionPeriods {
   readonly emptied: Readonly<Record<string, number>>
   /** The latest time among the entries that were pruned from `emptied`. */
   readonly prunedMs?: number | undefined
+  /** By namespace, for each trash that was last emptied with `--min-garbage`. */
+  readonly thresholds?: Readonly<Record<string, GarbageThreshold>> | undefined
 }
 
 export interface EffectiveRetention extends RetentionPeriods {
@@ -74,6 +88,21 @@ export function hasPeriod(periods: RetentionPeriods | undefined): boolean {
 export function emptiedAtMs(retention: Retention | undefined, namespace: string | undefined): number {
   if (retention === undefined || namespace === undefined) return 0
   return Object.hasOwn(retention.emptied, namespace) ? (retention.emptied[namespace] ?? 0) : 0
+}
+
+/** Undefined unless the trash of the namespace was last emptied with a threshold. */
+export function thresholdOf(
+  retention: Retention | undefined,
+  namespace: string | undefined,
+): GarbageThreshold | undefined {
+  const thresholds = retention?.thresholds
+  if (thresholds === undefined || namespace === undefined) return undefined
+  return Object.hasOwn(thresholds, namespace) ? thresholds[namespace] : undefined
+}
+
+/** What was deleted or overwritten in the namespace until this time is compacted at any cost. */
+export function fullyEmptiedAtMs(retention: Retention | undefined, namespace: string | undefined): number {
+  return thresholdOf(retention, namespace)?.sinceMs ?? emptiedAtMs(retention, namespace)
 }
 
 /** The history of the namespace is incomplete before this time. Unlike emptiedAtMs(), it allows for a pruned entry. */

@@ -114,6 +114,8 @@ export interface NodeVersions {
   readonly versions: readonly NodeVersion[]
   /** How long the node retains them. Undefined: only until their space is needed. */
   readonly keepDeletedMs?: number | undefined
+  /** Older versions were in the trash when that was emptied. Stores up to 1.5.0 do not report it. */
+  readonly emptiedBefore?: string | undefined
 }
 
 /** What a write was planned on. A store of 1.2.0 or later rejects the write if that is out of date. */

@@ -50,8 +50,8 @@ export interface StoreBatches {
 
 /** See TrashEmptier and TrashHolds. */
 export interface StoreTrash {
-  measure(namespace: string, signal: AbortSignal): Promise<TrashReport>
-  reclaim(signal: AbortSignal): Promise<TrashReport>
+  measure(namespace: string, signal: AbortSignal, garbagePercentMin?: number): Promise<TrashReport>
+  reclaim(signal: AbortSignal, namespace?: string): Promise<TrashReport>
   hold(holder: string, forMs: number): Promise<boolean>
 }
 
@@ -179,17 +179,15 @@ export class StoreWriters {
     })
     const emptier = new TrashEmptier({
       path,
-      volumes,
-      keyMap,
       trashHolds,
       compactor: this.compactor,
       retired: this.#retired,
     })
     this.trash = {
-      measure: (namespace, signal) => emptier.measure(namespace, signal),
-      reclaim: async (signal) => {
+      measure: (namespace, signal, percent) => emptier.measure(namespace, signal, percent),
+      reclaim: async (signal, namespace) => {
         requireWritable()
-        return emptier.reclaim(signal)
+        return emptier.reclaim(signal, namespace)
       },
       hold: async (holder, forMs) => {
         requireWritable()

@@ -4,20 +4,29 @@ import type { ClusterTree } from '../tree/cluster-tree.js'
 import { retentionCodec } from '../znode-codec.js'
 import { treePaths } from '../znode-paths.js'
 import { editBy } from './apply-edit.js'
+import { type GatedRequest, requireInDaemons, withDaemons } from './feature-gate.js'
 import type { EditPlan } from './plans/edit-plan.js'
 import {
+  type EmptiedRequest,
   planAdoptRetention,
   planLowerEmptied,
   planRecordEmptied,
   planSetRetention,
 } from './plans/retention.js'
-import { readModel, requireInitialised } from './read-model.js'
+import { type ClusterModel, readModel, requireInitialised } from './read-model.js'
 
 /** Changes the periods. */
 export const setRetention = editRetentionBy(planSetRetention)
 
-/** Lets the stores drop the trash of one namespace. An earlier time than the recorded one changes nothing. */
-export const recordEmptied = editRetentionBy(planRecordEmptied)
+/** Lets the stores drop the trash of one namespace. The recorded time never becomes earlier. */
+export const recordEmptied = editBy(
+  (model: ClusterModel & { retention: Retention | undefined }, request: EmptiedRequest & GatedRequest) => {
+    if ((request.garbagePercentMin ?? 0) > 0)
+      requireInDaemons(model, { feature: 'trash-thresholds', action: '--min-garbage' })
+    return planRecordEmptied(model.retention, request, Date.now())
+  },
+  withDaemons(readWithRetention),
+)
 
 /** Corrects the times at which a trash was emptied, if they are in the future. */
 export const lowerEmptied = editRetentionBy(planLowerEmptied)
@@ -35,13 +44,14 @@ async function readVersioned(tree: ClusterTree) {
   return { retention: node && retentionCodec.decode(treePaths.retention, node.data), version: node?.version }
 }
 
+async function readWithRetention(tree: ClusterTree) {
+  const model = requireInitialised((await readModel(tree)).model)
+  const { retention, version } = await readVersioned(tree)
+  return { model: { ...model, retention }, versions: new Map([[treePaths.retention, version]]) }
+}
+
 function editRetentionBy<Request>(
   plan: (present: Retention | undefined, request: Request, nowMs: number) => EditPlan,
 ) {
-  const read = async (tree: ClusterTree) => {
-    const model = requireInitialised((await readModel(tree)).model)
-    const { retention, version } = await readVersioned(tree)
-    return { model: { ...model, retention }, versions: new Map([[treePaths.retention, version]]) }
-  }
-  return editBy(({ retention }, request: Request) => plan(retention, request, Date.now()), read)
+  return editBy(({ retention }, request: Request) => plan(retention, request, Date.now()), readWithRetention)
 }

@@ -15,6 +15,11 @@ export interface GatedRequest {
   readonly storeFeatures?: ReadonlyMap<string, readonly string[]> | undefined
 }
 
+interface FeatureUse {
+  readonly feature: Feature
+  readonly action: string
+}
+
 /** Adds the features of the running daemons to what `read` returns. */
 export function withDaemons<Model extends ClusterModel>(
   read: (tree: ClusterTree) => Promise<ReadModel<Model>>,
@@ -43,13 +48,15 @@ export function withDaemons<Model extends ClusterModel>(
  * Returns the entry with the feature among its requirements. The model must come from withDaemons(). `action` begins the message.
  * Throws EDIT_REFUSED (details.feature).
  */
-export function requireFeature(
-  { daemons = [] }: ClusterModel,
-  entry: BucketEntry,
-  { feature, action }: { readonly feature: Feature; readonly action: string },
-): BucketEntry {
+export function requireFeature(model: ClusterModel, entry: BucketEntry, use: FeatureUse): BucketEntry {
+  requireInDaemons(model, use)
+  return { ...entry, requires: [...new Set([...(entry.requires ?? []), use.feature])] }
+}
+
+/** The check of requireFeature(), for a setting outside of buckets. */
+export function requireInDaemons({ daemons = [] }: ClusterModel, { feature, action }: FeatureUse): void {
   const lacking = daemons.filter(({ features }) => !features.includes(feature)).map(({ name }) => name)
-  if (lacking.length === 0) return { ...entry, requires: [...new Set([...(entry.requires ?? []), feature])] }
+  if (lacking.length === 0) return
   const more = lacking.length > namedMax ? `, and ${lacking.length - namedMax} more` : ''
   const message = `${action} requires the feature ${feature} in every daemon. First upgrade ${lacking.slice(0, namedMax).join(', ')}${more}`
   throw new ClusterError('EDIT_REFUSED', message, { feature })

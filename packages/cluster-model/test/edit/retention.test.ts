@@ -49,6 +49,25 @@ test('the time at which a trash was emptied only advances, and survives other ch
   expect(() => planRecordEmptied(first, { namespace: '__proto__', atMs: 9 }, nowMs)).toThrow('namespace')
 })
 
+test('a threshold leaves an earlier emptying in force, and needs format 2 only while it exists', () => {
+  const empty = (present: typeof first | undefined, atMs: number, garbagePercentMin?: number) =>
+    written(planRecordEmptied(present, { namespace: 'photos', atMs, garbagePercentMin }, nowMs))
+  const limited = empty(empty(empty(first, 5), 7, 20), 9, 10)
+  expect(limited).toMatchObject({
+    format: 2,
+    emptied: { photos: 9 },
+    thresholds: { photos: { percent: 10, sinceMs: 5 } },
+  })
+  expect(empty(limited, 8)).toEqual({ ...first, revision: first.revision + 4, emptied: { photos: 9 } })
+})
+
+test('an entry with a threshold is never pruned', () => {
+  const emptied = Object.fromEntries(Array.from({ length: 1_000 }, (_, at) => [`bucket-${at}`, at + 1]))
+  const full = { ...first, emptied, thresholds: { 'bucket-0': { percent: 10, sinceMs: 0 } } }
+  const pruned = written(planRecordEmptied(full, { namespace: 'photos', atMs: nowMs }, nowMs + 8 * dayMs))
+  expect([emptiedAtMs(pruned, 'bucket-0'), emptiedAtMs(pruned, 'bucket-1')]).toEqual([1, 0])
+})
+
 test('at the limit, the oldest entry is pruned only when the retention period has passed over it', () => {
   const entries = Array.from({ length: 1_000 }, (_, at) => [`bucket-${at}`, nowMs + at] as const)
   const full = { ...first, emptied: Object.fromEntries(entries) }

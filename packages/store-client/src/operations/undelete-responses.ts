@@ -33,6 +33,7 @@ const versionsSchema = z.object({
     }),
   ),
   keepDeletedMs: z.number().optional(),
+  emptiedBefore: versionSchema.optional(),
 }) satisfies z.ZodType<NodeVersions>
 
 const undeletedSchema = z.object({ version: versionSchema, etag: z.string() })

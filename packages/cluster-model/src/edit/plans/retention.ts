@@ -4,8 +4,11 @@ import {
   describeRetention,
   effectiveRetention,
   emptiedAtMs,
+  fullyEmptiedAtMs,
+  type GarbageThreshold,
   isNamespace,
   type Retention,
+  thresholdOf,
 } from '@backpack/protocol'
 import { retentionSchema } from '@backpack/system'
 import { randomBytes } from 'node:crypto'
@@ -15,6 +18,8 @@ import { type EditPlan, refuse } from './edit-plan.js'
 
 /** The setting must fit into a znode and into one request. */
 const emptiedMax = 1_000
+/** Entries with a threshold are never pruned, so they must leave room for the others. */
+const thresholdsMax = 500
 
 /** A period that is undefined stays as it is, and 0 clears it. */
 export interface RetentionChange {
@@ -28,6 +33,8 @@ export interface EmptiedRequest {
   readonly namespace: string
   /** What was deleted or overwritten until this time may be dropped. Take it from the cluster's clock, like a version. */
   readonly atMs: number
+  /** Stores skip the volumes with less garbage than this. Default: 0. */
+  readonly garbagePercentMin?: number | undefined
   /** For the report. Default: the namespace. */
   readonly bucket?: string | undefined
 }
@@ -83,14 +90,30 @@ export function planSetRetention(
 
 export function planRecordEmptied(
   present: Retention | undefined,
-  { namespace, atMs, bucket = namespace }: EmptiedRequest,
+  { namespace, atMs, garbagePercentMin: percent = 0, bucket = namespace }: EmptiedRequest,
   nowMs: number,
 ): EditPlan {
   if (!isNamespace(namespace)) refuse(`${JSON.stringify(namespace)} is not a namespace`)
   const report = { done: [`The trash of bucket ${bucket} is emptied`], warnings: [] }
-  if (atMs <= emptiedAtMs(present, namespace)) return { writes: [], ...report }
-  const emptied = { ...present?.emptied, [namespace]: atMs }
-  return { writes: [writeOf(revise(present, prune(present, emptied, nowMs), nowMs))], ...report }
+  const recordedMs = emptiedAtMs(present, namespace)
+  if (atMs <= recordedMs && percent === (thresholdOf(present, namespace)?.percent ?? 0))
+    return { writes: [], ...report }
+  const emptied = { ...present?.emptied, [namespace]: Math.max(atMs, recordedMs) }
+  const thresholds = Object.entries(present?.thresholds ?? {}).filter(([other]) => other !== namespace)
+  if (percent !== 0) thresholds.push([namespace, { percent, sinceMs: fullyEmptiedAtMs(present, namespace) }])
+  if (thresholds.length > thresholdsMax)
+    refuse(
+      `The trash of ${thresholdsMax} buckets was last emptied with --min-garbage, which is the limit. Empty this trash or one of those without the option`,
+    )
+  const fields = { ...prune(present, emptied, nowMs), ...thresholdFields(thresholds) }
+  return { writes: [writeOf(revise(present, fields, nowMs))], ...report }
+}
+
+/** Without thresholds, the setting returns to the format that 1.5.0 reads. */
+function thresholdFields(entries: readonly (readonly [string, GarbageThreshold])[]): Partial<Retention> {
+  return entries.length === 0
+    ? { format: 1, thresholds: undefined }
+    : { format: 2, thresholds: Object.fromEntries(entries) }
 }
 
 /** Replaces the times after `afterMs`, which come from a clock that was ahead. */
@@ -104,8 +127,14 @@ export function planLowerEmptied(
     ...present?.emptied,
     ...Object.fromEntries(ahead.map(([namespace]) => [namespace, toMs])),
   }
+  const thresholds = Object.entries(present?.thresholds ?? {}).map(
+    ([namespace, each]) => [namespace, each.sinceMs > afterMs ? { ...each, sinceMs: toMs } : each] as const,
+  )
   return {
-    writes: ahead.length === 0 ? [] : [writeOf(revise(present, { emptied }, nowMs))],
+    writes:
+      ahead.length === 0
+        ? []
+        : [writeOf(revise(present, { emptied, ...thresholdFields(thresholds) }, nowMs))],
     done: [],
     warnings: [],
   }
@@ -114,14 +143,19 @@ export function planLowerEmptied(
 /**
  * Makes room by removing the oldest entry. That is safe once the retention period has passed over it: stores then drop by themselves
  * what it covered. `prunedMs` still tells that the history of some namespace is incomplete before that time.
+ *
+ * An entry with a threshold stays. Its versions may be on the disks for years, and only the entry keeps them from being restored.
  */
 function prune(present: Retention | undefined, emptied: Retention['emptied'], nowMs: number) {
   const entries = Object.entries(emptied)
   if (entries.length <= emptiedMax) return { emptied }
-  const [[, oldestMs] = ['', 0], ...rest] = entries.sort(([, one], [, other]) => one - other)
+  const [[oldest, oldestMs] = ['', nowMs]] = entries
+    .filter(([namespace]) => thresholdOf(present, namespace) === undefined)
+    .sort(([, one], [, other]) => one - other)
+  const rest = entries.filter(([namespace]) => namespace !== oldest)
   if (oldestMs >= nowMs - (effectiveRetention(present).keepDeletedMs ?? 0))
     refuse(
-      `The trash of ${emptiedMax} buckets was emptied within the retention period, which is the limit. Wait, or shorten the retention`,
+      `The trash of ${emptiedMax} buckets was emptied within the retention period or with --min-garbage, which is the limit. Wait, or shorten the retention`,
     )
   return { emptied: Object.fromEntries(rest), prunedMs: Math.max(oldestMs, present?.prunedMs ?? 0) }
 }

@@ -7,6 +7,7 @@ import {
   shardCopiesOf,
   shortfallOf,
 } from '@backpack/cluster-model'
+import { recommendedGarbagePercent } from '@backpack/protocol'
 import { formatBytes, formatLocalTime, shellWord } from '@backpack/system'
 import type { NodeFigures } from '../nodes/measurements.js'
 import { hasGarbage, hasTrash } from './disk-alarms.js'
@@ -163,10 +164,20 @@ export function freeSpace(usual: string): Remedy {
       steps.push(
         `To discard them permanently, run ${command('trash empty BUCKET --yes')}, or shorten the retention with ${command('retention')}.`,
       )
+    if (hasTrash(figures) && isTrashSparse(figures))
+      steps.push(
+        `Emptying this trash can rewrite most of the disk. To avoid that, run ${command(`trash empty BUCKET --yes --min-garbage ${recommendedGarbagePercent}`)}.`,
+      )
     if (hasGarbage(figures)) steps.push(allowCompaction(figures, situation))
     const otherwise = setup === 'daemons' ? 'Or enlarge the disk.' : 'Or add disks with `backpack grow`.'
     return steps.length === 0 ? usual : [...steps, otherwise].join(' ')
   }
+}
+
+/** Whether the average volume would be below the recommended threshold. */
+function isTrashSparse({ deletedSpace, usedBytes }: NodeFigures): boolean {
+  const deletedBytes = (deletedSpace?.retainedBytes ?? 0) + (deletedSpace?.garbageBytes ?? 0)
+  return 100 * deletedBytes < recommendedGarbagePercent * usedBytes
 }
 
 function allowCompaction({ deletedSpace }: NodeFigures, { storeCommand, storeDirectory }: Situation): string {

@@ -1,4 +1,4 @@
-// Empties the trash of a bucket, or shows what that would free.
+// Empties the trash of a bucket, or shows what that would free and cost.
 import { type NamedStores, nameOfStore, processActor } from '@backpack/cluster-model'
 import {
   CliError,
@@ -7,11 +7,13 @@ import {
   printJson,
   printLine,
   printNote,
+  wholeNumberArgument,
 } from '@backpack/command-line'
 import type { NodeTrash } from '@backpack/coordinator/core'
 import { countOf, formatBytes } from '@backpack/system'
 import * as z from 'zod'
 import { findBucket, folderArgument } from '../history/find-bucket.js'
+import { describeTrashCosts, sumTrashCosts } from '../history/trash-cost.js'
 import { type Server, withServer } from '../with-server.js'
 import { coreShape } from '../cluster-options.js'
 
@@ -22,10 +24,16 @@ const bucketArgument = folderArgument
   )
   .transform(({ bucket }) => bucket)
 
-const schema = z.object({ bucket: bucketArgument, yes: z.boolean(), json: z.boolean(), ...coreShape })
+const schema = z.object({
+  bucket: bucketArgument,
+  yes: z.boolean(),
+  minGarbage: wholeNumberArgument({ min: 0, max: 100 }),
+  json: z.boolean(),
+  ...coreShape,
+})
 
 export async function runTrashEmpty(given: unknown, signal: AbortSignal): Promise<void> {
-  const { bucket, yes, json, ...args } = parseArguments(schema, given)
+  const { bucket, yes, minGarbage, json, ...args } = parseArguments(schema, given)
   const empty = async (server: Server) => {
     const core = await server.core()
     const { name, namespace } = await findBucket(core.tree, bucket)
@@ -36,7 +44,7 @@ export async function runTrashEmpty(given: unknown, signal: AbortSignal): Promis
       name,
       namespace,
       model: core.snapshot(),
-      ...(await core.emptyTrash({ name, namespace, ...options })),
+      ...(await core.emptyTrash({ name, namespace, garbagePercentMin: minGarbage, ...options })),
     }
   }
   const { name, namespace, emptiedAtMs, nodes, mayLeaveParts, model, ...result } = await withServer(
@@ -48,10 +56,17 @@ export async function runTrashEmpty(given: unknown, signal: AbortSignal): Promis
   )
   const trashBytes = nodes.reduce((sum, node) => sum + node.trashBytes, 0)
   const freedBytes = nodes.reduce((sum, node) => sum + node.freedBytes, 0)
+  const skippedBytes = nodes.reduce((sum, node) => sum + (node.skippedBytes ?? 0), 0)
+  const costs = sumTrashCosts(nodes, [...model.shards.values()], minGarbage)
+  const unplanned = yes ? [] : nodes.filter(({ plan }) => plan === undefined)
   const obstacles = nodes.flatMap((node) => obstacleOf(node, model, yes) ?? [])
   const warnings = [...result.warnings, ...obstacles, ...(mayLeaveParts ? [partsWarning] : [])]
+  for (const { node } of unplanned)
+    warnings.push(
+      `The cost does not include ${nameOfStore(model, 'node', node)}, which is unreachable or runs 1.5.0 or earlier`,
+    )
   if (json) {
-    const figures = { trashBytes, freedBytes, nodes, warnings }
+    const figures = { trashBytes, freedBytes, skippedBytes, ...costs, nodes, warnings }
     printJson({ bucket: name, namespace, dryRun: !yes, emptiedAtMs: emptiedAtMs ?? null, ...figures })
   } else {
     const rows = nodes.map((each) => [each.node, formatBytes(yes ? each.freedBytes : each.trashBytes)])
@@ -61,8 +76,14 @@ export async function runTrashEmpty(given: unknown, signal: AbortSignal): Promis
     printLine(
       yes
         ? `Emptied the trash of bucket ${name}, and freed ${formatBytes(freedBytes)}${where}`
-        : `Emptying the trash of bucket ${name} would free ${formatBytes(trashBytes)}${where}`,
+        : `Emptying the trash of bucket ${name} would free ${formatBytes(costs.plan.freedBytes)}${where}`,
     )
+    const stayingBytes = yes ? skippedBytes : costs.plan.skippedBytes
+    if (stayingBytes > 0)
+      printLine(
+        `Another ${formatBytes(stayingBytes)} ${yes ? 'stays' : 'would stay'} in volumes with less than ${minGarbage} % of garbage, until a later compaction.`,
+      )
+    if (!yes && unplanned.length < nodes.length) for (const line of describeTrashCosts(costs)) printLine(line)
     for (const warning of warnings) printNote(`Warning: ${warning}.`)
     if (!yes)
       printNote('Nothing was changed. With --yes, its deleted and overwritten objects can never be restored.')
@@ -75,7 +96,7 @@ const partsWarning =
   'A node is down or incomplete, so the parts of multipart objects that were deleted recently may remain. Repeat the command when all nodes are healthy'
 
 function obstacleOf(
-  { node, obstacle, trashBytes, freedBytes, lackingBytes = 0 }: NodeTrash,
+  { node, obstacle, trashBytes, freedBytes, skippedBytes = 0, lackingBytes = 0 }: NodeTrash,
   model: NamedStores,
   isEmptied: boolean,
 ): string | undefined {
@@ -95,7 +116,7 @@ function obstacleOf(
     case 'damaged':
       return `${subject} cannot remove a damaged volume. Check its directory with \`backpack check\``
     default:
-      return isEmptied && freedBytes < trashBytes
+      return isEmptied && freedBytes + skippedBytes < trashBytes
         ? `${subject} is receiving an upload into a volume, which its next compaction reclaims`
         : undefined
   }

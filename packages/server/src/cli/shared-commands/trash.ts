@@ -1,5 +1,6 @@
 import {
   clusterSecretOption,
+  compactOptions,
   jsonOption,
   redisAccessOptions,
   type SharedCommand,
@@ -36,17 +37,23 @@ const emptyCommand: SharedCommand = {
     bucket: { type: 'string', describe: 'The name of the bucket, even a removed one, or its namespace' },
   },
   options: {
-    yes: { type: 'boolean', default: false, describe: 'Empty it; by default, only show what would be freed' },
+    yes: {
+      type: 'boolean',
+      default: false,
+      describe: 'Empty it; by default, only show what that would free and cost',
+    },
+    'min-garbage': { ...compactOptions['min-garbage'], default: '0' },
     ...clusterSecretOption,
     ...redisAccessOptions,
     ...jsonOption,
   },
   examples: [
-    ['$0 trash empty photos', 'Show how much space the trash of a bucket takes'],
+    ['$0 trash empty photos', 'Show how much space the trash of a bucket takes, and what freeing it costs'],
     ['$0 trash empty photos --yes', 'Free that space'],
+    ['$0 trash empty photos --yes --min-garbage 10', 'Empty it, but rewrite only the volumes that free much'],
   ],
   epilogue: [
-    'Objects that were deleted or overwritten until now can no longer be restored, and the bucket cannot be rewound to an earlier time. The stores compact every volume that contains such an object.',
+    'Objects that were deleted or overwritten until now can no longer be restored, and the bucket cannot be rewound to an earlier time. The stores compact every volume that contains such an object, which can rewrite whole disks. With --min-garbage, the objects in skipped volumes stay on the disks, but cannot be restored either.',
     '',
     'Exit code 1 can also mean that the trash is empty, but a store has not freed its space yet.',
   ].join('\n'),

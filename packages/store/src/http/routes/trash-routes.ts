@@ -11,7 +11,18 @@ import type { Store } from '../../store.js'
 import { parsedQuery } from './read-options.js'
 import { sendLines, withHeartbeat } from './send-lines.js'
 
-const measureQuery = z.strictObject({ namespace: z.string().refine(isNamespace, 'must be a namespace') })
+const namespaceSchema = z.string().refine(isNamespace, 'must be a namespace')
+
+const measureQuery = z.strictObject({
+  namespace: namespaceSchema,
+  minGarbage: z
+    .string()
+    .regex(/^(?:100|\d\d?)$/, 'must be a percentage')
+    .transform(Number)
+    .optional(),
+})
+
+const reclaimQuery = z.object({ namespace: namespaceSchema.optional() })
 
 const holdQuery = z.strictObject({
   holder: z.string().regex(/^[0-9a-f]{16}$/, 'must be 16 hex digits'),
@@ -35,13 +46,14 @@ export function registerTrashRoutes(
     )
 
   app.get('/-/trash', (request, reply) => {
-    const { namespace } = parsedQuery(measureQuery, request)
-    return sendReport(reply, (signal) => store.trash.measure(namespace, signal))
+    const { namespace, minGarbage } = parsedQuery(measureQuery, request)
+    return sendReport(reply, (signal) => store.trash.measure(namespace, signal, minGarbage))
   })
 
   app.post('/-/trash/reclaim', (request, reply) => {
+    const { namespace } = parsedQuery(reclaimQuery, request)
     endUnread(request.raw, reply.raw)
-    return sendReport(reply, (signal) => store.trash.reclaim(signal))
+    return sendReport(reply, (signal) => store.trash.reclaim(signal, namespace))
   })
 
   app.post('/-/trash/hold', async (request, reply) => {

@@ -13,6 +13,8 @@ export const bytesPerSecondMax = 32 * 1024 * 1024
  * waiting for the interval.
  */
 const garbageRatioWhen = { short: 0.05, full: 0.01 }
+/** A disk is short of space when it has no room for a volume. It has enough with room for this many, so that it is not short again at once. */
+const enoughVolumes = 1.5
 const fullBytesMax = 64 * 1024 * 1024
 const shortageCheckMs = 10_000
 /** A store that has just started has other work. */
@@ -65,6 +67,8 @@ export class AutoCompaction {
   #scannedSetting: StoreRetention['setting']
   /** Undefined unless the disk is nearly full. */
   #yieldAtMs: number | undefined
+  /** Until then, the free space may not show that the last compaction has made enough room. */
+  #restUntilMs = 0
 
   constructor(context: AutoCompactionContext) {
     this.#context = context
@@ -90,6 +94,7 @@ export class AutoCompaction {
 
   async #run(): Promise<'skipped' | void> {
     const { compactor, measureSpace, isHeld, isTrashHeld, retention, everyMs, volumeBytesMax } = this.#context
+    if (performance.now() < this.#restUntilMs) return 'skipped'
     const availableBytes = await measureSpace()
     const wantedBytes = this.#wantedBytes(availableBytes)
     if (compactor.isRunning || retention.isAwaited || isTrashHeld()) return 'skipped'
@@ -120,7 +125,17 @@ export class AutoCompaction {
     }
     const selection = isFullScan ? { wantedBytes } : { mayBeWorthIt }
     if (wantedBytes > 0) this.#yieldAtMs = nowMs + Math.min(everyMs, yielding.retryMs)
-    const { volumes } = await compactor.run({ garbageRatioMin, bytesPerSecondMax, ...selection })
+    const shortage = {
+      bytes: wantedBytes > 0 ? wantedBytes : enoughVolumes * volumeBytesMax - availableBytes,
+      usualRatioMin: this.#context.garbageRatioMin,
+    }
+    const { volumes, regainedBytes } = await compactor.run({
+      garbageRatioMin,
+      bytesPerSecondMax,
+      shortage,
+      ...selection,
+    })
+    if (isShort && regainedBytes >= shortage.bytes) this.#restUntilMs = performance.now() + spaceAgeMsMax
     // A hold may have cut it short.
     if (isFullScan && !isTrashHeld()) {
       this.#fullScanAtMs = nowMs + Math.min(keepDeletedMs, fullScanMsMax)

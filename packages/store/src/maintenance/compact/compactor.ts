@@ -15,13 +15,13 @@ import type { Place } from '../../engine/volume/needle-location.js'
 import type { Volume } from '../../engine/volume/volume.js'
 import type { VolumeSet } from '../../engine/volume/volume-set.js'
 import { type DeletedSpace, sumDeletedSpace } from './deleted-space.js'
-import { measureVolume, type VolumeUse, garbageOf, planCompaction } from './measure-volume.js'
+import { measureVolume, type VolumeUse, garbageOf, isWorthMoving, planCompaction } from './measure-volume.js'
 import { type MoveEnd, moveNeedle, type NeedleMover } from './move-needle.js'
 import type { RetiredVolumes } from './retired-volumes.js'
 import { ReplacementTimes } from './replacement-times.js'
 import type { Trash } from './trash.js'
 import type { TrashHolds } from './trash-holds.js'
-import { dueUntilMs, TrashRules } from './trash-rules.js'
+import { dueUntilMs, type TrashPreview, TrashRules } from './trash-rules.js'
 import type { LivenessScan } from './liveness-scan.js'
 import { currentContext, type VolumeRemover } from './volume-remover.js'
 import { seekCostBytes } from '../../engine/disk/client-waits.js'
@@ -120,6 +120,8 @@ interface Selection {
   readonly mayBeWorthIt?: ((volume: Volume) => boolean) | undefined
   /** If the garbage is less than this, a trash that yields makes up the difference. */
   readonly wantedBytes?: number | undefined
+  /** For a disk that lacks `bytes`. Once they are regained, a volume is moved only if it has the usual fraction of garbage. */
+  readonly shortage?: { readonly bytes: number; readonly usualRatioMin: number } | undefined
   /** An erasure deadline outranks a hold on the trash. */
   readonly isErasure?: boolean | undefined
 }
@@ -142,8 +144,11 @@ export class Compactor {
   readonly #file: StateFile<LastCompaction>
   #last: LastCompaction | undefined
   #isUrgent = false
+  /** Set until the running compaction has regained its `wantedBytes`. */
+  #needsRoom = false
   /** `atMs` is on the clock of performance.now(). */
   #yielded = { untilMs: 0, atMs: Number.NEGATIVE_INFINITY }
+  readonly #isDamaged = (id: number) => (this.#context.volumes.get(id)?.damagedRegions ?? 0) > 0
 
   constructor(context: CompactorContext) {
     this.#context = context
@@ -166,6 +171,18 @@ export class Compactor {
     } finally {
       this.#running = undefined
     }
+  }
+
+  /** A dry run that returns every volume with garbage. Unlike run(), it works during another compaction. */
+  async preview(preview: TrashPreview, given: AbortSignal): Promise<VolumeUse[]> {
+    const rules = new TrashRules(this.#context, new ReplacementTimes(this.#context), preview)
+    const signal = anySignal([this.#closing.signal, given])
+    return this.#plan(rules, { garbageRatioMin: 0, dryRun: true, signal })
+  }
+
+  /** Whether run() would move such a volume. */
+  wouldMove(use: VolumeUse, garbageRatioMin: number): boolean {
+    return isWorthMoving(use, { garbageRatioMin, isDamaged: this.#isDamaged })
   }
 
   get deletedSpace(): DeletedSpace {
@@ -205,12 +222,24 @@ export class Compactor {
     await this.#running?.catch(() => undefined)
   }
 
+  get #yieldsToClients(): boolean {
+    return !this.#isUrgent && !this.#needsRoom
+  }
+
+  /** The space that becomes free when the grace periods end. */
+  get #retiredBytes(): number {
+    const { volumes, retired } = this.#context
+    return volumes.all().reduce((sum, each) => sum + (retired.has(each) ? each.usedBytes : 0), 0)
+  }
+
   async #run(given: CompactOptions & Selection): Promise<CompactResult> {
     const signals = given.signal === undefined ? [] : [given.signal]
     const options = { ...given, signal: anySignal([this.#closing.signal, ...signals]) }
-    const { dryRun = false, isErasure = false, wantedBytes = 0, signal } = options
+    const { dryRun = false, isErasure = false, wantedBytes = 0, shortage, signal } = options
     const { volumes: all, trashHolds, yieldAfter } = this.#context
-    this.#isUrgent = isErasure || wantedBytes > 0
+    this.#isUrgent = isErasure
+    this.#needsRoom = wantedBytes > 0
+    const retiredBytes = this.#retiredBytes
     const rules = new TrashRules(this.#context, new ReplacementTimes(this.#context))
     const plan = await this.#plan(rules, options)
     const totalBytes = plan.reduce((sum, { liveBytes, keptBytes }) => sum + liveBytes + keptBytes, 0)
@@ -222,7 +251,7 @@ export class Compactor {
       options.onProgress?.({ volumeId, movedBytes: figures.movedBytes, totalBytes })
       await throttle.take(bytes, signal)
       // The needles were read and written, and synced.
-      if (bytes > 0 && !this.#isUrgent) await yieldAfter(2 * bytes + seekCostBytes, signal)
+      if (bytes > 0 && this.#yieldsToClients) await yieldAfter(2 * bytes + seekCostBytes, signal)
     }
     const run = {
       rules,
@@ -236,6 +265,10 @@ export class Compactor {
       for (const use of plan) {
         const volume = all.get(use.volumeId)
         if (volume === undefined) continue
+        if (shortage !== undefined && retiredBytes + figures.regainedBytes >= shortage.bytes) {
+          this.#needsRoom = false
+          if (!this.wouldMove(use, shortage.usualRatioMin)) continue
+        }
         const done = dryRun
           ? { ...unmoved(use, 'planned'), lackingBytes: await this.lackingBytes(use) }
           : await this.#compact(volume, use, run)
@@ -272,17 +305,13 @@ export class Compactor {
     const measure = async () => {
       const uses: VolumeUse[] = []
       for (const volume of selected) uses.push(await measureVolume(context, volume, liveness, rules))
-      const isDamaged = (id: number) => (volumes.get(id)?.damagedRegions ?? 0) > 0
-      return planCompaction(uses, { garbageRatioMin, isDamaged })
+      return planCompaction(uses, { garbageRatioMin, isDamaged: this.#isDamaged })
     }
     // Without a trash, the plan does not depend on the times. They are then needed only for the volumes that are removed.
     const needsTimes = retention.keepDeletedMs !== undefined || retention.setting !== undefined
     if (needsTimes) await rules.times.scan(context, selected)
     let plan = await measure()
-    const retiredBytes = volumes
-      .all()
-      .reduce((sum, each) => sum + (retired.has(each) ? each.usedBytes : 0), 0)
-    const lackingBytes = plan.reduce((bytes, use) => bytes - garbageOf(use), wantedBytes - retiredBytes)
+    const lackingBytes = plan.reduce((bytes, use) => bytes - garbageOf(use), wantedBytes - this.#retiredBytes)
     if (wantedBytes > 0 && lackingBytes > 0) {
       await rules.yieldBytes(context, selected, lackingBytes)
       plan = await measure()
@@ -299,7 +328,7 @@ export class Compactor {
 
   /** Returns undefined if the volume has to wait: for a body that is arriving there, or for a hold on the trash to end. */
   async #compact(volume: Volume, use: VolumeUse, run: Run): Promise<CompactedVolume | undefined> {
-    const { writers, remover, retired, history, log } = this.#context
+    const { writers, remover, retired, history, trash, log } = this.#context
     const { signal, isHeld } = run
     if (isHeld()) return undefined
     if ((await this.lackingBytes(use)) > 0) await retired.makeRoom()
@@ -310,9 +339,9 @@ export class Compactor {
     volume.file.retired = true
     if (volume.file.isTaken && !volume.file.sealed) return undefined
     for (const writer of writers) await writer.leave(volume)
-    if (!this.#isUrgent) await this.#context.yieldAfter(0, signal)
+    if (this.#yieldsToClients) await this.#context.yieldAfter(0, signal)
     const moved = await this.#moveAll(volume, run)
-    const { trashedBytes, dueAtMs, lostAtMs } = await this.#moveToTrash(volume, run)
+    const { trashedBytes, dueAtMs, lostAtMs, proofs } = await this.#moveToTrash(volume, run)
     const result = { ...use, ...moved, movedBytes: moved.movedBytes + trashedBytes, lackingBytes: 0 }
     if (!(await remover.isEmptied(volume, signal))) {
       log.warn({ volumeId: volume.id }, 'a volume has damage, and is not removed')
@@ -323,6 +352,11 @@ export class Compactor {
     // First the bound, then the removal: after a kill in between, the store only claims less history than it has.
     const droppedAtMs = Math.max(dueAtMs, lostAtMs)
     if (droppedAtMs > 0) await history.noteDropped(droppedAtMs)
+    // These tombstones stand for blobs that were not deleted, so they too must follow the bound.
+    for (const some of batchesOf(proofs)) {
+      await allSettled(some.map((record) => trash.add(volume.id, { ...record, tombstone: true })))
+      signal.throwIfAborted()
+    }
     if (run.mayYield && dueAtMs > dueUntilMs(this.#context)) {
       this.#yielded = { untilMs: Math.max(this.#yielded.untilMs, dueAtMs), atMs: performance.now() }
       const deletedUntil = new Date(dueAtMs).toISOString()
@@ -372,10 +406,15 @@ export class Compactor {
     return { movedNeedles: counts.moved, damagedNeedles: counts['moved-damaged'] + counts.stuck, movedBytes }
   }
 
-  /** Returns the bytes that moved, and when the last needle that stays behind was replaced: because it is due, or cannot be read. */
+  /**
+   * Returns the bytes that moved, and when the last needle that stays behind was replaced: because it is due, or cannot be read.
+   * `proofs` are the needles that stay behind and must leave a tombstone. See TrashRules.provesEmptied().
+   */
   async #moveToTrash(volume: Volume, { rules, onMoved, signal }: Run) {
     const { keyMap, trash, clock } = this.#context
     const result = { trashedBytes: 0, dueAtMs: 0, lostAtMs: 0 }
+    /** By offset. */
+    const proofs = new Map<number, IndexRecord>()
     const replacedAtMs = ({ offsetBytes }: Pick<Place, 'offsetBytes'>) => {
       const atMs = rules.times.of({ volumeId: volume.id, offsetBytes })
       return Number.isFinite(atMs) ? atMs : clock.latestMs
@@ -384,8 +423,12 @@ export class Compactor {
       const sizes = await allSettled(records.map((record) => trash.add(volume.id, record)))
       let bytes = 0
       for (const [at, size] of sizes.entries()) {
-        if (size !== 'lost') bytes += size
-        else result.lostAtMs = Math.max(result.lostAtMs, replacedAtMs(records[at] as IndexRecord))
+        const record = records[at] as IndexRecord
+        if (size === 'lost') result.lostAtMs = Math.max(result.lostAtMs, replacedAtMs(record))
+        else {
+          bytes += size
+          proofs.delete(record.offsetBytes)
+        }
       }
       result.trashedBytes += bytes
       await onMoved(volume.id, bytes)
@@ -403,12 +446,13 @@ export class Compactor {
           continue
         }
         const fate = rules.fateOf(cursor, entry)
+        if (rules.provesEmptied(cursor, fate)) proofs.set(cursor.offsetBytes, cursor.record())
         if (fate === 'retained') records.push(cursor.record())
         else if (fate === 'due') result.dueAtMs = Math.max(result.dueAtMs, replacedAtMs(cursor))
       }
       for (const some of batchesOf(records)) await add(some)
     }
-    return result
+    return { ...result, proofs: [...proofs.values()] }
   }
 
   #move(name: Buffer, place: Place): Promise<MoveEnd> {

@@ -1,29 +1,35 @@
 // Reclaims the space of a bucket's trash on request. The retention setting says that the trash was emptied, and every compaction
 // follows it. This only runs one at once, and reports the result.
+import { recommendedGarbagePercent } from '@backpack/protocol'
 import { sleep } from '@backpack/system'
-import type { KeyMap } from '../../engine/key-map/key-map.js'
-import { type IndexCursor, isErased } from '../../engine/volume/index-format.js'
-import type { VolumeSet } from '../../engine/volume/volume-set.js'
-import { replacedNeedles } from '../../engine/index-scan/current-needles.js'
 import { bytesPerSecondMax } from './auto-compaction.js'
 import type { Compactor } from './compactor.js'
 import { isHeld } from './hold.js'
+import type { VolumeUse } from './measure-volume.js'
 import type { RetiredVolumes } from './retired-volumes.js'
 import type { TrashHolds } from './trash-holds.js'
-import { namespaceAt } from './trash-rules.js'
-import { currentContext } from './volume-remover.js'
 
 /** A volume may have to wait for the space of another, or for an upload to end. */
 const roundsMax = 3
 const busyRetryMs = 100
+/** Other garbage is reclaimed only where nothing has to be moved for it. */
+const garbageRatioMin = 1
 
 export interface TrashEmptierContext {
   readonly path: string
-  readonly volumes: VolumeSet
-  readonly keyMap: KeyMap
   readonly compactor: Compactor
   readonly retired: RetiredVolumes
   readonly trashHolds: TrashHolds
+}
+
+/** What a store would do to reclaim an emptied trash. */
+export interface ReclaimPlan {
+  readonly volumes: number
+  readonly rewrittenBytes: number
+  /** At the full rate of compaction. A slow or busy disk takes longer. */
+  readonly durationMsMin: number
+  /** The part of the trash that stays on the disk, in volumes with too little garbage. */
+  readonly skippedBytes: number
 }
 
 export interface TrashReport {
@@ -33,6 +39,11 @@ export interface TrashReport {
   readonly obstacle?: 'held' | 'rewind' | 'no-room' | 'damaged' | undefined
   /** With 'no-room': how much more free space the next volume needs. */
   readonly lackingBytes?: number | undefined
+  /** From measure(): the plans for the given threshold, and for the recommended one. */
+  readonly plan?: ReclaimPlan | undefined
+  readonly recommendedPlan?: ReclaimPlan | undefined
+  /** From reclaim(): what the threshold of the namespace has left, besides `trashBytes`. Missing if it is zero. */
+  readonly skippedBytes?: number | undefined
 }
 
 export class TrashEmptier {
@@ -42,51 +53,68 @@ export class TrashEmptier {
     this.#context = context
   }
 
-  /** What emptying the trash of the namespace would reclaim. It reads all index logs. */
-  async measure(namespace: string, signal: AbortSignal): Promise<TrashReport> {
-    const { volumes, keyMap, retired } = this.#context
-    const context = currentContext(keyMap, signal)
-    const isWanted = (cursor: IndexCursor) =>
-      !cursor.tombstone && !isErased(cursor) && namespaceAt(cursor) === namespace
-    let trashBytes = 0
-    // A retired volume is about to be removed, and its needles have copies.
-    for (const volume of volumes.all().filter((each) => !retired.has(each))) {
-      for await (const { cursor, places } of replacedNeedles(context, volume, isWanted)) {
-        for (const place of places) {
-          cursor.at = place
-          trashBytes += cursor.lengthBytes
-        }
-      }
+  /** What emptying the trash of the namespace would reclaim, and at what cost. It reads all index logs. */
+  async measure(namespace: string, signal: AbortSignal, garbagePercentMin = 0): Promise<TrashReport> {
+    const uses = await this.#context.compactor.preview({ namespace, assumesEmptied: true }, signal)
+    return {
+      trashBytes: previewedBytesOf(uses),
+      obstacle: await this.#holder(),
+      plan: this.#planWith(uses, garbagePercentMin),
+      recommendedPlan: this.#planWith(uses, recommendedGarbagePercent),
     }
-    return { trashBytes, obstacle: await this.#holder() }
   }
 
-  /** Compacts every volume with anything of an emptied trash, and reports what is left of that. Throws like Compactor.run(). */
-  async reclaim(signal: AbortSignal): Promise<TrashReport> {
+  /**
+   * Compacts every volume that reaches the threshold of an emptied trash in it, and reports what is left in such volumes. Throws like
+   * Compactor.run().
+   */
+  async reclaim(signal: AbortSignal, namespace = ''): Promise<TrashReport> {
     const { compactor, retired } = this.#context
-    const options = { garbageRatioMin: 1, mayBeWorthIt: () => true, bytesPerSecondMax, signal }
-    const compact = async (dryRun: boolean) => {
+    const options = { garbageRatioMin, mayBeWorthIt: () => true, bytesPerSecondMax, signal }
+    const hasEmptied = ({ emptiedBytes }: VolumeUse) => emptiedBytes !== undefined
+    const isPlanned = (use: VolumeUse) => compactor.wouldMove(use, garbageRatioMin)
+    const compact = async () => {
       let holder = await this.#holder()
       while (compactor.isRunning) {
         compactor.hurry()
         await sleep(busyRetryMs, { signal })
         holder = await this.#holder()
       }
-      const { volumes } = await compactor.run({ ...options, dryRun: dryRun || holder !== undefined })
-      return volumes.filter(({ emptiedBytes }) => emptiedBytes !== undefined)
+      return holder === undefined ? (await compactor.run(options)).volumes.filter(hasEmptied) : []
     }
     let isDamaged = false
     for (let round = 1; ; round++) {
-      isDamaged ||= (await compact(false)).some(({ outcome }) => outcome === 'damaged')
+      isDamaged ||= (await compact()).some(({ outcome }) => outcome === 'damaged')
       await retired.makeRoom()
-      const left = await compact(true)
+      const uses = (await compactor.preview({ namespace, assumesEmptied: false }, signal)).filter(hasEmptied)
+      const left = uses.filter(isPlanned)
       const trashBytes = left.reduce((sum, { emptiedBytes = 0 }) => sum + emptiedBytes, 0)
+      const skippedBytes = previewedBytesOf(uses) - previewedBytesOf(left)
+      const report = { trashBytes, ...(skippedBytes > 0 && { skippedBytes }) }
       const obstacle = await this.#holder()
-      if (trashBytes === 0 || obstacle !== undefined) return { trashBytes, obstacle }
-      if (isDamaged) return { trashBytes, obstacle: 'damaged' }
+      if (trashBytes === 0 || obstacle !== undefined) return { ...report, obstacle }
+      if (isDamaged) return { ...report, obstacle: 'damaged' }
       if (round < roundsMax) continue
-      const lackingBytes = Math.min(...left.map((volume) => volume.lackingBytes))
-      return lackingBytes === 0 ? { trashBytes } : { trashBytes, obstacle: 'no-room', lackingBytes }
+      let lackingBytes = Number.POSITIVE_INFINITY
+      for (const use of left) lackingBytes = Math.min(lackingBytes, await compactor.lackingBytes(use))
+      return lackingBytes === 0 ? report : { ...report, obstacle: 'no-room', lackingBytes }
+    }
+  }
+
+  /** The preview has assumed the highest threshold, so one measurement serves every lower one. */
+  #planWith(uses: readonly VolumeUse[], percent: number): ReclaimPlan {
+    const planned = uses.filter((use) =>
+      this.#context.compactor.wouldMove(
+        use,
+        use.previewedBytes === undefined ? garbageRatioMin : percent / 100,
+      ),
+    )
+    const rewrittenBytes = planned.reduce((sum, { liveBytes, keptBytes }) => sum + liveBytes + keptBytes, 0)
+    return {
+      volumes: planned.length,
+      rewrittenBytes,
+      durationMsMin: Math.ceil((1000 * rewrittenBytes) / bytesPerSecondMax),
+      skippedBytes: previewedBytesOf(uses) - previewedBytesOf(planned),
     }
   }
 
@@ -95,4 +123,8 @@ export class TrashEmptier {
     const hasHold = await isHeld(path)
     return trashHolds.isHeld ? 'rewind' : hasHold ? 'held' : undefined
   }
+}
+
+function previewedBytesOf(uses: readonly VolumeUse[]): number {
+  return uses.reduce((sum, { previewedBytes = 0 }) => sum + previewedBytes, 0)
 }

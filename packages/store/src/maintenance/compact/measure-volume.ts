@@ -26,6 +26,10 @@ export interface VolumeUse {
   readonly tombstones: number
   /** The part of the garbage that is in a trash that was emptied. Missing if it is zero. */
   readonly emptiedBytes?: number | undefined
+  /** The volume is moved for its `emptiedBytes` only if at least this fraction of it is due. Missing if it is zero. */
+  readonly emptiedRatioMin?: number | undefined
+  /** Only in a preview: the part of `emptiedBytes` that is in the namespace of the preview. Missing if it is zero. */
+  readonly previewedBytes?: number | undefined
 }
 
 export interface Needs {
@@ -38,7 +42,7 @@ export interface Needs {
 const allCurrent: Needs = { isNeeded: () => true, hasExpired }
 
 export interface PlanOptions {
-  /** A volume is moved if at least this fraction of it is due, or if it has anything of a trash that was emptied. */
+  /** A volume is moved if at least this fraction of it is due, or if it reaches the threshold of an emptied trash in it. */
   readonly garbageRatioMin: number
   /** Such a volume is always moved. While it is there, all tombstones stay, because it may hide what they deleted. */
   readonly isDamaged: (volumeId: number) => boolean
@@ -49,11 +53,13 @@ export async function measureVolume(
   context: CurrentNeedlesContext,
   volume: Volume,
   needs: Needs = allCurrent,
-  trash?: Pick<TrashRules, 'fateOf'>,
+  trash?: TrashRules,
 ): Promise<VolumeUse> {
   let liveBytes = 0
   let keptBytes = 0
   let emptiedBytes = 0
+  let emptiedRatioMin = 1
+  let previewedBytes = 0
   let liveNeedles = 0
   let tombstones = 0
   // The scan does not see needles that are appended meanwhile, so a later size would count them as garbage.
@@ -68,21 +74,34 @@ export async function measureVolume(
         liveBytes += neededBytes
         liveNeedles++
         if (cursor.tombstone) tombstones++
-      } else {
-        const fate = trash?.fateOf(cursor, entry)
-        if (fate === 'retained') keptBytes += neededBytes
+      } else if (trash !== undefined) {
+        const fate = trash.fateOf(cursor, entry)
+        if (fate === 'retained' || (cursor.tombstone && trash.provesEmptied(cursor, fate)))
+          keptBytes += neededBytes
         // A tombstone is not worth moving a volume for.
-        else if (fate === 'emptied' && !cursor.tombstone) emptiedBytes += cursor.lengthBytes
+        else if (fate === 'emptied' && !cursor.tombstone) {
+          emptiedBytes += cursor.lengthBytes
+          emptiedRatioMin = Math.min(emptiedRatioMin, trash.garbageRatioFor(cursor))
+          if (trash.isPreviewed(cursor)) previewedBytes += cursor.lengthBytes
+        }
       }
     }
   }
-  // What was replaced meanwhile may have been counted as live.
-  volume.tombstones = tombstones
   const dueBytes = Math.max(0, usedBytes - liveBytes - keptBytes)
-  volume.retainedBytes = Math.max(0, usedBytes - liveBytes - dueBytes)
-  volume.garbageBytes = dueBytes + volume.replacedBytes - replacedBytes
+  if (trash?.preview?.assumesEmptied !== true) {
+    // What was replaced meanwhile may have been counted as live.
+    volume.tombstones = tombstones
+    volume.retainedBytes = Math.max(0, usedBytes - liveBytes - dueBytes)
+    volume.garbageBytes = dueBytes + volume.replacedBytes - replacedBytes
+  }
   const use = { volumeId: volume.id, usedBytes, liveBytes, keptBytes, dueBytes, liveNeedles, tombstones }
-  return emptiedBytes === 0 ? use : { ...use, emptiedBytes }
+  if (emptiedBytes === 0) return use
+  return {
+    ...use,
+    emptiedBytes,
+    ...(emptiedRatioMin > 0 && { emptiedRatioMin }),
+    ...(previewedBytes > 0 && { previewedBytes }),
+  }
 }
 
 /** The space that is reclaimed. */
@@ -91,17 +110,18 @@ export function garbageOf({ usedBytes, liveBytes, keptBytes }: VolumeUse): numbe
 }
 
 /** The volume that reclaims the most for each byte that has to be moved comes first. */
-export function planCompaction(
-  uses: readonly VolumeUse[],
-  { garbageRatioMin, isDamaged }: PlanOptions,
-): VolumeUse[] {
+export function planCompaction(uses: readonly VolumeUse[], options: PlanOptions): VolumeUse[] {
   return uses
-    .filter(
-      ({ dueBytes, usedBytes, volumeId, emptiedBytes = 0 }) =>
-        emptiedBytes > 0 ||
-        (dueBytes > 0 && (isDamaged(volumeId) || dueBytes >= garbageRatioMin * usedBytes)),
-    )
+    .filter((use) => isWorthMoving(use, options))
     .sort((one, other) => costOf(one) - costOf(other) || one.volumeId - other.volumeId)
+}
+
+export function isWorthMoving(
+  { dueBytes, usedBytes, volumeId, emptiedBytes = 0, emptiedRatioMin = 0 }: VolumeUse,
+  { garbageRatioMin, isDamaged }: PlanOptions,
+): boolean {
+  if (emptiedBytes > 0 && dueBytes >= emptiedRatioMin * usedBytes) return true
+  return dueBytes > 0 && (isDamaged(volumeId) || dueBytes >= garbageRatioMin * usedBytes)
 }
 
 /** Bytes to move for each byte that is regained. */

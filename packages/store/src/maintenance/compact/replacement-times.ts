@@ -3,9 +3,10 @@
 //
 // One pass collects the replaced needles of some volumes, and another looks for their successors in all index logs. A successor that
 // is missed can only make a time later, so that a needle is retained longer.
-import { headersInLines, writtenAtMs } from '@backpack/protocol'
+import { headersInLines, namespaceInName, writtenAtMs } from '@backpack/protocol'
 import { openReplaced } from '../../engine/blob/open-replaced.js'
 import type { StoreClock } from '../../engine/store-clock.js'
+import type { StoreRetention } from '../../engine/store-retention.js'
 import { versionMs } from '../../engine/volume/blob-version.js'
 import type { DeletionTimes } from '../../engine/volume/deletion-times.js'
 import { type IndexCursor, isErased } from '../../engine/volume/index-format.js'
@@ -23,6 +24,7 @@ import {
 const searched = { needlesMin: 2 ** 18, share: 1 / 16 }
 /** A version that is further ahead comes from a wrong clock. */
 const aheadMsMax = 300_000
+const severalVolumes = -1
 
 /** The result for a needle whose version is still current in another location, such as one that compaction has moved. */
 export const notReplaced = 0
@@ -31,12 +33,15 @@ export interface ReplacementTimesContext {
   readonly volumes: VolumeSet
   readonly clock: Pick<StoreClock, 'latestMs'>
   readonly deletionTimes: DeletionTimes
+  readonly retention: Pick<StoreRetention, 'emptiedAtMs'>
 }
 
 interface ReplacedNeedle extends Place {
   readonly version: bigint
   replacedAtMs: number
   hasCopy: boolean
+  /** The id of the volume with older blobs of its name, or `severalVolumes`. Undefined if there are none. */
+  olderBlobsIn: number | undefined
 }
 
 /** By name, in Latin-1. */
@@ -46,6 +51,7 @@ type ReplacedNames = Map<string, ReplacedNeedle[]>
 interface VolumeTimes {
   readonly offsets: number[]
   readonly timesMs: number[]
+  readonly hasOlderBlob: boolean[]
   readonly movedOffsets: number[]
 }
 
@@ -66,6 +72,13 @@ export class ReplacementTimes {
     return offsets[at] === offsetBytes ? (timesMs[at] as number) : Number.POSITIVE_INFINITY
   }
 
+  /** False only if the scan has shown that no other volume has an older blob of the needle's name. Erased blobs do not count. */
+  mayHaveOlderBlob({ volumeId, offsetBytes }: Place): boolean {
+    const { offsets, hasOlderBlob } = this.#timesIn(volumeId)
+    const at = countWhile(offsets, (offset) => offset < offsetBytes)
+    return offsets[at] !== offsetBytes || hasOlderBlob[at] === true
+  }
+
   /** Call it for the needles of a volume in order. */
   noteMoved({ volumeId, offsetBytes }: Place): void {
     this.#timesIn(volumeId).movedOffsets.push(offsetBytes)
@@ -82,13 +95,24 @@ export class ReplacementTimes {
       for (const needle of needles.splice(0)) this.#note(needle)
       names.clear()
     }
+    // An erased needle matters only as the proof that an older one was emptied.
+    const isWanted = (cursor: IndexCursor) =>
+      !isErased(cursor) ||
+      cursor.versionMs <= this.#context.retention.emptiedAtMs(namespaceInName(nameAt(cursor)))
     for (const volume of volumes) {
-      for await (const { cursor, places } of replacedNeedles(context, volume, (at) => !isErased(at))) {
+      for await (const { cursor, places } of replacedNeedles(context, volume, isWanted)) {
         for (const place of places) {
           cursor.at = place
           const { volumeId, offsetBytes } = cursor
           const version = versionAt(cursor)
-          const needle = { volumeId, offsetBytes, version, replacedAtMs: Infinity, hasCopy: false }
+          const needle = {
+            volumeId,
+            offsetBytes,
+            version,
+            replacedAtMs: Infinity,
+            hasCopy: false,
+            olderBlobsIn: undefined,
+          }
           const name = nameAt(cursor)
           if (names.get(name)?.push(needle) === undefined) names.set(name, [needle])
           needles.push(needle)
@@ -109,6 +133,8 @@ export class ReplacementTimes {
       const older = countWhile(needles, (needle) => needle.version < version)
       for (let at = older, same = needles[at]; same?.version === version; same = needles[++at])
         same.hasCopy ||= !isSamePlace(same, cursor)
+      const next = needles[countWhile(needles, (needle) => needle.version <= version)]
+      if (next !== undefined && !cursor.tombstone && !isErased(cursor)) noteOlderBlob(next, cursor.volumeId)
       const previous = needles[older - 1]
       if (previous === undefined) return undefined
       // A change of tags keeps the millisecond of the object's version.
@@ -131,6 +157,7 @@ export class ReplacementTimes {
       let earliestMs = Number.POSITIVE_INFINITY
       for (const needle of needles.toReversed())
         needle.replacedAtMs = earliestMs = Math.min(earliestMs, needle.replacedAtMs)
+      for (const [at, needle] of needles.entries()) noteOlderBlob(needle, needles[at - 1]?.olderBlobsIn)
     }
   }
 
@@ -146,9 +173,10 @@ export class ReplacementTimes {
 
   #note(needle: ReplacedNeedle): void {
     const { clock, deletionTimes } = this.#context
-    const { volumeId, offsetBytes, replacedAtMs, hasCopy } = needle
-    const { offsets, timesMs } = this.#timesIn(volumeId)
+    const { volumeId, offsetBytes, replacedAtMs, hasCopy, olderBlobsIn } = needle
+    const { offsets, timesMs, hasOlderBlob } = this.#timesIn(volumeId)
     offsets.push(offsetBytes)
+    hasOlderBlob.push(olderBlobsIn !== undefined && olderBlobsIn !== volumeId)
     if (replacedAtMs === Number.POSITIVE_INFINITY) timesMs.push(hasCopy ? notReplaced : replacedAtMs)
     // A successor from next year would keep the needle for a year. It counts from when it is first seen.
     else if (replacedAtMs > clock.latestMs + aheadMsMax)
@@ -159,9 +187,14 @@ export class ReplacementTimes {
   #timesIn(volumeId: number): VolumeTimes {
     let times = this.#byVolume.get(volumeId)
     if (times === undefined)
-      this.#byVolume.set(volumeId, (times = { offsets: [], timesMs: [], movedOffsets: [] }))
+      this.#byVolume.set(volumeId, (times = { offsets: [], timesMs: [], hasOlderBlob: [], movedOffsets: [] }))
     return times
   }
+}
+
+function noteOlderBlob(needle: ReplacedNeedle, volumeId: number | undefined): void {
+  if (volumeId === undefined || volumeId === needle.olderBlobsIn) return
+  needle.olderBlobsIn = needle.olderBlobsIn === undefined ? volumeId : severalVolumes
 }
 
 function nameAt({ bytes, nameStart, nameEnd }: IndexCursor): string {

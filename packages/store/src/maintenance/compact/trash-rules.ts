@@ -1,5 +1,5 @@
 // Decides which replaced needles one compaction retains. The retention is read for each needle, so a change applies at once.
-import { namespaceInName } from '@backpack/protocol'
+import { fullyEmptiedAtMs, namespaceInName, thresholdOf } from '@backpack/protocol'
 import type { StoreClock } from '../../engine/store-clock.js'
 import type { StoreRetention } from '../../engine/store-retention.js'
 import { type IndexCursor, isErased } from '../../engine/volume/index-format.js'
@@ -19,8 +19,18 @@ const yieldStepMs = 60_000
  */
 export type Fate = 'retained' | 'due' | 'emptied' | 'void'
 
+/** Asks a plan to count the emptied trash of one namespace separately. */
+export interface TrashPreview {
+  readonly namespace: string
+  /** Plans as if that trash were emptied now, with the highest threshold. */
+  readonly assumesEmptied: boolean
+}
+
 export interface TrashRulesContext {
-  readonly retention: Pick<StoreRetention, 'keepDeletedMs' | 'yields' | 'guaranteedMs' | 'emptiedAtMs'>
+  readonly retention: Pick<
+    StoreRetention,
+    'keepDeletedMs' | 'yields' | 'guaranteedMs' | 'emptiedAtMs' | 'setting'
+  >
   readonly clock: Pick<StoreClock, 'dueUntilMs'>
 }
 
@@ -29,18 +39,20 @@ export function dueUntilMs({ retention: { keepDeletedMs }, clock }: TrashRulesCo
   return keepDeletedMs === undefined ? Number.POSITIVE_INFINITY : clock.dueUntilMs(keepDeletedMs)
 }
 
-export function namespaceAt({ bytes, nameStart, nameEnd }: IndexCursor): string | undefined {
+function namespaceAt({ bytes, nameStart, nameEnd }: IndexCursor): string | undefined {
   return namespaceInName(bytes.toString('latin1', nameStart, nameEnd))
 }
 
 export class TrashRules {
   readonly #context: TrashRulesContext
   readonly times: ReplacementTimes
+  readonly preview: TrashPreview | undefined
   #yieldsUntilMs = 0
 
-  constructor(context: TrashRulesContext, times: ReplacementTimes) {
+  constructor(context: TrashRulesContext, times: ReplacementTimes, preview?: TrashPreview) {
     this.#context = context
     this.times = times
+    this.preview = preview
   }
 
   /** For a replaced needle. `present` is where the newest one of its name is. */
@@ -50,13 +62,36 @@ export class TrashRules {
     const { retention, clock } = this.#context
     const replacedAtMs = this.times.of(cursor)
     if (replacedAtMs === notReplaced) return 'void'
-    if (replacedAtMs <= retention.emptiedAtMs(namespaceAt(cursor))) return 'emptied'
+    if (replacedAtMs <= this.#emptiedAtMs(cursor)) return 'emptied'
     if (replacedAtMs <= dueUntilMs(this.#context)) return 'due'
     const hasYielded =
       retention.yields &&
       replacedAtMs <= this.#yieldsUntilMs &&
       replacedAtMs <= clock.dueUntilMs(retention.guaranteedMs)
     return hasYielded ? 'due' : 'retained'
+  }
+
+  /** For an emptied needle: its volume is compacted if at least this fraction is garbage. */
+  garbageRatioFor(cursor: IndexCursor): number {
+    const { setting } = this.#context.retention
+    const namespace = namespaceAt(cursor)
+    if (this.times.of(cursor) <= fullyEmptiedAtMs(setting, namespace)) return 0
+    return this.#isAssumedEmptied(namespace) ? 1 : (thresholdOf(setting, namespace)?.percent ?? 0) / 100
+  }
+
+  isPreviewed(cursor: IndexCursor): boolean {
+    return this.preview !== undefined && namespaceAt(cursor) === this.preview.namespace
+  }
+
+  /**
+   * Whether a replaced needle must leave a tombstone if it is dropped, because it shows that an older blob was emptied. Suppose that
+   * `cat` is written on Monday, Tuesday and Friday, and the trash is emptied on Wednesday. Without Tuesday's needle, Monday's would seem
+   * to have lasted until Friday, and could be restored. A needle that is emptied itself leaves this task to its successor.
+   */
+  provesEmptied(cursor: IndexCursor, fate: Fate): boolean {
+    if (fate === 'emptied' || (fate === 'void' && !isErased(cursor))) return false
+    const emptiedAtMs = this.#emptiedAtMs(cursor)
+    return emptiedAtMs > 0 && cursor.versionMs <= emptiedAtMs && this.times.mayHaveOlderBlob(cursor)
   }
 
   /** Gives up the oldest needles of a trash that yields, until they have this size or only the guaranteed ones are left. */
@@ -77,5 +112,16 @@ export class TrashRules {
       this.#yieldsUntilMs = untilMs
       bytes -= stepBytes
     }
+  }
+
+  #emptiedAtMs(cursor: IndexCursor): number {
+    const namespace = namespaceAt(cursor)
+    return this.#isAssumedEmptied(namespace)
+      ? Number.POSITIVE_INFINITY
+      : this.#context.retention.emptiedAtMs(namespace)
+  }
+
+  #isAssumedEmptied(namespace: string | undefined): boolean {
+    return this.preview?.assumesEmptied === true && namespace === this.preview.namespace
   }
 }

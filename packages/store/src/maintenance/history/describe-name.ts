@@ -36,7 +36,10 @@ export async function describeName(
     if (info === 'moved') return info
     const replacedAtMs = versions.at(-1)?.writtenAtMs
     const atMs = writtenAtMs(versionMs(record.version), info?.headers)
-    const isRestorable = info !== undefined && (replacedAtMs === undefined || replacedAtMs > emptiedAtMs)
+    // Before a gap, the successor is unknown, and may have followed at once.
+    const earliestEndMs =
+      gapBefore !== undefined && records[at - 1]?.version === gapBefore ? atMs : replacedAtMs
+    const isRestorable = info !== undefined && (earliestEndMs === undefined || earliestEndMs > emptiedAtMs)
     const blob = isRestorable ? blobOf(info, replacedAtMs ?? scannedAtMs) : undefined
     versions.push({ version, writtenAtMs: atMs, blob })
     if (atMs > sinceMs) continue

@@ -24,6 +24,8 @@ export interface DeletedVersions {
   readonly versions: readonly DeletedVersion[]
   /** For how long the store keeps them. Undefined: only until their space is needed. */
   readonly keepDeletedMs: number | undefined
+  /** Older versions were in the trash when that was emptied. Another store that has missed this version cannot know that. */
+  readonly emptiedBefore?: bigint | undefined
 }
 
 export interface EarlierVersion {
@@ -39,15 +41,19 @@ export class ListedVersions implements DeletedVersions {
   readonly present: bigint | undefined
   readonly versions: readonly DeletedVersion[]
   readonly keepDeletedMs: number | undefined
+  declare readonly emptiedBefore?: bigint
 
-  constructor({ present, versions, keepDeletedMs }: DeletedVersions) {
+  constructor({ present, versions, keepDeletedMs, emptiedBefore }: DeletedVersions) {
     this.present = present
     this.versions = versions
     this.keepDeletedMs = keepDeletedMs
+    if (emptiedBefore !== undefined) this.emptiedBefore = emptiedBefore
   }
 
   toJSON(): object {
-    return { ...this, present: this.present === undefined ? undefined : formatVersion(this.present) }
+    const format = (version: bigint | undefined) =>
+      version === undefined ? undefined : formatVersion(version)
+    return { ...this, present: format(this.present), emptiedBefore: format(this.emptiedBefore) }
   }
 }
 

@@ -87,7 +87,7 @@ export class Undeleter {
       if (searches > searchesMax) refuseOlder(present)
       const { version } = options
       const older = present === undefined ? undefined : present.rank.version - 1n
-      const earlier = await this.#find(
+      const { earlier } = await this.#find(
         nameBytes,
         version === undefined ? { to: older } : { from: version, to: version },
       )
@@ -111,9 +111,9 @@ export class Undeleter {
     const { keepDeletedMs } = retention
     for (let searches = 1; ; searches++) {
       const present = (await finder.present(nameBytes))?.rank.version
-      const found = await this.#find(nameBytes, { to: present })
-      const versions = await describeEarlier(volumes, name, found)
-      if (versions !== 'moved') return new ListedVersions({ present, versions, keepDeletedMs })
+      const { earlier, emptiedBefore } = await this.#find(nameBytes, { to: present })
+      const versions = await describeEarlier(volumes, name, earlier)
+      if (versions !== 'moved') return new ListedVersions({ present, versions, keepDeletedMs, emptiedBefore })
       if (searches > searchesMax)
         throw new StoreError('STORE_BUSY', 'Compaction is moving the blobs of this name')
     }
@@ -123,15 +123,17 @@ export class Undeleter {
   async #find(
     name: Buffer,
     { from = 0n, to = versionMax }: { from?: bigint | undefined; to?: bigint | undefined },
-  ): Promise<EarlierVersion[]> {
+  ): Promise<{ earlier: EarlierVersion[]; emptiedBefore: bigint | undefined }> {
     const emptiedAtMs = this.#context.retention.emptiedAtMs(namespaceInName(name.toString('utf8')))
     // Only its successor tells whether a version was in the trash when that was emptied.
     const toMs = Math.max(versionMs(to), emptiedAtMs)
     const records = await this.#search.find({ name, fromMs: versionMs(from), toMs })
-    return earlierVersions(records).filter(
+    const earlier = earlierVersions(records).filter(
       ({ record, replacedAtMs = Number.POSITIVE_INFINITY }) =>
         record.version >= from && record.version <= to && replacedAtMs > emptiedAtMs,
     )
+    const newestThen = records.find(({ version }) => versionMs(version) <= emptiedAtMs)
+    return { earlier, emptiedBefore: emptiedAtMs > 0 ? newestThen?.version : undefined }
   }
 
   /** Call it while the name is locked. Undefined: what was found is out of date. */

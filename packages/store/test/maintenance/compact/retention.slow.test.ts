@@ -298,6 +298,17 @@ describe.skipIf(!canMount())('on a full disk', () => {
   })
 
   test.each([
+    ['a trash that yields', { yields: true }, [6, 6, 2], 3_500_000],
+    ['no trash', { keepDeletedMs: undefined }, [6, 6], 1_000_000],
+  ])('with %s, compaction stops when there is enough room', async (_title, setting, days, leftBytes) => {
+    const { store } = await filled(setting, days)
+    await expect.poll(async () => (await store.stats()).availableBytes, patiently).toBeGreaterThan(1_500_000)
+    await untilCompactionAfter(store, 0)
+    const { garbageBytes = 0, retainedBytes = 0 } = (await store.stats()).deletedSpace ?? {}
+    expect(garbageBytes + retainedBytes).toBeGreaterThan(leftBytes)
+  })
+
+  test.each([
     ['the last 24 hours of the default trash', { yields: true }, 0.9],
     ['an explicit retention', { yields: false }, 6],
   ])('%s stay', async (_title, setting, days) => {

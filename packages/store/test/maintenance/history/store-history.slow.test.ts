@@ -219,6 +219,17 @@ test('what was replaced before the trash was emptied cannot be read, even with a
   expect(await Promise.all(reads)).toEqual(['cat 2', undefined, undefined])
 })
 
+test('an emptied version stays unreadable when later writes push its successor out of the listing', async () => {
+  const { store, put, history } = await historyStore()
+  for (let ms = 1; ms < 1_010; ms++) await put('cat', ms)
+  const emptied = { photos: startMs + 3 }
+  await store.retention.offer({ format: 1, origin: '0'.repeat(16), revision: 1, yields: false, emptied })
+  expect((await history(0)).names[0]?.versions.at(-1)).toEqual({
+    version: hexAt(1),
+    writtenAtMs: startMs + 1,
+  })
+})
+
 test.each([{}, { clusterSecret: 'the secret of this cluster' }])(
   'with %j, concurrent reads of small versions share a request, and a wrong hint fails alone',
   async (options) => {

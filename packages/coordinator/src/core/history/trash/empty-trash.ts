@@ -4,6 +4,7 @@
 // down empties its trash when it returns.
 import { type EditOptions, recordEmptied, type ServerNode } from '@backpack/cluster-model'
 import { ClusterError, codeOf, detailOf, msOfVersion } from '@backpack/protocol'
+import { queryStoreFeatures } from '@backpack/store-client'
 import { pMapIterable } from 'p-map'
 import * as z from 'zod'
 import { judgeUpload, type Verdict } from '../../bucket/multipart/judge-upload.js'
@@ -15,16 +16,28 @@ import { deliverRetention } from './deliver-retention.js'
 
 const uploadsAtOnce = 8
 
+const planSchema = z.object({
+  volumes: z.number(),
+  rewrittenBytes: z.number(),
+  durationMsMin: z.number(),
+  skippedBytes: z.number(),
+})
+
 const reportSchema = z.object({
   trashBytes: z.number().min(0),
   obstacle: z.enum(['held', 'rewind', 'no-room', 'damaged']).optional().catch(undefined),
   lackingBytes: z.number().optional(),
+  plan: planSchema.optional(),
+  recommendedPlan: planSchema.optional(),
+  skippedBytes: z.number().optional(),
 })
 
 export interface EmptyTrashOptions extends EditOptions {
   readonly name: string
   /** It may be that of a removed bucket. */
   readonly namespace: string
+  /** Volumes with a lower percentage of garbage are not compacted for this trash. Default: 0. */
+  readonly garbagePercentMin?: number | undefined
   /** Called when the trash is emptied, and the stores begin to reclaim its space. */
   readonly onRecorded?: (() => void) | undefined
 }
@@ -38,6 +51,11 @@ export interface NodeTrash {
   readonly obstacle?: z.infer<typeof reportSchema>['obstacle'] | 'unreachable' | 'outdated'
   /** With 'no-room': how much more free space the disk needs. */
   readonly lackingBytes?: number | undefined
+  /** The cost with the given threshold, and with the recommended one. Missing if the store is unreachable, or runs 1.5.0 or earlier. */
+  readonly plan?: z.infer<typeof planSchema> | undefined
+  readonly recommendedPlan?: z.infer<typeof planSchema> | undefined
+  /** What the threshold has left on the disk. */
+  readonly skippedBytes?: number | undefined
 }
 
 export interface EmptiedTrash {
@@ -49,18 +67,25 @@ export interface EmptiedTrash {
   readonly warnings: readonly string[]
 }
 
-/** Throws EDIT_REFUSED while a rewind holds the trash, the errors of edits, and the reason of the signal. */
+/** Throws EDIT_REFUSED while a rewind holds the trash or a daemon is too old for a threshold, the errors of edits, and the reason of the signal. */
 export async function emptyTrash(
   context: CoreContext,
-  { name, namespace, onRecorded, ...options }: EmptyTrashOptions,
+  { name, namespace, garbagePercentMin = 0, onRecorded, ...options }: EmptyTrashOptions,
 ): Promise<EmptiedTrash> {
   const { tree, watch, nodes: client, versions } = context
   const { dryRun = false, signal } = options
   const found = watch.snapshot.buckets.get(name)
   const bucket = found?.namespace === namespace ? found : undefined
   const nodes = [...(bucket?.shards ?? watch.snapshot.shards.values())].flatMap((shard) => shard.nodes)
-  const measure = (node: ServerNode) =>
-    reportOf(node, client.getJson(node, `/-/trash?namespace=${namespace}`, signal))
+  const request = { namespace, bucket: name, garbagePercentMin }
+  let target = `/-/trash?namespace=${namespace}`
+  if (garbagePercentMin > 0) {
+    target += `&minGarbage=${garbagePercentMin}`
+    // A refusal must come before any part is deleted. Every store receives the setting, not only those of the bucket.
+    const storeFeatures = await queryStoreFeatures(client, watch.snapshot.servers.values())
+    await recordEmptied(tree, { ...request, storeFeatures, atMs: Date.now() }, { ...options, dryRun: true })
+  }
+  const measure = (node: ServerNode) => reportOf(node, client.getJson(node, target, signal))
   let measured = await Promise.all(nodes.map(measure))
   if (!dryRun && measured.some(({ obstacle }) => obstacle === 'rewind'))
     throw new ClusterError('EDIT_REFUSED', 'A rewind holds the trash. Empty it when the rewind has finished')
@@ -77,16 +102,18 @@ export async function emptyTrash(
 
   // Stores compare this time with versions, so it comes from their clock.
   const emptiedAtMs = msOfVersion(await versions.next()) - versions.largeLeadMs
-  const { warnings } = await recordEmptied(tree, { namespace, bucket: name, atMs: emptiedAtMs }, options)
+  const { warnings } = await recordEmptied(tree, { ...request, atMs: emptiedAtMs }, options)
   const lacking = await deliverRetention(context, signal)
   onRecorded?.()
   const reclaim = async (node: ServerNode, at: number): Promise<NodeTrash> => {
     const before = measured[at] as NodeTrash
     if (before.obstacle === 'outdated' || before.obstacle === 'unreachable') return before
     if (lacking.some(({ serverId }) => serverId === node.id)) return { ...before, obstacle: 'unreachable' }
-    const left = await reportOf(node, client.post(node, '/-/trash/reclaim', signal))
-    const freedBytes = left.obstacle === 'unreachable' ? 0 : Math.max(0, before.trashBytes - left.trashBytes)
-    return { ...left, trashBytes: before.trashBytes, freedBytes }
+    const left = await reportOf(node, client.post(node, `/-/trash/reclaim?namespace=${namespace}`, signal))
+    const leftBytes = left.trashBytes + (left.skippedBytes ?? 0)
+    const freedBytes = left.obstacle === 'unreachable' ? 0 : Math.max(0, before.trashBytes - leftBytes)
+    const { trashBytes, plan, recommendedPlan } = before
+    return { ...left, trashBytes, freedBytes, plan, recommendedPlan }
   }
   return { emptiedAtMs, nodes: await Promise.all(nodes.map(reclaim)), mayLeaveParts, warnings }
 }

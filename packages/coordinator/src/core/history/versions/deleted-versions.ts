@@ -102,8 +102,11 @@ function mergeVersions(responses: readonly NodeResponse[]): ShardVersions {
   const isDeleted = responses.every(({ result }) =>
     result.versions.every(({ version }) => version !== present),
   )
+  // A node that missed a deletion does not know that the photo was in the trash when that was emptied.
+  const isRetained = ({ version }: NodeVersion) =>
+    responses.every(({ result }) => version >= (result.emptiedBefore ?? ''))
   const copies = responses.flatMap(({ node, result }) =>
-    result.versions.map((version) => ({ node, version })),
+    result.versions.filter(isRetained).map((version) => ({ node, version })),
   )
   const versions = groupCopies(copies, ({ version }) => keyOf(version)).map((group): ShardVersion => {
     const version = group.map((copy) => copy.version).reduce(firstReplaced)
