@@ -8,7 +8,7 @@ export default tsupPreset(
     server: '../server/src/index.ts',
     worker: 'src/workers/main.ts',
     'image-child': '../images/src/child/main.ts',
-    'names-worker': '../store/src/names/worker.ts',
+    'names-worker': '../store/src/index-process-main.ts',
     'cli/main': 'src/cli/main.ts',
     'cli/admin': '../server/src/cli/run-admin.ts',
     'cli/server-work': '../server/src/cli/server-work.ts',

@@ -4,5 +4,5 @@ export default tsupPreset({
   index: 'src/index.ts',
   'cli/main': 'src/cli/main.ts',
   'cli/backpack': '../server/src/cli/run-backpack.ts',
-  'names-worker': 'src/names/worker.ts',
+  'names-worker': 'src/index-process-main.ts',
 })

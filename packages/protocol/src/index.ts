@@ -266,3 +266,4 @@ export {
   type RetentionPeriods,
   retentionTarget,
 } from './retention.js'
+export { isInSample } from './names/name-sample.js'

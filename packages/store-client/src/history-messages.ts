@@ -1,13 +1,29 @@
 // The messages about the history of a store. See docs/design/formats/history.md.
 import type { BlobHeaders } from '@backpack/protocol'
 
-export interface HistoryQuery {
+/** Says which names are not needed. A store may report them all the same, as the stores of 1.5.0 and earlier do. */
+export interface HistorySelection {
+  /** Only the versions that may be in the trash, and what has replaced them. */
+  readonly isTrashOnly?: boolean | undefined
+  /** Only names that have a change after `sinceMs` and up to this time. */
+  readonly untilMs?: number | undefined
+  /** Only one name in so many. See isInSample(). */
+  readonly sample?: number | undefined
+  /** The history need only reach back as far as this many overwrites and deletes. See HistoryEnd.omittedUntilMs. */
+  readonly latest?: number | undefined
+  /** The overwrites and deletes after this time do not count towards `latest`. */
+  readonly beforeMs?: number | undefined
+}
+
+export interface HistoryQuery extends HistorySelection {
   /** Of the names in the store, like `after`. */
   readonly prefix: string
   readonly after?: string | undefined
   readonly sinceMs: number
   /** Limits the memory of the scan, and the size of the page. */
   readonly bytesMax: number
+  /** The page need not have more names. */
+  readonly limit?: number | undefined
   /** Asks for HistoryEnd.older. */
   readonly countsOlder?: boolean | undefined
 }
@@ -46,6 +62,8 @@ export interface HistoryEnd {
   readonly next?: string | undefined
   /** How many blobs with the prefix exist and have a version up to `sinceMs`, in all pages together. */
   readonly older?: number | undefined
+  /** Set if `latest` has left out the changes up to this time. */
+  readonly omittedUntilMs?: number | undefined
   readonly keepDeletedMs?: number | undefined
   /** The store retains what was replaced after this time. Missing without a trash, and up to 1.3.0. */
   readonly dueUntilMs?: number | undefined

@@ -80,6 +80,7 @@ export type {
   HistoryEnd,
   HistoryPage,
   HistoryQuery,
+  HistorySelection,
   NameHistory,
   StoredVersion,
 } from './history-messages.js'

@@ -96,6 +96,8 @@ export interface StoreStats {
   readonly standalone: boolean
   /** Whether names can be listed in order. */
   readonly nameIndex: NameIndexStats
+  /** Unless it is ready, the trash, undeletes and rewinds scan the index logs. */
+  readonly changeIndex?: NameIndexStats
   /** Whether listings fail until somebody acts, because the name index is disabled or cannot proceed. */
   readonly refusesListings?: boolean
   /** The variants that image servers have made of the blobs. They are not in `usedBytes`, and their space counts as available. */
@@ -112,7 +114,8 @@ export interface StatsOfWriters {
     readonly scrubber: { readonly stats: ScrubStats } | undefined
     readonly damage: { latest(): Promise<DamagedBlobs> }
   }
-  readonly names: { stats(): Promise<NameIndexStats> }
+  readonly names: { readonly index: { stats(): Promise<NameIndexStats> } }
+  readonly changes: { readonly index: { stats(): Promise<NameIndexStats> } }
 }
 
 interface StatsOfStore {
@@ -153,8 +156,13 @@ export class StatsCollector {
   }
 
   async collect(): Promise<StoreStats> {
-    const [facts, nameIndex] = await Promise.all([this.#latestFacts(), this.#sources.writers.names.stats()])
-    return describeStore(this.#context, this.#sources, { ...facts, nameIndex })
+    const { names, changes } = this.#sources.writers
+    const [facts, nameIndex, changeIndex] = await Promise.all([
+      this.#latestFacts(),
+      names.index.stats(),
+      changes.index.stats(),
+    ])
+    return { ...describeStore(this.#context, this.#sources, { ...facts, nameIndex }), changeIndex }
   }
 
   async #latestFacts(): Promise<FactsFromDisk> {

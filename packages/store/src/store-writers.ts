@@ -17,7 +17,7 @@ import { TrashHolds } from './maintenance/compact/trash-holds.js'
 import { LivenessScan } from './maintenance/compact/liveness-scan.js'
 import { VolumeRemover } from './maintenance/compact/volume-remover.js'
 import { LeaseGrants } from './replication/lease-grants.js'
-import type { VolumeHours } from './engine/index-scan/volume-hours.js'
+import { StoreChanges } from './changes/store-changes.js'
 import { isShortOf } from './engine/disk/space-guard.js'
 import { DeletionTimes } from './engine/volume/deletion-times.js'
 import { erasureTimes } from './maintenance/erase/erasure-times.js'
@@ -34,7 +34,6 @@ export interface StoreWritersContext extends StoreContext {
   readonly space: SpaceGuard
   readonly budget: MemoryBudget
   readonly sizes: StoreVariants
-  readonly hours: VolumeHours
   /** Counts the photos that arrive in batches. */
   readonly puts: { add(bytes: number, tookMs: number): void }
   /** Throws if the store was closed or has failed since an operation began. */
@@ -63,6 +62,7 @@ export class StoreWriters {
   readonly trash: StoreTrash
   readonly undeleter: Undeleter
   readonly names: NameIndex
+  readonly changes: StoreChanges
   readonly leases: LeaseGrants
   readonly all: readonly VolumeWriter[]
   readonly #log: StoreContext['options']['log']
@@ -77,7 +77,12 @@ export class StoreWriters {
     const { clients } = context.disk
     const syncer = new VolumeSyncer({ volumes, log, onFatal })
     this.names = new NameIndex({ ...context, syncer })
-    const { noteIndexed: onIndexed } = this.names
+    const changes = new StoreChanges({ ...context, syncer })
+    this.changes = changes
+    const indexes = [this.names.index, changes.index]
+    const onIndexed = () => {
+      for (const index of indexes) index.noteIndexed()
+    }
     this.leases = new LeaseGrants({ keyMap, volumes, clock, log })
     const writer = {
       volumes,
@@ -125,8 +130,8 @@ export class StoreWriters {
     const trashHolds = new TrashHolds({ files, path, log })
     this.#trashHolds = trashHolds
     const isAnyHeld = async () => (await isHeld(path)) || trashHolds.isHeld
-    const { all: writers, names } = this
-    const remover = new VolumeRemover({ volumes, keyMap, liveness, finder, writers, names })
+    const { all: writers } = this
+    const remover = new VolumeRemover({ volumes, keyMap, liveness, finder, writers, indexes })
     const emptiedMsMax = () => {
       const { eraseAfterMs = Number.POSITIVE_INFINITY, keepDeletedMs: keptMs } = context.retention
       return erasureTimes({ eraseAfterMs, keepDeletedMs: keptMs }).emptiedMsMax
@@ -157,7 +162,8 @@ export class StoreWriters {
       remover,
       liveness,
       clock,
-      names,
+      indexes,
+      changes,
       retention,
       history,
       trashHolds,
@@ -194,9 +200,10 @@ export class StoreWriters {
         return trashHolds.set(holder, forMs)
       },
     }
-    this.undeleter = new Undeleter({ ...context, blobs })
+    this.undeleter = new Undeleter({ ...context, changes, blobs })
     this.maintenance = new Maintenance({
       ...context,
+      changes,
       compactor: this.compactor,
       holding,
       deletionTimes,
@@ -219,7 +226,7 @@ export class StoreWriters {
       this.maintenance.close(),
       this.compactor.close(),
       this.#trashHolds.close(),
-      this.undeleter.close(),
+      this.changes.stopQueries(),
       this.#sizes.close(),
       // A compaction may be waiting for a removal, which can take minutes.
       this.#retired.close(),
@@ -228,6 +235,6 @@ export class StoreWriters {
     await this.tails.close()
     const note = (err: unknown) => this.#log.error({ err }, 'closed unfinished')
     await Promise.all(this.all.map((writer) => writer.close().catch(note)))
-    await this.names.close()
+    await Promise.all([this.names.index.close(), this.changes.index.close()])
   }
 }

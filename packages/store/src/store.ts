@@ -132,13 +132,20 @@ export class Store implements AsyncDisposable {
     this.#space = guardSpace({ space: () => this.#measureSpace() }, options.path, options)
     ballast.onRelease = () => this.#space.noteFull()
     this.bodies = new BodyReceiver(options, this.#space)
-    const variants = new StoreVariants({ ...context, finder: this.#finder, state: this.#state, store: this })
+    const variants = new StoreVariants({
+      ...context,
+      finder: this.#finder,
+      state: this.#state,
+      store: this,
+      changes: { indexedNeedlesOf: (names) => this.#writers.changes.indexedNeedlesOf(names) },
+    })
     this.sizes = this.variants = variants
     const requireWritable = () => this.#state.requireWritable()
-    const [{ budget }, { hours }] = [this.bodies, this.digests]
+    const { budget } = this.bodies
     const shared = { finder: this.#finder, space: this.#space, budget, puts: this.puts, requireWritable }
-    this.#writers = new StoreWriters({ ...context, ...shared, hours, sizes: variants, onFatal })
-    this.history = new StoreHistory({ ...context, finder: this.#finder, hours, downloads: this.downloads })
+    this.#writers = new StoreWriters({ ...context, ...shared, sizes: variants, onFatal })
+    const { changes } = this.#writers
+    this.history = new StoreHistory({ ...context, finder: this.#finder, changes, downloads: this.downloads })
     this.batches = this.#writers.batches
     this.names = this.#writers.names
     this.leases = this.#writers.leases
@@ -414,10 +421,10 @@ export class Store implements AsyncDisposable {
   async #close(): Promise<void> {
     this.#state.set('closing')
     this.digests.close()
+    this.history.close()
     try {
       await Promise.all([
         this.#writers.close(),
-        this.history.close(),
         this.tombstones.close(),
         this.lineage.close(),
         this.clock.close(),

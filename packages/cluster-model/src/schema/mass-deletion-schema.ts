@@ -20,6 +20,8 @@ export const massDeletionSchema = z.object({
       /** How many objects existed then, and how many of them a rewind would bring back. */
       objects: z.int().min(0),
       lost: z.int().min(0),
+      /** Set if both figures come from a sample of the names. */
+      isEstimate: z.boolean().optional(),
     })
     .optional(),
 })

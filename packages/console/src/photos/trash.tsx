@@ -19,13 +19,20 @@ import type { EarlierVersion, TrashPage } from '../server/responses.js'
 export function Trash({ bucket, route }: { bucket: string; route: Route }): VNode {
   const { folder = '' } = route
   const [count, setCount] = useState<number>()
+  const [isPartial, setPartial] = useState(false)
   async function fetchPage(token: string | undefined): Promise<Page> {
     const after = token && (JSON.parse(token) as object)
-    const { entries, total, hasMore } = await postSearch<TrashPage>('trash', bucket, {
+    const {
+      entries,
+      total,
+      isTotalPartial = false,
+      hasMore,
+    } = await postSearch<TrashPage>('trash', bucket, {
       prefix: folder,
       after,
     })
     setCount(total)
+    setPartial(isTotalPartial)
     const { name, replacedAtMs } = entries.at(-1) ?? {}
     return {
       entries: entries.map(entryOf),
@@ -46,6 +53,7 @@ export function Trash({ bucket, route }: { bucket: string; route: Route }): VNod
     <>
       <div class="row toolbar">
         <p class="grow soft">
+          {isPartial && 'At least '}
           {count !== undefined && `${countOf(count, 'deleted object')} here and in the folders below`}
         </p>
         <Button label="Rewind this folder" onClick={() => void askToRewind(bucket, folder)} />

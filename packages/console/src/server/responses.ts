@@ -309,8 +309,10 @@ export interface EarlierVersion {
 export interface TrashPage {
   /** The latest deletion first. */
   readonly entries: readonly EarlierVersion[]
-  /** Of all pages. */
+  /** The number of entries in all pages. */
   readonly total: number
+  /** Set if the oldest part of a large trash was not read, so that `total` is only a minimum. */
+  readonly isTotalPartial?: boolean
   readonly hasMore: boolean
 }
 

@@ -15,7 +15,7 @@ import {
 } from '../core/index.js'
 import { allowedBucket, type ConsoleCall } from './call.js'
 
-/** Each call makes the stores scan their indexes, and a rewind keeps them from dropping trash. */
+/** Each call may read very many changes, and a rewind keeps them from dropping trash. */
 const callsAtOnceMax = 4
 const callMsMax = 15 * 60_000
 const clientCheckMs = 250

@@ -19,6 +19,7 @@ import { allowedHistory, withHistory } from './history.js'
 import { matcherOf, nameSchema, prefixOf, selectionSchema } from './selection.js'
 
 const pageSize = 1_000
+const spareNames = 200
 const problemsMax = 1_000
 const previewSide = 400
 const sliceMsMin = 3_000
@@ -37,6 +38,8 @@ const restoreSchema = z.strictObject({
 })
 
 type Position = z.output<typeof positionSchema>
+type Deleted = EarlierVersion & { readonly object: ObjectHistory }
+type History = Awaited<ReturnType<CoreBucket['history']>>
 
 /** Where the listed versions are on disk, so that a thumbnail needs no search of its own. It holds no content. */
 const listedVersions = new WeakMap<Core, LRUCache<string, ObjectVersion>>()
@@ -44,19 +47,38 @@ const listedVersions = new WeakMap<Core, LRUCache<string, ObjectVersion>>()
 /** For each deleted object below the prefix its last version, the latest deletion first. */
 export function listTrash(call: ConsoleCall): Promise<TrashPage> {
   return withHistory(call, trashSchema, async (bucket, { prefix, after, signal }) => {
-    let found: (EarlierVersion & { readonly object: ObjectHistory })[] = []
-    let total = 0
-    for await (const object of await bucket.history({ prefix, sinceMs: 0, signal })) {
-      const [entry] = object.versions[0].isDeletion ? trashOf(object, Date.now()) : []
-      if (entry === undefined || entry.version !== lastContentOf(object)?.version) continue
-      total++
-      if (after === undefined || byDeletion(after, entry) < 0) found.push({ ...entry, object })
-      if (found.length > 2 * pageSize) found = found.sort(byDeletion).slice(0, pageSize + 1)
+    // Overwrites and restored objects count towards `latest` too, so the first attempt may not fill the page.
+    for (let latest = pageSize + spareNames; ; latest *= 4) {
+      const selection = { isTrashOnly: true, latest, beforeMs: after?.replacedAtMs }
+      const history = await bucket.history({ ...selection, prefix, sinceMs: 0, signal })
+      const { found, total } = await findDeleted(history, after)
+      const hasMore = found.length > pageSize
+      const isPartial = history.omittedUntilMs > 0
+      if (isPartial && !hasMore) continue
+      const page = found.slice(0, pageSize)
+      for (const { object, version } of page) remember(call, bucket, object, version)
+      const entries = page.map(({ object: _, ...entry }) => entry)
+      return { entries, total, hasMore, ...(isPartial && { isTotalPartial: true }) }
     }
-    const page = found.sort(byDeletion).slice(0, pageSize)
-    for (const { object, version } of page) remember(call, bucket, object, version)
-    return { entries: page.map(({ object: _, ...entry }) => entry), total, hasMore: found.length > pageSize }
   })
+}
+
+/** Returns the entries of a page in order, and at least one more if there is one. */
+async function findDeleted(
+  history: History,
+  after: Position | undefined,
+): Promise<{ found: Deleted[]; total: number }> {
+  const isCovered = ({ replacedAtMs }: Position) => replacedAtMs > history.omittedUntilMs
+  let found: Deleted[] = []
+  let total = 0
+  for await (const object of history) {
+    const [entry] = object.versions[0].isDeletion ? trashOf(object, Date.now()) : []
+    if (entry === undefined || entry.version !== lastContentOf(object)?.version || !isCovered(entry)) continue
+    total++
+    if (after === undefined || byDeletion(after, entry) < 0) found.push({ ...entry, object })
+    if (found.length > 2 * pageSize) found = found.sort(byDeletion).slice(0, pageSize + 1)
+  }
+  return { found: found.filter(isCovered).sort(byDeletion), total }
 }
 
 export function listVersions(call: ConsoleCall): Promise<Versions> {
@@ -118,6 +140,7 @@ export function restoreDeleted(call: ConsoleCall): Promise<Restored> {
       isComplete = false
       return undefined
     }
+    choose.isTrashOnly = untilMs === undefined
     const onPlan = ({ restored }: { restored: number }) => {
       total = restored
       stopAtMs =

@@ -175,7 +175,7 @@ export const coordinatorLimits = {
   usageIdleMs: 3_600_000,
   /** How often the leading coordinator checks whether a bucket may have had a mass deletion. */
   massDeletionEveryMs: 5_000,
-  /** After the history of a bucket was read for that check, it is not read again for this many times as long. */
+  /** After a day of a bucket's history was read for that check, only later changes are read for this many times as long. */
   massDeletionRestFactor: 50,
   /** The least time between two alerts, and the first wait before one is sent again. */
   alertsEveryMs: 3_000,

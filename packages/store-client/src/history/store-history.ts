@@ -59,6 +59,7 @@ const nameSchema = z.object({
 const endSchema = z.object({
   next: z.string().optional(),
   older: z.number().optional(),
+  omittedUntilMs: z.number().optional(),
   keepDeletedMs: z.number().optional(),
   dueUntilMs: z.number().optional(),
   isDamaged: z.boolean(),
@@ -87,7 +88,15 @@ export class StoreHistoryClient {
   async page(node: StoreNode, query: HistoryQuery, signal?: AbortSignal): Promise<HistoryPage> {
     const { prefix, after, sinceMs: since, bytesMax: bytes, countsOlder } = query
     const parameters = { prefix, after, since, bytes, count: countsOlder === true ? 1 : undefined }
-    const { body } = await this.#post(node, targetOf(historyTargets.page, parameters), signal)
+    const { limit, sample, latest, untilMs: until, beforeMs: before, isTrashOnly } = query
+    const selection = { limit, sample, latest, until, before, trash: isTrashOnly === true ? 1 : undefined }
+    const post = (more = {}) =>
+      this.#post(node, targetOf(historyTargets.page, { ...parameters, ...more }), signal)
+    // A store of 1.5.0 or earlier refuses the selection.
+    const { body } = await post(selection).catch((error: unknown) => {
+      if (detailOf(error, 'code') !== 'INVALID_OPTIONS') throw error
+      return post()
+    })
     const lines = await readBytes(body, responseBytesMax)
     const endAt = lines.lastIndexOf(lineFeed, -2) + 1
     return {
@@ -139,7 +148,7 @@ export class StoreHistoryClient {
     }
   }
 
-  /** Searches the index logs for a version whose hint is stale. Returns a new hint, or undefined if it is gone. */
+  /** Searches for a version whose hint is stale. Returns a new hint, or undefined if it is gone. */
   async find(
     node: StoreNode,
     { name, version, hint }: VersionAddress,

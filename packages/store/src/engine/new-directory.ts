@@ -12,6 +12,7 @@ const ownFolders: Readonly<Record<string, RegExp>> = {
   sizes: /^\d{8}\.(volume|index)$/,
   incoming: /^\d+\.part$/,
   names: /^(level|runs|index\.json(\.tmp)?)$/,
+  changes: /^(level|unchecked|(index|checked)\.json(\.tmp)?)$/,
 }
 const ownFile =
   /^(lock-\d+-[0-9a-f]+|(store|damaged|clock|compaction|scrub|tombstones|retired|hold|trash-holds|erase|deaths|lineage|fence|history|model)\.json)(\.tmp)?$|^removal\.tmp$/

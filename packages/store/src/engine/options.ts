@@ -104,7 +104,7 @@ export interface StoreOptions {
   standalone?: boolean | undefined
   /** Reads every blob once in this many days, to find damage. Default: never. */
   scrubDays?: number | undefined
-  /** Keeps an ordered index of all names, for list(). Default: from the first list() on. */
+  /** Keeps an ordered index of all names, for list(). `true` also keeps the change index, which speeds up undelete(). Default: from the first list() on. */
   nameIndex?: boolean | undefined
   /** How long a caller may wait for memory before it gets STORE_BUSY. Default: 10,000. */
   waitMsMax?: number | undefined

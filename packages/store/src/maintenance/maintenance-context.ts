@@ -1,4 +1,5 @@
 import type { SpaceGuard } from '@backpack/system'
+import type { StoreChanges } from '../changes/store-changes.js'
 import type { BlobFinder } from '../engine/blob/blob-finder.js'
 import type { Compactor } from './compact/compactor.js'
 import type { TrashHolds } from './compact/trash-holds.js'
@@ -8,6 +9,7 @@ import type { StoreContext } from '../open-context.js'
 /** The dependencies of a store's background maintenance. */
 export interface MaintenanceContext extends StoreContext {
   readonly finder: BlobFinder
+  readonly changes: StoreChanges
   readonly compactor: Compactor
   readonly deletionTimes: DeletionTimes
   readonly trashHolds: Pick<TrashHolds, 'isHeld'>

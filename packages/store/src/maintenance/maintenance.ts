@@ -1,4 +1,6 @@
 // The background maintenance of a running store: compaction, erasure and the scrub.
+import type { PeriodicJob } from '@backpack/system'
+import { startChangeIndexCheck } from './check-change-index.js'
 import { AutoCompaction } from './compact/auto-compaction.js'
 import type { DeletedSpace } from './compact/deleted-space.js'
 import { isHeld } from './compact/hold.js'
@@ -15,6 +17,7 @@ const ballastBytes = { min: 8 * 1024 ** 2, max: 72 * 1024 ** 2, indexRatio: 1 / 
 export class Maintenance {
   readonly damage: DamageReport
   readonly scrubber: Scrubber | undefined
+  readonly #indexCheck: PeriodicJob | undefined
   readonly #erasure: Erasure | undefined
   readonly #compaction: AutoCompaction | undefined
 
@@ -32,6 +35,7 @@ export class Maintenance {
     if (!options.maintenance) return
     if (scrubDays !== undefined) this.scrubber = new Scrubber(context, scrubDays)
     this.#erasure = new Erasure(context)
+    this.#indexCheck = startChangeIndexCheck(context)
     if (compactGarbageRatio !== undefined) {
       this.#compaction = new AutoCompaction({
         compactor,
@@ -89,7 +93,12 @@ export class Maintenance {
   /** When it resolves, nothing of this touches the directory any more. */
   async close(): Promise<void> {
     this.#closing.abort(new StoreError('STORE_CLOSED', 'The store is closed'))
-    await Promise.all([this.#compaction?.close(), this.#measuring, this.damage.close()])
+    await Promise.all([
+      this.#compaction?.close(),
+      this.#indexCheck?.close(),
+      this.#measuring,
+      this.damage.close(),
+    ])
     await Promise.all([this.scrubber?.close(), this.#erasure?.close(), this.#context.ballast.close()])
   }
 }

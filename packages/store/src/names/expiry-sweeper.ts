@@ -41,7 +41,7 @@ export class ExpirySweeper {
     return result
   }
 
-  /** Does one batch of work. Throws the errors of LevelDB, and NameIndexDamaged. */
+  /** Does one batch of work. Throws the errors of LevelDB, and IndexDamaged. */
   async step(): Promise<void> {
     if (this.mustRestore) this.#restoring ??= this.#restore()
     if (this.#restoring !== undefined) {

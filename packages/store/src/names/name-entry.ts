@@ -3,14 +3,14 @@ import { entryOffsets, numberInEntry, versionInEntry } from '@backpack/protocol'
 import { crc32 } from 'node:zlib'
 import type { NeedleRank } from '../engine/volume/blob-version.js'
 import { type IndexRecord, needsNewerRelease } from '../engine/volume/index-format.js'
+import { IndexDamaged } from '../indexes/checkpoints.js'
 
 /** If this number changes, every store rebuilds its index. */
 export const namesFormat = 4
-const checksumBytes = 4
-const checksumDigits = 2 * checksumBytes
+const checksumDigits = 8
 const hexDigits = Buffer.from('0123456789abcdef')
 
-/** The first byte of a key says what the entry is. */
+/** The first byte of a key says what the entry is. Checkpoints has further keys. */
 export const keySpaces = {
   /** A listed entry that had expired, out of the way of listings. It still shadows older needles. */
   expired: 0x45,
@@ -18,11 +18,6 @@ export const keySpaces = {
   hidden: 0x48,
   /** A photo that listings show. */
   listed: 0x4c,
-  /** How far the index log of a volume was read. */
-  mark: 0x4d,
-  state: 0x53,
-  /** The numbers of the first and the last write. Any other number shows that a write was lost. */
-  write: 0x57,
 } as const
 
 export interface NameEntry extends NeedleRank {
@@ -67,7 +62,7 @@ function writeHex(bytes: Buffer, value: number, offset: number): void {
   for (let at = 0; at < 8; at++) bytes[offset + at] = hexDigits[(value >>> (28 - 4 * at)) & 15] as number
 }
 
-/** Throws NameIndexDamaged. */
+/** Throws IndexDamaged. */
 export function decodeEntry(key: Buffer, bytes: Buffer): NameEntry {
   const text = verifiedEntry(key, bytes.toString())
   const isPhoto = key[0] !== keySpaces.hidden
@@ -85,36 +80,12 @@ export function decodeEntry(key: Buffer, bytes: Buffer): NameEntry {
   }
 }
 
-/** Returns the value without its checksum. Throws NameIndexDamaged. */
+/** Returns the value without its checksum. Throws IndexDamaged. */
 export function verifiedEntry(key: Buffer | string, value: string): string {
   const entry = value.slice(0, -checksumDigits)
   const checksum = typeof key === 'string' ? crc32(key + entry) : crc32(entry, crc32(key))
-  if (checksum !== numberInEntry(value, entry.length)) throw new NameIndexDamaged('The name index is damaged')
+  if (checksum !== numberInEntry(value, entry.length)) throw new IndexDamaged('The name index is damaged')
   return entry
-}
-
-export function encodeJson(key: Buffer, value: object): Buffer {
-  const bytes = Buffer.from(`${JSON.stringify(value)}    `)
-  const end = bytes.length - checksumBytes
-  bytes.writeUInt32BE(checksumOf(key, bytes.subarray(0, end)), end)
-  return bytes
-}
-
-/** Throws NameIndexDamaged. */
-export function decodeJson(key: Buffer, bytes: Buffer): unknown {
-  requireSound(key, bytes)
-  return JSON.parse(bytes.toString('utf8', 0, bytes.length - checksumBytes))
-}
-
-/** LevelDB does not verify what it reads. */
-export class NameIndexDamaged extends Error {
-  override readonly name = 'NameIndexDamaged'
-}
-
-function requireSound(key: Buffer, bytes: Buffer): void {
-  const end = bytes.length - checksumBytes
-  if (end < 0 || checksumOf(key, bytes.subarray(0, end)) !== bytes.readUInt32BE(end))
-    throw new NameIndexDamaged('The name index is damaged')
 }
 
 function checksumOf(key: Buffer, value: Buffer): number {

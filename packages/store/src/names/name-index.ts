@@ -1,315 +1,50 @@
-// The ordered index of a store's names, as the store sees it. The work is done by a worker, from the index logs. See
-// docs/design/formats/names.md.
+// The ordered index of a store's names, which serves its listings. See docs/design/formats/names.md.
 import { FairShares } from '@backpack/http-server'
-import { messageOf } from '@backpack/protocol'
-import { findBuiltFile, sleep, type SpaceGuard, within } from '@backpack/system'
-import { existsSync } from 'node:fs'
-import { rm } from 'node:fs/promises'
-import type { VolumeSyncer } from '../engine/blob/volume-syncer.js'
 import { StoreError } from '../errors.js'
-import { copiedVolumes, statVolumeFiles } from '../replication/epochs/volume-files.js'
-import type { StoreContext } from '../open-context.js'
-import type { Volume } from '../engine/volume/volume.js'
-import { volumeFileName } from '../engine/volume/volume-file.js'
+import { DerivedIndex, type IndexContext, type IndexStats } from '../indexes/derived-index.js'
 import { type ListEntry, type ListOptions, type NameLists, pageQueryOf, parseLines } from './list-options.js'
-import { disown, identityPath, type KnownVolume, namesDirectory } from './name-folder.js'
-import type { NamesStatus } from './name-keeper.js'
+import type { Listing } from './name-kind.js'
 import type { PageQuery } from './name-page.js'
-import { NamesProcess } from './names-process.js'
-import { NamesWorker } from './names-worker.js'
 import type { PageFormat } from './page-text.js'
 
 /** This many listings are with the worker at a time. Others wait, for at most this time. */
 const listings = { max: 64, waitMs: 30_000 }
-/** How long compaction waits for the index to make progress with a volume that is about to be removed. */
-const releaseMsMax = 30_000
-const listingTriesMax = 20
-/** A worker that has exited is restarted after a pause, which is longer if it has exited recently before. */
-const restartMs = { shared: 250, first: 1_000, again: 10_000 }
-const statusMsMax = 1_000
-const catchUpMsMax = 5_000
 
-export interface NameIndexContext extends Pick<StoreContext, 'options' | 'uuid' | 'volumes' | 'disk'> {
-  readonly space: SpaceGuard
-  readonly syncer: VolumeSyncer
-}
-
-/** `off`: there is none, and `reason` says why. */
-export type NameIndexStats = NamesStatus | { readonly state: 'off'; readonly reason: string }
+export type NameIndexStats = IndexStats
 
 export class NameIndex implements NameLists {
-  readonly #context: NameIndexContext
-  readonly #path: string
+  readonly index: DerivedIndex<Listing, string>
   readonly #listings = new FairShares({ max: listings.max, spareRatio: 0 })
-  /** Why there is no index. */
-  #missing: string | undefined
-  /** Set if LevelDB did not load. A shortage looks like a missing binary, so a listing from this time on tries again. */
-  #reloadAtMs: number | undefined
-  /** Why the last worker has ended. */
-  #endCause: unknown
-  /** Once it may have disturbed the other stores, it keeps a process of its own. */
-  #isIsolated = false
-  #starting: Promise<void> | undefined
-  #worker: NamesWorker | undefined
-  /** The length of each index log that the worker knows. */
-  readonly #reportedLogBytes = new Map<number, number>()
-  /** Those that are about to be removed. A worker that starts now must not look for them. */
-  readonly #released = new WeakSet<Volume>()
-  /** The volumes that were copied here. */
-  #copies: Readonly<Record<string, string>> = {}
-  readonly #closing = new AbortController()
-  /** On the clock of performance.now(). */
-  #releasedAtMs = Number.NEGATIVE_INFINITY
-  #endedAtMs = Number.NEGATIVE_INFINITY
-  #reportedIsShort = false
-  #hasUpdates = false
-  #notifying: Promise<void> | undefined
-  #removing: Promise<void> = Promise.resolve()
-  #closed = false
 
-  constructor(context: NameIndexContext) {
-    this.#context = context
-    const { path, readOnly, nameIndex } = context.options
-    this.#path = namesDirectory(path)
-    if (readOnly) this.#missing = 'the store was opened read-only'
-    else if (nameIndex === false) {
-      this.#missing = 'it is disabled'
-      // The index would miss the changes from now on.
-      this.#removing = rm(this.#path, { recursive: true, force: true })
-        .catch(() => disown(this.#path))
-        .catch(() => undefined)
-    } else if (nameIndex === true || existsSync(identityPath(this.#path))) void this.#start()
-  }
-
-  async lines(options: ListOptions): Promise<string> {
-    return this.page(pageQueryOf(options), { kind: 'lines' })
+  constructor(context: IndexContext) {
+    this.index = new DerivedIndex<Listing, string>(context, {
+      name: 'names',
+      title: 'name index',
+      consequence: 'listings are refused',
+      firstUse: 'listing',
+      emptyQuery: { query: pageQueryOf({ limit: 1 }), format: { kind: 'lines' } },
+    })
   }
 
   prepare(): void {
-    void this.#start()
-  }
-
-  async page(query: PageQuery, format: PageFormat): Promise<string> {
-    if (!(await this.#listings.takeInTurn('', listings)))
-      throw new StoreError('STORE_BUSY', 'Too many listings are waiting')
-    try {
-      return await this.#page(query, format)
-    } finally {
-      this.#listings.give('')
-    }
-  }
-
-  async #page(query: PageQuery, format: PageFormat): Promise<string> {
-    if (this.#closed) throw new StoreError('STORE_CLOSED', 'The store is closed')
-    if (this.#worker === undefined && performance.now() >= (this.#reloadAtMs ?? Number.POSITIVE_INFINITY))
-      this.#missing = this.#starting = this.#reloadAtMs = undefined
-    await this.#start()
-    const worker = this.#worker
-    if (worker === undefined) throw this.#unavailableError(this.#endCause)
-    try {
-      for (let tries = 0; tries < listingTriesMax; tries++) {
-        const startedAtMs = performance.now()
-        await flushIndexLogs(this.#context)
-        if (this.#hasNews) void this.#follow()
-        const { page } = await worker.request({ kind: 'list', query, format })
-        if (page === undefined) break
-        // A needle that was erased or moved meanwhile no longer shadows older ones, and the index may not have its successor yet.
-        if (this.#releasedAtMs >= startedAtMs) continue
-        if (this.#context.volumes.all().every(({ index }) => index.rewrittenAtMs < startedAtMs)) return page
-      }
-    } catch (cause) {
-      throw this.#unavailableError(cause)
-    }
-    throw this.#unavailableError()
+    this.index.prepare()
   }
 
   async list(options: ListOptions): Promise<ListEntry[]> {
     return parseLines(await this.lines(options))
   }
 
-  async stats(): Promise<NameIndexStats> {
-    const worker = this.#worker
-    // Monitoring must get a response even if LevelDB hangs.
-    if (worker !== undefined) return (await within(statusMsMax, this.#follow())) ?? worker.status
-    if (this.#missing === undefined && this.#starting !== undefined) return { state: 'making', progress: 0 }
-    return { state: 'off', reason: this.#missing ?? 'it is built at the first listing' }
+  async lines(options: ListOptions): Promise<string> {
+    return this.page(pageQueryOf(options), { kind: 'lines' })
   }
 
-  /** Waits until the index has read the logs, as a listing does. It does not wait for an index that is being built. Never rejects. */
-  async catchUp(): Promise<void> {
-    if (this.#worker === undefined) return
-    const listing = this.lines({ limit: 1 }).catch(() => undefined)
-    await within(catchUpMsMax, listing)
-  }
-
-  /** Call it when an index log has grown. */
-  readonly noteIndexed = (): void => {
-    this.#hasUpdates = true
-    this.#notifying ??= this.#notifyWorker()
-  }
-
-  async #notifyWorker(): Promise<void> {
-    while (this.#hasUpdates) {
-      this.#hasUpdates = false
-      await this.#follow()
-    }
-    this.#notifying = undefined
-  }
-
-  /** Call it before a volume is removed. Then the index needs no record of it any more. Throws only the reason of the signal. */
-  async release(volume: Volume, signal: AbortSignal): Promise<void> {
-    const worker = this.#worker
-    if (worker === undefined) {
-      // The next worker sees that the volume is missing.
-      this.#released.add(volume)
-      return
-    }
-    this.#releasedAtMs = performance.now()
-    const volumeId = volume.id
-    let isPending = true
+  async page(query: PageQuery, format: PageFormat): Promise<string> {
+    if (!(await this.#listings.takeInTurn('', listings)))
+      throw new StoreError('STORE_BUSY', 'Too many listings are waiting')
     try {
-      await volume.index.flush(volume.file.syncedBytes)
-      void this.#follow()
-      this.#released.add(volume)
-      do isPending = await requestRelease(worker, volumeId)
-      while (isPending && !signal.aborted)
-    } catch (err) {
-      this.#context.options.log.warn(
-        { err, volumeId },
-        'the name index has not read a volume, and will be rebuilt',
-      )
-      await disown(this.#path).catch(() => undefined)
-      await worker.request({ kind: 'startAgain', volumeId }).catch(() => undefined)
+      return await this.index.query({ query, format })
+    } finally {
+      this.#listings.give('')
     }
-    // As after a kill, the volume stays and the next start continues.
-    if (isPending) signal.throwIfAborted()
-  }
-
-  /** When it resolves, nothing touches the directory any more. */
-  async close(): Promise<void> {
-    this.#closed = true
-    this.#closing.abort()
-    await this.#removing
-    await this.#starting
-    await this.#worker?.close()
-    this.#worker = undefined
-  }
-
-  /** Never rejects. If there is no worker then, `#missing` may say why. */
-  #start(): Promise<void> {
-    this.#starting ??= this.#begin().catch((err: unknown) => this.#end(err))
-    return this.#starting
-  }
-
-  async #begin(): Promise<void> {
-    const { options, uuid, volumes, disk } = this.#context
-    if (this.#missing !== undefined || this.#closed) return
-    const file = findBuiltFile('names-worker.js', import.meta.url)
-    if (file === undefined) this.#missing = 'the file of its worker is missing'
-    // A store without one has a full disk, and gets it at the next start.
-    if (uuid === undefined) this.#missing = 'the store has no UUID yet'
-    if (file === undefined || uuid === undefined) return
-    await this.#removing
-    this.#copies = copiedVolumes(await statVolumeFiles(volumes.directory), volumes.all())
-    if (this.#closed) return
-    this.#reportedLogBytes.clear()
-    const orders = { path: this.#path, volumesPath: volumes.directory, uuid }
-    const namesProcess = this.#isIsolated ? new NamesProcess(file) : NamesProcess.shared(file)
-    this.#worker = new NamesWorker(namesProcess, orders, {
-      isDiskSlow: () => disk.isSlow,
-      onNote: ({ reason, missing }) => {
-        if (missing) {
-          this.#missing = reason
-          this.#reloadAtMs = performance.now() + restartMs.again
-        }
-        const what = missing ? 'there is no name index, so listings are refused' : 'the name index is behind'
-        options.log.warn({ reason }, what)
-      },
-      onEnd: ({ reason, isDamaged, isSuspect, wasShared }) => {
-        if (this.#closed) return
-        this.#isIsolated ||= isSuspect
-        if (isDamaged) this.#removing = disown(this.#path).catch(() => undefined)
-        this.#end(reason, wasShared)
-      },
-    })
-    void this.#follow()
-  }
-
-  #end(cause: unknown, wasShared = false): void {
-    const reason = messageOf(cause)
-    this.#worker = undefined
-    this.#endCause = cause
-    if (this.#missing !== undefined || this.#closed) return
-    this.#context.options.log.warn({ reason }, 'the name index has stopped, and is restarting')
-    const ended = { ref: false, signal: this.#closing.signal }
-    const isAgain = performance.now() - this.#endedAtMs < 2 * restartMs.again
-    if (!wasShared) this.#endedAtMs = performance.now()
-    const ownPauseMs = isAgain ? restartMs.again : restartMs.first
-    // No sibling can list in place of stores that have shared a process.
-    sleep(wasShared ? restartMs.shared : ownPauseMs, ended).then(
-      () => {
-        this.#starting = undefined
-        return this.#start()
-      },
-      () => undefined,
-    )
-  }
-
-  get #hasNews(): boolean {
-    const { volumes, space } = this.#context
-    if (this.#reportedIsShort !== space.availableBytes <= 0) return true
-    return volumes.all().some(({ id, index }) => (this.#reportedLogBytes.get(id) ?? 0) < index.sizeBytes)
-  }
-
-  /** Tells the worker which index logs have grown. Never rejects. */
-  async #follow(): Promise<NamesStatus> {
-    const worker = this.#worker
-    if (worker === undefined) return { state: 'behind', progress: 0 }
-    const grown: KnownVolume[] = []
-    for (const volume of this.#context.volumes.all()) {
-      if (this.#released.has(volume)) continue
-      const { id, index, file } = volume
-      const { sizeBytes: logBytes } = index
-      if ((this.#reportedLogBytes.get(id) ?? 0) >= logBytes) continue
-      this.#reportedLogBytes.set(id, logBytes)
-      const identity = file.superblock.salt.toString('hex') + (this.#copies[volumeFileName(id)] ?? '')
-      grown.push({ id, identity, logBytes, endBytes: file.committedBytes })
-    }
-    const isShort = this.#context.space.availableBytes <= 0
-    this.#reportedIsShort = isShort
-    await worker.request({ kind: 'follow', volumes: grown, isShort }).catch(() => undefined)
-    return worker.status
-  }
-
-  #unavailableError(cause?: unknown): StoreError {
-    if (this.#missing !== undefined) {
-      return new StoreError('NAME_INDEX_OFF', `This store has no name index: ${this.#missing}`)
-    }
-    const { progress = 0, reason = cause && messageOf(cause) } = this.#worker?.status ?? {}
-    const why = reason === undefined ? `${Math.floor(progress * 100)} % is done` : String(reason)
-    return new StoreError('NAME_INDEX_BEHIND', `The name index is not complete: ${why}`, {
-      cause,
-      progress,
-    })
-  }
-}
-
-/** Returns whether the request must be repeated. */
-async function requestRelease(worker: NamesWorker, volumeId: number): Promise<boolean> {
-  const isAnswered = new AbortController()
-  const timeout = sleep(releaseMsMax, isAnswered).then(() => {
-    throw new Error('the wait timed out')
-  })
-  const response = Promise.race([worker.request({ kind: 'release', volumeId }), timeout])
-  return (await response.finally(() => isAnswered.abort())).isPending === true
-}
-
-/** So that the index logs have all that was acknowledged. Throws the errors of the disk. */
-async function flushIndexLogs({ volumes, syncer }: NameIndexContext): Promise<void> {
-  for (const volume of volumes.all()) {
-    const { file, index } = volume
-    if (index.pendingBytes === 0) continue
-    if (!file.sealed && file.syncedBytes < file.committedBytes) await syncer.sync(volume, file.committedBytes)
-    await index.flush(file.syncedBytes)
   }
 }

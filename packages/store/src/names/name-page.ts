@@ -57,7 +57,7 @@ const batchNamesInFolders = 32
 /** A shorter run of expired names is cheaper to skip than to remove. */
 const runNamesMin = 32
 
-/** Throws the errors of LevelDB, and NameIndexDamaged. */
+/** Throws the errors of LevelDB, and IndexDamaged. */
 export async function readPage(
   table: NameTable,
   query: PageQuery,

@@ -1,12 +1,19 @@
-// Checks whether the original of a variant still exists. The key map has no versions, so that takes a read. Therefore each variant has
-// a mark, which records the location of its original: as long as the key map points there, nothing has to be read.
+// Checks whether the original of a variant still exists. The key map has no versions, so that takes the change index, or a read. Therefore
+// each variant has a mark, which records the location of its original: as long as the key map points there, nothing has to be read.
+import type { StoreChanges } from '../changes/store-changes.js'
 import type { BlobFinder, FoundNeedle } from '../engine/blob/blob-finder.js'
 import { StoreError } from '../errors.js'
 import type { KeyMap } from '../engine/key-map/key-map.js'
 import { hasExpired } from '../engine/volume/blob-metadata.js'
 import type { IndexRecord } from '../engine/volume/index-format.js'
 import { headerVersion, needleKinds } from '../engine/volume/needle-format.js'
-import type { Place } from '../engine/volume/needle-location.js'
+import { isSamePlace, type Place } from '../engine/volume/needle-location.js'
+
+export interface Originals {
+  readonly keyMap: KeyMap
+  readonly finder: BlobFinder
+  readonly changes: Pick<StoreChanges, 'indexedNeedlesOf'>
+}
 
 /** Marks that are not locations. Negative ones never become a location again. */
 export const marks = { unknown: 0, dead: -1, erased: -2 } as const
@@ -26,7 +33,7 @@ export function isLiveIn({ needle: { header } }: Pick<FoundNeedle, 'needle'>, ve
 
 /** Returns the current marks of variants that had the marks `before`. Throws KEY_MAP_AWAY, STORE_CLOSED and the reason of the signal. */
 export async function markAnew(
-  { keyMap, finder }: { readonly keyMap: KeyMap; readonly finder: BlobFinder },
+  { keyMap, finder, changes }: Originals,
   { records, before }: { records: readonly IndexRecord[]; before: readonly number[] },
   signal: AbortSignal,
 ): Promise<number[]> {
@@ -38,12 +45,19 @@ export async function markAnew(
       return mayLive ? keyMap.find(name) : undefined
     }),
   )
-  const after: number[] = []
-  for (const [at, record] of records.entries()) {
+  const after = entries.map((entry): number =>
+    entry === undefined || entry.tombstone ? marks.dead : markOf(entry),
+  )
+  const changed = [...records.entries()].filter(
+    ([at]) => after[at] !== marks.dead && after[at] !== before[at],
+  )
+  signal.throwIfAborted()
+  const indexed = await changes.indexedNeedlesOf(changed.map(([, { name }]) => name.toString('utf8')))
+  for (const [position, [at, record]] of changed.entries()) {
     signal.throwIfAborted()
-    const entry = entries[at]
-    if (entry === undefined || entry.tombstone) after.push(marks.dead)
-    else after.push(markOf(entry) === before[at] ? markOf(entry) : await readMark(finder, record))
+    const original = indexed?.[position]?.find((needle) => isSamePlace(needle, entries[at]))
+    if (original === undefined) after[at] = await readMark(finder, record)
+    else if (original.version !== record.version || hasExpired(original.expirySeconds)) after[at] = marks.dead
   }
   return after
 }

@@ -20,6 +20,7 @@ import { headerVersion, needleKinds } from '../engine/volume/needle-format.js'
 import { contentTypeOf, nameOf, type NeedleRead } from '../engine/volume/needle-reader.js'
 import { isLiveIn, isUnreadable, markOf } from './originals.js'
 import { variantLimits, VariantRing } from './variant-ring.js'
+import type { Originals } from './originals.js'
 import { VariantSweeper } from './variant-sweeper.js'
 import type {
   PutSizeOptions,
@@ -37,6 +38,7 @@ import { hasExpired } from '../engine/volume/blob-metadata.js'
 
 export interface VariantsContext extends StoreContext {
   readonly finder: BlobFinder
+  readonly changes: Originals['changes']
   readonly state: StoreState
   readonly store: {
     readonly bodies: BodyReceiver

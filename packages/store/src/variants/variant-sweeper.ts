@@ -1,13 +1,12 @@
 // Finds the variants whose originals are gone. It reclaims their space, and overwrites them if the store has promised that.
 import { anySignal, type PeriodicJob, Throttle } from '@backpack/system'
-import type { BlobFinder } from '../engine/blob/blob-finder.js'
 import { NeedleWriter } from '../engine/blob/write-needles.js'
 import type { CompactOptions } from '../maintenance/compact/compactor.js'
 import { erasureTimes } from '../maintenance/erase/erasure-times.js'
 import { StoreError } from '../errors.js'
 import type { StoreContext } from '../open-context.js'
 import type { IndexRecord } from '../engine/volume/index-format.js'
-import { markAnew, marks } from './originals.js'
+import { markAnew, marks, type Originals } from './originals.js'
 import { variantLimits, type VariantRing, twinOf } from './variant-ring.js'
 import { draftOfCopy, overwriteVariant, whileOpen } from './variant-needles.js'
 import type { VariantVolume } from './variant-volume.js'
@@ -16,9 +15,7 @@ import type { VariantVolume } from './variant-volume.js'
 const ownBytesPerSecondMax = 32 * 1024 * 1024
 const firstErasureAfterMs = 1_000
 
-export interface SweeperContext extends Pick<StoreContext, 'options' | 'keyMap' | 'jobs' | 'retention'> {
-  readonly finder: BlobFinder
-}
+export type SweeperContext = Originals & Pick<StoreContext, 'options' | 'jobs' | 'retention'>
 
 export class VariantSweeper {
   readonly #context: SweeperContext

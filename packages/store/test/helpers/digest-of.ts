@@ -1,5 +1,5 @@
 // The digest of index records, as a store makes it from its logs.
-import { hourOf } from '../../src/engine/index-scan/volume-hours.js'
+import { hourOf } from '../../src/replication/digest/volume-hours.js'
 import { hashOfName, slotOf } from '../../src/replication/digest/bucket.js'
 import { type DigestBucket, DigestSums } from '../../src/replication/digest/digest-sums.js'
 import { encodeRecord, IndexCursor, type IndexRecord } from '../../src/engine/volume/index-format.js'

@@ -16,8 +16,8 @@ import { beforeAll, expect, onTestFinished, test, vi } from 'vitest'
 import { commonTemporaryDirectory, temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { Store } from '../../src/index.js'
 import { NameTable } from '../../src/names/name-table.js'
-import { TableCheck } from '../../src/names/table-check.js'
-import { hasFooter, isSoundTable } from '../../src/names/table-format.js'
+import { TableCheck } from '../../src/indexes/table-check.js'
+import { hasFooter, isSoundTable } from '../../src/indexes/table-format.js'
 import { openStore } from '../helpers/open-store.js'
 import { namesIn } from './names-in.js'
 import { openKeeper } from './open-keeper.js'
@@ -25,16 +25,18 @@ import { openKeeper } from './open-keeper.js'
 const storePath = commonTemporaryDirectory()
 const pageBytes = 4096
 let names: string[] = []
+const blockEnds: number[] = []
 
 beforeAll(async () => {
   const store = await Store.open({ path: storePath, reserveBytes: 0 })
-  // Each listing ends a block of the index log, and each block is one write to LevelDB.
+  // Each listing ends a block of the index log.
   for (let round = 10; round < 70; round++) {
     const some = Array.from({ length: 30 }, (_, number) => `photo-${round}-${10 + number}`)
     await Promise.all(some.map((name) => store.put(name, Buffer.from(name))))
     await store.delete(names.shift() ?? 'none')
     names = [...names, ...some]
     await store.list({ limit: 1 })
+    blockEnds.push((await store.stats()).volumes[0]?.indexBytes ?? 0)
   }
   await store.close()
 })
@@ -62,11 +64,14 @@ async function withLevel(path: string, use?: (database: ClassicLevel) => Promise
 
 const compact = (path: string) => withLevel(path, (database) => database.compactRange('A', 'Z'))
 
-/** Returns an index with all its writes in LevelDB's log. */
+/** Returns an index with a write for each block, all of them in LevelDB's log. */
 async function newIndex(): Promise<string> {
   const path = temporaryDirectory()
-  const { keeper, list } = openKeeper(storePath, path)
-  await list()
+  const { keeper, list, follow } = openKeeper(storePath, path, blockEnds[0])
+  for (const endBytes of blockEnds) {
+    follow(endBytes)
+    await list({ limit: 1 })
+  }
   await keeper.close()
   return path
 }
@@ -150,7 +155,7 @@ test('an index does not open if its manifest has lost the record of a table', as
   const manifest = fileOf(path, /^MANIFEST/)
   const ends: number[] = []
   for (const id of [1, 2, 3]) {
-    await table.addVolumes([{ id, identity: '' }])
+    await table.checkpoints.addVolumes([{ id, identity: '' }])
     // This writes a table, and compacts nothing.
     await table.database.compactRange(Buffer.of(0), Buffer.of(0))
     ends.push(readFileSync(manifest).length)

@@ -5,7 +5,7 @@ import { ClassicLevel } from 'classic-level'
 import { existsSync } from 'node:fs'
 import { setImmediate } from 'node:timers/promises'
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { NamesWorker } from '../../src/names/names-worker.js'
+import { IndexWorker } from '../../src/indexes/index-worker.js'
 import { openStore } from '../helpers/open-store.js'
 import { volumePath } from '../helpers/volume-on-disk.js'
 import { namesIn } from './names-in.js'
@@ -36,11 +36,11 @@ test('a store repeats a pending release until it is done, and then removes the v
   const store = await openStore()
   for (const name of ['a', 'a', 'b']) await store.put(name, photo)
   await namesIn(store)
-  const { request } = NamesWorker.prototype
+  const { request } = IndexWorker.prototype
   const kinds: string[] = []
-  const spy = vi.spyOn(NamesWorker.prototype, 'request')
+  const spy = vi.spyOn(IndexWorker.prototype, 'request')
   onTestFinished(() => spy.mockRestore())
-  spy.mockImplementation(async function (this: NamesWorker, message) {
+  spy.mockImplementation(async function (this: IndexWorker, message) {
     if (message.kind !== 'follow' && kinds.push(message.kind) < 3)
       return { id: 0, isPending: true, status: this.status }
     return request.call(this, message)
@@ -57,11 +57,11 @@ test('a store closes during a long release, and removes the volume after the nex
   const store = await openStore({ path, log })
   for (const name of ['a', 'a', 'b']) await store.put(name, photo)
   await namesIn(store)
-  const { request } = NamesWorker.prototype
+  const { request } = IndexWorker.prototype
   let releases = 0
-  const spy = vi.spyOn(NamesWorker.prototype, 'request')
+  const spy = vi.spyOn(IndexWorker.prototype, 'request')
   onTestFinished(() => spy.mockRestore())
-  spy.mockImplementation(async function (this: NamesWorker, message) {
+  spy.mockImplementation(async function (this: IndexWorker, message) {
     if (message.kind !== 'release') return request.call(this, message)
     releases++
     await setImmediate()
@@ -87,15 +87,15 @@ test('a compaction does not run far ahead of a slow index', async () => {
   await Promise.all(Array.from({ length: count }, (_, at) => store.put(`photo-${at}`, photo)))
   await store.delete('photo-0')
   await namesIn(store)
-  const { request } = NamesWorker.prototype
+  const { request } = IndexWorker.prototype
   let movedShare = 0
   const waits: { before: number; after: number }[] = []
-  const spy = vi.spyOn(NamesWorker.prototype, 'request')
+  const spy = vi.spyOn(IndexWorker.prototype, 'request')
   onTestFinished(() => spy.mockRestore())
-  spy.mockImplementation(async function (this: NamesWorker, message) {
+  spy.mockImplementation(async function (this: IndexWorker, message) {
     const before = movedShare
     const response = await request.call(this, message)
-    if (message.kind === 'list') waits.push({ before, after: movedShare })
+    if (message.kind === 'query') waits.push({ before, after: movedShare })
     return response
   })
   await store.compact({

@@ -1,9 +1,13 @@
 import { readdirSync, readlinkSync } from 'node:fs'
 import { join } from 'node:path'
 
-/** The processes that have the name index of this store open, of those with the given pids or of all. */
-export function workersOf(path: string, pids: readonly (number | string)[] = readdirSync('/proc')): number[] {
-  const lock = join(path, 'names/level/LOCK')
+/** The processes that have an index of this store open, of those with the given pids or of all. */
+export function workersOf(
+  path: string,
+  pids: readonly (number | string)[] = readdirSync('/proc'),
+  index = 'names',
+): number[] {
+  const lock = join(path, index, 'level/LOCK')
   const isWorker = (pid: number | string) =>
     ifThere(() => readdirSync(`/proc/${pid}/fd`))?.some(
       (fd) => ifThere(() => readlinkSync(`/proc/${pid}/fd/${fd}`)) === lock,

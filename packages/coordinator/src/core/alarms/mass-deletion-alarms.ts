@@ -6,9 +6,9 @@ import type { ClusterFacts } from './cluster-facts.js'
 export function alarmsOfMassDeletions({ massDeletions = [] }: ClusterFacts): RaisedAlarm[] {
   return massDeletions.flatMap(({ bucket, found }) => {
     if (found === undefined) return []
-    const { toMs, lost, objects } = found
+    const { toMs, lost, objects, isEstimate = false } = found
     const time = formatLocalTime(toMs)
-    const message = `${formatCount(lost)} of the ${formatCount(objects)} objects of bucket ${bucket} were deleted or overwritten after ${time}`
+    const message = `${isEstimate ? 'About ' : ''}${formatCount(lost)} of the ${formatCount(objects)} objects of bucket ${bucket} were deleted or overwritten after ${time}`
     return raise('MASS_DELETION', message, { bucket, rewindToMs: toMs, sinceMs: toMs })
   })
 }

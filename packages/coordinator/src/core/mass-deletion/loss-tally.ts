@@ -5,6 +5,9 @@ import type { ObjectHistory, ObjectVersion } from '../history/versions/history.j
 /** A loss counts if it is more than `ratio` of at least `objects` objects, within `windowMs`. */
 export const massDeletionRule = { ratio: 0.2, objects: 500, windowMs: 86_400_000 } as const
 
+/** A count from a sample is taken to be too low by this many standard deviations, so that no mass deletion is missed. */
+const deviations = 4
+
 /** The bucket at one time. */
 export interface Loss {
   readonly atMs: number
@@ -18,6 +21,10 @@ export interface LossVerdict {
   readonly loss: Loss | undefined
   /** How many more objects can be lost without making one. */
   readonly headroom: number
+  /** Like `headroom`, but only for a mass deletion that has begun within the period. */
+  readonly pastHeadroom: number
+  /** The most objects that the bucket had during the period. */
+  readonly objectsMax: number
 }
 
 /** What has become of the origin's object, if the first write of a name has replaced one. 'kept': the name has that content now. */
@@ -34,28 +41,39 @@ interface Step {
 export class LossTally {
   readonly #sinceMs: number
   readonly #nowMs: number
+  /** Each added object stands for this many. */
+  readonly sample: number
+  /** How many objects have changed in the period. */
+  changed = 0
   /** By the second since 1970. */
   readonly #steps = new Map<number, Step>()
   #lostSinceStart = 0
   #changedSinceStart = 0
 
-  constructor({ sinceMs, nowMs }: { readonly sinceMs: number; readonly nowMs: number }) {
+  constructor({ sinceMs, nowMs }: { readonly sinceMs: number; readonly nowMs: number }, sample = 1) {
+    this.sample = sample
     this.#sinceMs = sinceMs
     this.#nowMs = nowMs
   }
 
   /** How many objects a rewind to the start of the period would bring back. */
   get lostSinceStart(): number {
-    return this.#lostSinceStart
+    return this.#lostSinceStart * this.sample
   }
 
   /** How many objects existed at the start of the period, and have changed since. */
   get changedSinceStart(): number {
-    return this.#changedSinceStart
+    return this.#changedSinceStart * this.sample
+  }
+
+  /** The highest number for which one of these counts may stand. */
+  atMost(count: number): number {
+    return count + deviations * Math.sqrt((count + this.sample) * (this.sample - 1))
   }
 
   add(object: ObjectHistory, unfetched?: Unfetched): void {
     const { versions, earlier } = object
+    this.changed += this.sample
     if (earlier?.isDeletion === false) this.#changedSinceStart++
     const restorable = new Set(trashOf(object, this.#nowMs).map(({ version }) => version))
     // If the object has returned to an earlier content, what it had in between is no loss.
@@ -83,28 +101,52 @@ export class LossTally {
     }
   }
 
-  /**
-   * `unchanged` counts the objects without a history in the period. An earlier time always brings back more, but also undoes the ordinary
-   * deletions of the day. So the time goes back only as far as objects were lost at half the rate that raises the alarm.
-   */
+  /** `unchanged` counts the objects without a history in the period. */
   judge(unchanged: number): LossVerdict {
-    const { ratio, objects: objectsMin, windowMs } = massDeletionRule
+    const { ratio, objects: objectsMin } = massDeletionRule
     const allowedOf = (objects: number) => ratio * Math.max(objects, objectsMin)
+    const states = this.#states(unchanged)
+    let headroom = allowedOf(states.at(-1)?.objects ?? unchanged)
+    let pastHeadroom = unchanged < objectsMin ? Number.POSITIVE_INFINITY : allowedOf(unchanged)
+    let objectsMax = unchanged
+    const candidates: Loss[] = []
+    for (const state of states) {
+      const left = allowedOf(state.objects) - this.atMost(state.lost)
+      objectsMax = Math.max(objectsMax, state.objects)
+      headroom = Math.min(headroom, left)
+      if (state.objects < objectsMin * this.sample) continue
+      pastHeadroom = Math.min(pastHeadroom, left)
+      if (left < 0 && Number.isFinite(state.atMs)) candidates.push(state)
+    }
+    return { loss: this.#bestOf(candidates), headroom: Math.max(0, headroom), pastHeadroom, objectsMax }
+  }
+
+  /** Takes a loss that a sample has shown, if this tally has all changes shortly before it. Returns when the loss has really begun. */
+  startOf({ atMs, objects }: Loss): number {
+    const states = this.#states(0).filter((state) => Number.isFinite(state.atMs))
+    const earlier = states.filter((state) => state.atMs < atMs)
+    // A store may have reported later losses too.
+    const lost = states[earlier.length]?.lost ?? 0
+    return this.#bestOf([{ atMs, lost }, ...earlier].map((each) => ({ ...each, objects })))?.atMs ?? atMs
+  }
+
+  /** The bucket in each second with a change, before the first loss of that second. Without a loss, `atMs` is Infinity. */
+  #states(unchanged: number): Loss[] {
     let objects = unchanged
     let lost = 0
-    let headroom = Number.POSITIVE_INFINITY
-    const candidates: Loss[] = []
-    for (const [, step] of [...this.#steps].sort(([one], [other]) => one - other)) {
-      objects += step.objects
-      lost += step.lost
-      headroom = Math.min(headroom, allowedOf(objects) - lost)
-      if (Number.isFinite(step.firstLossMs) && objects >= objectsMin && lost > ratio * objects)
-        candidates.push({ atMs: Math.max(this.#sinceMs, step.firstLossMs - 1), objects, lost })
-    }
-    const scoreOf = (each: Loss) =>
-      each.lost - ((ratio / 2) * each.objects * (this.#nowMs - each.atMs)) / windowMs
-    const [loss] = candidates.sort((one, other) => scoreOf(other) - scoreOf(one))
-    return { loss, headroom: Math.max(0, Math.min(headroom, allowedOf(objects))) }
+    return [...this.#steps]
+      .sort(([one], [other]) => one - other)
+      .map(([, step]) => {
+        objects += step.objects
+        lost += step.lost
+        return { atMs: Math.max(this.#sinceMs, step.firstLossMs - 1), objects, lost }
+      })
+  }
+
+  #bestOf(candidates: Loss[]): Loss | undefined {
+    const scoreOf = ({ atMs, objects, lost }: Loss) =>
+      lost - ordinaryLossesPerMs(objects) * (this.#nowMs - atMs)
+    return candidates.sort((one, other) => scoreOf(other) - scoreOf(one))[0]
   }
 
   /** Returns the first second in which the replaced version no longer counts. */
@@ -118,8 +160,8 @@ export class LossTally {
 
   #change(second: number, by: number, isLost: boolean): void {
     const step = this.#stepOf(second)
-    step.objects += by
-    if (isLost) step.lost += by
+    step.objects += by * this.sample
+    if (isLost) step.lost += by * this.sample
   }
 
   #stepOf(second: number): Step {
@@ -127,6 +169,14 @@ export class LossTally {
     this.#steps.set(second, step)
     return step
   }
+}
+
+/**
+ * A rewind to an earlier time always brings back more, but also undoes the ordinary deletions of the day. So the time goes back only as
+ * far as objects were lost faster than this, which is half the rate that raises the alarm.
+ */
+export function ordinaryLossesPerMs(objects: number): number {
+  return ((massDeletionRule.ratio / 2) * objects) / massDeletionRule.windowMs
 }
 
 function secondOf(timeMs: number): number {

@@ -1,5 +1,5 @@
 // The leading coordinator looks for mass deletions, and records them in the tree. The history of a bucket shows them whoever has made
-// them, but reading it makes the stores scan their indexes. So it is read only after the stores have replaced enough blobs.
+// them. It is read after a start, and then whenever the stores have replaced enough blobs.
 import {
   asNamedBucket,
   isInFuture,
@@ -13,23 +13,39 @@ import {
 } from '@backpack/cluster-model'
 import { codeOf } from '@backpack/protocol'
 import type { PeriodicJob } from '@backpack/system'
+import type { BucketWriteScope } from '../bucket/objects/bucket-scope.js'
 import type { CoreContext } from '../core-context.js'
 import { massDeletionRule } from './loss-tally.js'
-import { judgeLosses, readLosses } from './read-losses.js'
+import { judgeLosses, type Period, readLosses } from './read-losses.js'
 
 /** Retention can end without any change in the stores, so a recorded mass deletion is checked this often. */
 const recheckMs = 600_000
 /** The alarm ends when a rewind would bring back no more than this fraction of the objects. */
 const remainingRatio = 0.05
+/** The longest rest of a bucket that may have had a mass deletion. */
+const restMsMax = 30_000
+/** A write may reach its stores this long after the time of its version. */
+const overlapMs = 10_000
+
+/** What a reading of a bucket's history has shown. */
+interface Verdict {
+  readonly change: Pick<MassDeletion, 'found' | 'settledUntilMs'>
+  readonly headroom: number
+  /** Set if there was no mass deletion until `untilMs`, which is a time of versions. See LossVerdict.pastHeadroom. */
+  readonly past?: { readonly untilMs: number; readonly headroom: number }
+  /** Set if only the changes since the previous reading were read. */
+  readonly isPartial?: boolean
+}
 
 /** The last reading of a bucket's history. Times are on the clock of performance.now(). */
-interface Reading {
+interface Reading extends Verdict {
   /** See #counters(). */
   readonly counters: ReadonlyMap<string, number>
   readonly retentionRevision: number | undefined
-  readonly headroom: number
   readonly endedAtMs: number
-  readonly tookMs: number
+  readonly restMs: number
+  /** Until this time, the whole day is read only if the later changes may have made a mass deletion. */
+  readonly wholeAtMs: number
 }
 
 export class MassDeletionJob {
@@ -37,6 +53,8 @@ export class MassDeletionJob {
   readonly #records: WatchedFolder<MassDeletion>
   /** By namespace, like the records. */
   readonly #readings = new Map<string, Reading>()
+  /** By namespace: since when a reading is needed, on the clock of performance.now(). It looks back a day from then. */
+  readonly #dueSinceMs = new Map<string, number>()
   readonly #job: PeriodicJob
 
   constructor(context: CoreContext) {
@@ -58,7 +76,10 @@ export class MassDeletionJob {
 
   async #run(signal: AbortSignal): Promise<'idle' | undefined> {
     const { leadership, tree, watch } = this.#context
-    if (!leadership.isLeader) return 'idle'
+    if (!leadership.isLeader) {
+      this.#dueSinceMs.clear()
+      return 'idle'
+    }
     const records = await this.#records.read()
     const { snapshot } = watch
     const origin = [...snapshot.buckets.values()].find((bucket) => bucket.origin !== undefined)?.origin
@@ -73,13 +94,18 @@ export class MassDeletionJob {
       )
         buckets.set(removed.namespace, asNamedBucket(removed, snapshot))
     }
-    for (const namespace of this.#readings.keys())
-      if (!buckets.has(namespace)) this.#readings.delete(namespace)
+    for (const known of [this.#readings, this.#dueSinceMs])
+      for (const namespace of known.keys()) if (!buckets.has(namespace)) known.delete(namespace)
     // A configuration that cannot be read lacks buckets that still exist.
     for (const namespace of snapshot.problems.length === 0 ? records.keys() : [])
       if (!buckets.has(namespace)) await tree.remove(`${treePaths.massDeletions}/${namespace}`)
     for (const bucket of buckets.values()) {
-      if (!this.#isDue(bucket, records.get(bucket.namespace))) continue
+      const { namespace } = bucket
+      const record = records.get(namespace)
+      if (record?.isIgnored === true) this.#dueSinceMs.delete(namespace)
+      else if (!this.#dueSinceMs.has(namespace) && this.#isDue(bucket, record))
+        this.#dueSinceMs.set(namespace, performance.now())
+      if (!this.#dueSinceMs.has(namespace) || !this.#mayRead(bucket, record)) continue
       await this.#check(bucket, signal).catch((error: unknown) => {
         signal.throwIfAborted()
         // The bucket was removed, or the owner has dismissed the alarm meanwhile. The next run sees that.
@@ -90,35 +116,42 @@ export class MassDeletionJob {
     return undefined
   }
 
-  /** False if the shards have too few names for a large bucket, or hold nothing that was deleted. */
+  /** False if the shards have too few names for a large bucket. */
   #mayHaveLoss({ shards, origin }: Pick<NamedBucket, 'shards' | 'origin'>): boolean {
+    const { ratio, objects } = massDeletionRule
+    // The loss of an object that is only in the origin adds a name, and replaces nothing.
+    return origin === undefined ? this.#namesIn(shards) >= objects : this.#namesIn(shards) > ratio * objects
+  }
+
+  #namesIn(shards: NamedBucket['shards']): number {
     let names = 0
-    let hasDeleted = false
     for (const { nodes } of shards) {
       const figures = nodes.flatMap(({ id }) => this.#context.nodeStats.of(id) ?? [])
       names += Math.max(0, ...figures.map((each) => each.names ?? Number.POSITIVE_INFINITY))
-      hasDeleted ||= figures.some(({ deletedSpace: space, replacedNeedles }) =>
-        [replacedNeedles, space?.retainedBytes, space?.garbageBytes].some(Boolean),
-      )
     }
-    // The loss of an object that is only in the origin adds a name, and replaces nothing.
-    if (origin !== undefined) return names > massDeletionRule.ratio * massDeletionRule.objects
-    return names >= massDeletionRule.objects && hasDeleted
+    return names
   }
 
   #isDue(bucket: NamedBucket, record: MassDeletion | undefined): boolean {
-    const { isUp, watch, limits } = this.#context
-    // A shard without a reachable node has an alarm of its own.
-    if (record?.isIgnored === true || !bucket.shards.every(({ nodes }) => nodes.some(isUp))) return false
     const isFound = record?.found !== undefined
     if (!isFound && !this.#mayHaveLoss(bucket)) return false
     const last = this.#readings.get(bucket.namespace)
     if (last === undefined) return true
-    const ageMs = performance.now() - last.endedAtMs
-    if (ageMs < limits.massDeletionRestFactor * last.tookMs) return false
-    if (isFound && (ageMs >= recheckMs || last.retentionRevision !== watch.snapshot.retention?.revision))
+    // A partial reading misses changes that have arrived late, for example by a repair.
+    if (last.isPartial === true && performance.now() >= last.wholeAtMs) return true
+    const isOld = performance.now() - last.endedAtMs >= recheckMs
+    if (isFound && (isOld || last.retentionRevision !== this.#context.watch.snapshot.retention?.revision))
       return true
     return this.#replacedSince(bucket, last) > last.headroom
+  }
+
+  #mayRead({ shards, namespace }: NamedBucket, record: MassDeletion | undefined): boolean {
+    // A shard without a reachable node has an alarm of its own.
+    if (!shards.every(({ nodes }) => nodes.some(this.#context.isUp))) return false
+    const { endedAtMs = 0, restMs = 0 } = this.#readings.get(namespace) ?? {}
+    return (
+      performance.now() >= endedAtMs + (record?.found === undefined ? Math.min(restMs, restMsMax) : restMs)
+    )
   }
 
   /** By node id: a number that grows by at least 1 with each replaced blob or object of the origin, until the node restarts. */
@@ -149,11 +182,12 @@ export class MassDeletionJob {
   }
 
   async #check(bucket: NamedBucket, signal: AbortSignal): Promise<void> {
-    const { tree, watch } = this.#context
+    const { tree, watch, limits } = this.#context
+    const last = this.#readings.get(bucket.namespace)
     const startedAtMs = performance.now()
     const before = { counters: this.#counters(bucket), retentionRevision: watch.snapshot.retention?.revision }
     // After a failure, the next attempt comes as soon as the rest allows.
-    let headroom = -1
+    let verdict: Verdict = { change: {}, headroom: -1 }
     try {
       const path = `${treePaths.massDeletions}/${bucket.namespace}`
       const node = await tree.get(path)
@@ -166,23 +200,17 @@ export class MassDeletionJob {
         await makeFolder(tree, treePaths.massDeletions)
         await tree.create(path, data)
       }
-      headroom = judged.headroom
+      verdict = judged
+      this.#dueSinceMs.delete(bucket.namespace)
     } finally {
       const endedAtMs = performance.now()
-      this.#readings.set(bucket.namespace, {
-        ...before,
-        headroom,
-        endedAtMs,
-        tookMs: endedAtMs - startedAtMs,
-      })
+      const restMs = limits.massDeletionRestFactor * (endedAtMs - startedAtMs)
+      const wholeAtMs = verdict.isPartial === true && last !== undefined ? last.wholeAtMs : endedAtMs + restMs
+      this.#readings.set(bucket.namespace, { ...before, ...verdict, endedAtMs, restMs, wholeAtMs })
     }
   }
 
-  async #judge(
-    bucket: NamedBucket,
-    record: MassDeletion | undefined,
-    signal: AbortSignal,
-  ): Promise<{ change: Pick<MassDeletion, 'found' | 'settledUntilMs'>; headroom: number }> {
+  async #judge(bucket: NamedBucket, record: MassDeletion | undefined, signal: AbortSignal): Promise<Verdict> {
     const context = this.#context
     const times = await context.versions.times()
     const clockMs = Date.now()
@@ -190,28 +218,57 @@ export class MassDeletionJob {
     const { found, settledUntilMs = 0 } = record ?? {}
     // A time in the future was recorded with a wrong clock, and must not silence the alarm until then.
     const settledMs = isInFuture(settledUntilMs, clockMs) ? 0 : times.versionMsAt(settledUntilMs)
-    const sinceMs = found?.versionMs ?? Math.max(nowMs - massDeletionRule.windowMs, settledMs)
+    const overdueMs = Math.ceil(
+      performance.now() - (this.#dueSinceMs.get(bucket.namespace) ?? performance.now()),
+    )
+    const sinceMs = found?.versionMs ?? Math.max(nowMs - overdueMs - massDeletionRule.windowMs, settledMs)
     const { name: bucketName, namespace } = bucket
     const isRemoved = context.watch.snapshot.buckets.get(bucketName)?.namespace !== namespace
     const scope = isRemoved ? { context, bucketName, removed: bucket } : { context, bucketName, namespace }
-    const period = { sinceMs, nowMs, signal }
+    const period = { sinceMs, nowMs, names: this.#namesIn(bucket.shards), signal }
     if (found !== undefined) {
-      const { tally, unchanged, isComplete } = await readLosses(scope, period)
+      const { tally, unchanged, isComplete } = await readLosses(scope, period, found.objects)
       const lost = tally.lostSinceStart
       // A reading counts an object twice if that changes meanwhile, so the next one corrects the total.
       const objects = isComplete ? unchanged + tally.changedSinceStart : found.objects
       // The rewind that has undone it must not count as the next one.
       const change =
         lost > remainingRatio * found.objects
-          ? { found: { ...found, objects, lost } }
+          ? { found: { ...found, objects, lost, isEstimate: tally.sample > 1 || undefined } }
           : { found: undefined, settledUntilMs: clockMs }
       return { change, headroom: 0 }
     }
-    const { loss, headroom } = await judgeLosses(scope, period)
-    if (loss === undefined) return { change: {}, headroom }
+    const partial = await judgeLaterChanges(scope, period, this.#readings.get(namespace))
+    if (partial !== undefined) return partial
+    const { loss, headroom, pastHeadroom, tally } = await judgeLosses(scope, period)
+    if (loss === undefined) return { change: {}, headroom, past: { untilMs: nowMs, headroom: pastHeadroom } }
     const { atMs, objects, lost } = loss
     // A time of the clock stands for a time of versions that may be a little later, so this takes the one before.
     const toMs = times.clockMsOf(atMs + 1) - 1
-    return { change: { found: { toMs, versionMs: atMs, objects, lost } }, headroom: 0 }
+    return {
+      change: { found: { toMs, versionMs: atMs, objects, lost, isEstimate: tally.sample > 1 || undefined } },
+      headroom: 0,
+    }
   }
+}
+
+/**
+ * Reads only the changes since the last reading. Returns undefined unless they rule a mass deletion out. One that has begun before that
+ * reading can have grown only by the objects that existed then.
+ */
+async function judgeLaterChanges(
+  scope: BucketWriteScope,
+  period: Period,
+  last: Reading | undefined,
+): Promise<Verdict | undefined> {
+  if (last?.past === undefined || performance.now() >= last.wholeAtMs || last.past.untilMs > period.nowMs)
+    return undefined
+  const later = await judgeLosses(scope, {
+    ...period,
+    sinceMs: Math.max(period.sinceMs, last.past.untilMs - overlapMs),
+  })
+  const left = last.past.headroom - later.tally.atMost(later.tally.changedSinceStart)
+  if (later.loss !== undefined || left < 0) return undefined
+  const past = { untilMs: period.nowMs, headroom: Math.min(left, later.pastHeadroom) }
+  return { change: {}, headroom: Math.min(left, later.headroom), past, isPartial: true }
 }

@@ -4,20 +4,16 @@ import type { IndexCursor } from '../volume/index-format.js'
 import type { Volume } from '../volume/volume.js'
 import type { VolumeSet } from '../volume/volume-set.js'
 import { type IndexedNeedles, indexedNeedles } from './current-needles.js'
-import type { VolumeHours } from './volume-hours.js'
 
 export interface LogScanContext {
   readonly volumes: VolumeSet
   readonly keyMap: KeyMap
-  readonly hours: VolumeHours
 }
 
 export interface LogScan {
   /** Gets every record once. Returns whether its name is to be looked up in the key map, for `onLookUp`. */
   readonly visit: (cursor: IndexCursor) => boolean
   readonly onLookUp?: (needles: IndexedNeedles) => void
-  /** Default: every volume is wanted. */
-  readonly isWanted?: (volume: Volume) => boolean
   /** Throws if the rest is not needed any more. */
   readonly throwIfStopped: () => void
 }
@@ -47,7 +43,7 @@ export async function scanIndexLogs(context: LogScanContext, scan: LogScan): Pro
       waiting.delete(volume)
       const { recordCount } = volume.index
       const before = scanned.get(volume)
-      if (before?.recordCount === recordCount || scan.isWanted?.(volume) === false) continue
+      if (before?.recordCount === recordCount) continue
       const progress = { recordCount, offsetBytes: before?.offsetBytes ?? -1 }
       scanned.set(volume, progress)
       await scanVolume(context, scan, volume, progress)
@@ -56,14 +52,12 @@ export async function scanIndexLogs(context: LogScanContext, scan: LogScan): Pro
 }
 
 async function scanVolume(
-  { volumes, keyMap, hours }: LogScanContext,
+  { volumes, keyMap }: LogScanContext,
   { visit, onLookUp, throwIfStopped }: LogScan,
   volume: Volume,
   progress: Progress,
 ): Promise<void> {
-  const watch = hours.watch(volume)
   const visitNew = (cursor: IndexCursor) => {
-    watch.note(cursor.versionMs)
     if (cursor.offsetBytes <= progress.offsetBytes) return false
     progress.offsetBytes = cursor.offsetBytes
     return visit(cursor)
@@ -76,5 +70,4 @@ async function scanVolume(
     throwIfStopped()
     throw error
   }
-  watch.done()
 }

@@ -23,6 +23,7 @@ const wholeNumber = z
   .string()
   .regex(/^\d{1,15}$/, 'must be a whole number')
   .transform(Number)
+const positive = wholeNumber.pipe(z.int().min(1))
 
 const pageQuery = z.strictObject({
   prefix: z.string().default(''),
@@ -31,6 +32,12 @@ const pageQuery = z.strictObject({
   since: wholeNumber,
   bytes: wholeNumber.pipe(z.int().min(1).max(historyPageBytesMax)).default(historyPageBytesMax),
   count: z.literal('1').optional(),
+  trash: z.literal('1').optional(),
+  until: wholeNumber.optional(),
+  sample: positive.optional(),
+  limit: positive.optional(),
+  latest: positive.optional(),
+  before: wholeNumber.optional(),
 })
 
 const findQuery = z.strictObject({
@@ -53,8 +60,16 @@ export function registerHistoryRoutes(
 
   app.post(historyTargets.page, (request, reply) => {
     access.requireReader()
-    const { prefix, after, since: sinceMs, bytes: bytesMax, count } = parsedQuery(pageQuery, request)
-    const query = { prefix, after, sinceMs, bytesMax, countsOlder: count !== undefined }
+    const { since, until, before, bytes, count, trash, ...rest } = parsedQuery(pageQuery, request)
+    const query = {
+      ...rest,
+      sinceMs: since,
+      untilMs: until,
+      beforeMs: before,
+      bytesMax: bytes,
+      countsOlder: count !== undefined,
+      isTrashOnly: trash !== undefined,
+    }
     responses.add(reply.raw)
     return sendLines(
       reply,

@@ -56,10 +56,12 @@ export async function namesBody(store: Store, given: object): Promise<string> {
   return bodyOf(store, query)
 }
 
-async function bodyOf({ leases, names }: Store, query: NamesQuery): Promise<string> {
+async function bodyOf({ leases, names, history }: Store, query: NamesQuery): Promise<string> {
   const { prefix, delimiter, after, limit = defaultPageLimit } = query
   const pageQuery = { prefix, delimiter, after, limit, withHidden: query.hidden !== undefined }
   if (query.format === undefined) return names.page(pageQuery, { kind: 'lines' })
+  // Only coordinators ask for this format. Their buckets will need the history.
+  history.prepare()
   const sum = query.sum === undefined ? undefined : leases.totalSum()
   if (sum === undefined || String(sum) !== query.sum) {
     const page = await names.page(pageQuery, { kind: 'packed', sum })

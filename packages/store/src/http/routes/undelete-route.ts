@@ -31,7 +31,11 @@ interface RouteContext {
 }
 
 export function registerUndeleteRoute(app: FastifyInstance, { store, bodies, log }: RouteContext): void {
-  app.get(undeleteRoute, (request, reply) => sendWhenDone(reply, store.deletedVersions(nameIn(request)), log))
+  app.get(undeleteRoute, (request, reply) => {
+    const name = nameIn(request)
+    store.history.prepare()
+    return sendWhenDone(reply, store.deletedVersions(name), log)
+  })
 
   app.post(undeleteRoute, async (request, reply) => {
     const name = nameIn(request)

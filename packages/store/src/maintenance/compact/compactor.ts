@@ -14,8 +14,10 @@ import type { IndexRecord } from '../../engine/volume/index-format.js'
 import type { Place } from '../../engine/volume/needle-location.js'
 import type { Volume } from '../../engine/volume/volume.js'
 import type { VolumeSet } from '../../engine/volume/volume-set.js'
+import type { StoreChanges } from '../../changes/store-changes.js'
+import { chooseVolumes } from './choose-volumes.js'
 import { type DeletedSpace, sumDeletedSpace } from './deleted-space.js'
-import { measureVolume, type VolumeUse, garbageOf, isWorthMoving, planCompaction } from './measure-volume.js'
+import { type VolumeUse, garbageOf, isWorthMoving } from './measure-volume.js'
 import { type MoveEnd, moveNeedle, type NeedleMover } from './move-needle.js'
 import type { RetiredVolumes } from './retired-volumes.js'
 import { ReplacementTimes } from './replacement-times.js'
@@ -30,8 +32,8 @@ import { seekCostBytes } from '../../engine/disk/client-waits.js'
 const movesAtOnce = 32
 /** Of tiny needles and tombstones, more are moved at once, up to this size together. */
 const tinyMovesBytesMax = 256 * 1024
-/** A large name index is slower than compaction, and refuses listings if it is far behind. So it catches up after this many moves. */
-const movesAheadOfNamesMax = 4_096
+/** A large index is slower than compaction, and refuses queries if it is far behind. So it catches up after this many moves. */
+const movesAheadOfIndexesMax = 4_096
 /** Room for index logs and for what others write meanwhile. It fits in the reserve of a disk of any size, beside a whole volume. */
 const spare = { bytesMax: 64 * 1024 * 1024, diskRatio: 0.01 }
 const yieldReportedMs = 24 * 3_600_000
@@ -96,6 +98,7 @@ const figuresSchema = z.object({
 export interface CompactorContext extends Omit<NeedleMover, 'writer'>, StateFileContext {
   readonly volumes: VolumeSet
   readonly keyMap: KeyMap
+  readonly changes: StoreChanges
   /** It must sync each needle before it is acknowledged, whatever the store does with new blobs. */
   readonly writer: VolumeWriter
   /** All writers that may be appending to a volume. */
@@ -108,14 +111,14 @@ export interface CompactorContext extends Omit<NeedleMover, 'writer'>, StateFile
   readonly retention: StoreRetention
   readonly deletionTimes: DeletionTimes
   readonly history: Pick<HistoryBounds, 'noteDropped'>
-  readonly names: { catchUp(): Promise<void> }
+  readonly indexes: readonly { catchUp(): Promise<void> }[]
   /** Waits while clients need the disk or a scan computes the sums, unless space is short. */
   readonly yieldAfter: (bytes: number, signal: AbortSignal) => Promise<void>
   readonly evictVariants: (bytes: number) => Promise<void>
   readonly space: () => Promise<{ freeBytes: number; totalBytes: number }>
 }
 
-/** Measuring a volume reads its index log. Without a selection, all are measured, and the tombstones that may be dropped are found. */
+/** Measuring a volume reads its index log. Without a selection, the change index selects, and the tombstones that may be dropped are found. */
 interface Selection {
   readonly mayBeWorthIt?: ((volume: Volume) => boolean) | undefined
   /** If the garbage is less than this, a trash that yields makes up the difference. */
@@ -296,32 +299,28 @@ export class Compactor {
     rules: TrashRules,
     { garbageRatioMin = 0.25, dryRun, mayBeWorthIt, wantedBytes = 0, signal }: CompactOptions & Selection,
   ): Promise<VolumeUse[]> {
-    const { volumes, retired, liveness, keyMap, retention, deletionTimes } = this.#context
+    const { volumes, retired, liveness, keyMap, changes, retention, deletionTimes } = this.#context
     const context = currentContext(keyMap, signal)
     if (dryRun !== true && mayBeWorthIt === undefined) await liveness.run(context)
     const selected = volumes
       .all()
       .filter((volume) => !retired.has(volume) && mayBeWorthIt?.(volume) !== false)
-    const measure = async () => {
-      const uses: VolumeUse[] = []
-      for (const volume of selected) uses.push(await measureVolume(context, volume, liveness, rules))
-      return planCompaction(uses, { garbageRatioMin, isDamaged: this.#isDamaged })
-    }
-    // Without a trash, the plan does not depend on the times. They are then needed only for the volumes that are removed.
-    const needsTimes = retention.keepDeletedMs !== undefined || retention.setting !== undefined
-    if (needsTimes) await rules.times.scan(context, selected)
-    let plan = await measure()
-    const lackingBytes = plan.reduce((bytes, use) => bytes - garbageOf(use), wantedBytes - this.#retiredBytes)
-    if (wantedBytes > 0 && lackingBytes > 0) {
-      await rules.yieldBytes(context, selected, lackingBytes)
-      plan = await measure()
-    }
+    const plan = await chooseVolumes(
+      { ...context, changes, retention, needs: liveness, trash: rules },
+      {
+        volumes: selected,
+        // Only the logs can show that nothing is left of an emptied trash.
+        measuresAll: mayBeWorthIt !== undefined || rules.preview?.assumesEmptied === false,
+        garbageRatioMin,
+        isDamaged: this.#isDamaged,
+        wantedBytes: wantedBytes - this.#retiredBytes,
+      },
+    )
     if (dryRun === true) return plan
-    if (!needsTimes)
-      await rules.times.scan(
-        context,
-        plan.flatMap(({ volumeId }) => volumes.get(volumeId) ?? []),
-      )
+    await rules.times.scan(
+      context,
+      plan.flatMap(({ volumeId }) => volumes.get(volumeId) ?? []),
+    )
     await deletionTimes.save(volumes)
     return plan
   }
@@ -374,7 +373,7 @@ export class Compactor {
     const counts: Record<MoveEnd, number> = { moved: 0, replaced: 0, 'moved-damaged': 0, stuck: 0 }
     let movedBytes = 0
     let movesAhead = 0
-    const { keyMap, liveness, names } = this.#context
+    const { keyMap, liveness, indexes } = this.#context
     const context = currentContext(keyMap, signal)
     for await (const { cursor, places } of currentNeedles(context, volume, liveness.isNeeded)) {
       const needles = places.map((place) => {
@@ -396,9 +395,9 @@ export class Compactor {
         movedBytes += bytes
         await onMoved(volume.id, bytes)
         movesAhead += some.length
-        if (movesAhead >= movesAheadOfNamesMax) {
+        if (movesAhead >= movesAheadOfIndexesMax) {
           movesAhead = 0
-          await names.catchUp()
+          await Promise.all(indexes.map((index) => index.catchUp()))
         }
         signal.throwIfAborted()
       }

@@ -53,7 +53,7 @@ export class TrashEmptier {
     this.#context = context
   }
 
-  /** What emptying the trash of the namespace would reclaim, and at what cost. It reads all index logs. */
+  /** What emptying the trash of the namespace would reclaim, and at what cost. */
   async measure(namespace: string, signal: AbortSignal, garbagePercentMin = 0): Promise<TrashReport> {
     const uses = await this.#context.compactor.preview({ namespace, assumesEmptied: true }, signal)
     return {

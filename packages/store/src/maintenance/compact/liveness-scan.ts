@@ -19,10 +19,11 @@ import {
 import type { Tombstones } from '../../replication/digest/tombstones.js'
 import { hashKeyBytes, NameHash } from '../../engine/key-map/name-hash.js'
 import type { StoreClock } from '../../engine/store-clock.js'
-import { type IndexCursor, isErased } from '../../engine/volume/index-format.js'
+import { isErased } from '../../engine/volume/index-format.js'
 import type { Place } from '../../engine/volume/needle-location.js'
 import type { VolumeSet } from '../../engine/volume/volume-set.js'
 import type { Needs } from './measure-volume.js'
+import type { JudgedNeedle } from './replacement-times.js'
 import { dueUntilMs, type TrashRulesContext } from './trash-rules.js'
 
 const bitsPerName = 16
@@ -88,7 +89,7 @@ export class LivenessScan implements Needs {
    * Whether the newest needle of a name must be kept. A tombstone that was written after the scan began is kept whatever its version: a
    * repair may have just copied one from last month, and the scan has not looked for the needles that it hides.
    */
-  readonly isNeeded = (cursor: IndexCursor): boolean => {
+  readonly isNeeded = (cursor: JudgedNeedle): boolean => {
     const result = this.#result
     if (!cursor.tombstone || result === undefined || this.#hidesNeedles) return true
     if (cursor.versionMs >= result.safeBeforeMs || isLater(result, cursor)) return true
@@ -121,17 +122,17 @@ class NameSet {
   }
 
   /** Adds the name of the record under the cursor. */
-  add(cursor: IndexCursor): void {
+  add(cursor: JudgedNeedle): void {
     const bit = this.#bitOf(cursor)
     this.#bits[bit >>> 3] = (this.#bits[bit >>> 3] as number) | (1 << (bit & 7))
   }
 
-  has(cursor: IndexCursor): boolean {
+  has(cursor: JudgedNeedle): boolean {
     const bit = this.#bitOf(cursor)
     return ((this.#bits[bit >>> 3] as number) & (1 << (bit & 7))) !== 0
   }
 
-  #bitOf({ bytes, nameStart, nameEnd }: IndexCursor): number {
+  #bitOf({ bytes, nameStart, nameEnd }: JudgedNeedle): number {
     this.#hash.hash(bytes, nameStart, nameEnd)
     return this.#hash.low & (this.#bits.length * 8 - 1)
   }

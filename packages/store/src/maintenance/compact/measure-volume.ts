@@ -1,12 +1,9 @@
 // Finds out how much of a volume is still needed, and from that which volumes are worth moving.
-import {
-  type CurrentNeedlesContext,
-  indexedNeedles,
-  standsAt,
-} from '../../engine/index-scan/current-needles.js'
+import { type CurrentNeedlesContext, indexedNeedles } from '../../engine/index-scan/current-needles.js'
 import { hasExpired } from '../../engine/volume/blob-metadata.js'
-import type { IndexCursor } from '../../engine/volume/index-format.js'
+import { isSamePlace, type NeedleLocation } from '../../engine/volume/needle-location.js'
 import type { Volume } from '../../engine/volume/volume.js'
+import type { JudgedNeedle } from './replacement-times.js'
 import type { TrashRules } from './trash-rules.js'
 
 /** Of an expired blob, compaction keeps only a tombstone. */
@@ -34,7 +31,7 @@ export interface VolumeUse {
 
 export interface Needs {
   /** Whether the newest needle of a name is needed. */
-  readonly isNeeded: (cursor: IndexCursor) => boolean
+  readonly isNeeded: (cursor: JudgedNeedle) => boolean
   /** Whether a blob with this expiry is replaced by a tombstone when it moves. */
   hasExpired(expirySeconds: number): boolean
 }
@@ -48,59 +45,100 @@ export interface PlanOptions {
   readonly isDamaged: (volumeId: number) => boolean
 }
 
-/** Reads the index log, some records at a time. Without `trash`, every replaced needle is garbage. Throws the errors of the key map. */
+export interface MeasureOptions {
+  /** Default: every current needle is needed. */
+  readonly needs?: Needs
+  /** Without it, every replaced needle is garbage. */
+  readonly trash?: TrashRules
+  readonly onRetained?: ((needle: JudgedNeedle) => void) | undefined
+}
+
+/** Reads the index log, some records at a time. Throws the errors of the key map. */
 export async function measureVolume(
   context: CurrentNeedlesContext,
   volume: Volume,
-  needs: Needs = allCurrent,
-  trash?: TrashRules,
+  options: MeasureOptions = {},
 ): Promise<VolumeUse> {
-  let liveBytes = 0
-  let keptBytes = 0
-  let emptiedBytes = 0
-  let emptiedRatioMin = 1
-  let previewedBytes = 0
-  let liveNeedles = 0
-  let tombstones = 0
-  // The scan does not see needles that are appended meanwhile, so a later size would count them as garbage.
-  const { usedBytes, replacedBytes } = volume
+  const tally = new VolumeTally(context, volume, options)
   for await (const { cursor, places, present } of indexedNeedles(context, volume, () => true)) {
     for (const [at, place] of places.entries()) {
       cursor.at = place
-      const entry = present[at]
-      const neededBytes = needs.hasExpired(cursor.expirySeconds) ? tombstoneBytesMax : cursor.lengthBytes
-      if (entry !== undefined && standsAt(cursor, entry)) {
-        if (!needs.isNeeded(cursor) || context.damaged.has(entry)) continue
-        liveBytes += neededBytes
-        liveNeedles++
-        if (cursor.tombstone) tombstones++
-      } else if (trash !== undefined) {
-        const fate = trash.fateOf(cursor, entry)
-        if (fate === 'retained' || (cursor.tombstone && trash.provesEmptied(cursor, fate)))
-          keptBytes += neededBytes
-        // A tombstone is not worth moving a volume for.
-        else if (fate === 'emptied' && !cursor.tombstone) {
-          emptiedBytes += cursor.lengthBytes
-          emptiedRatioMin = Math.min(emptiedRatioMin, trash.garbageRatioFor(cursor))
-          if (trash.isPreviewed(cursor)) previewedBytes += cursor.lengthBytes
-        }
+      tally.add(cursor, present[at])
+    }
+  }
+  return tally.finish()
+}
+
+/** Adds up the needles of one volume. */
+export class VolumeTally {
+  readonly #context: CurrentNeedlesContext
+  readonly #volume: Volume
+  readonly #options: MeasureOptions
+  /** The needles that are appended meanwhile are not added, so a later size would count them as garbage. */
+  readonly #atStart: Pick<Volume, 'usedBytes' | 'replacedBytes'>
+  readonly #sums = { liveBytes: 0, keptBytes: 0, liveNeedles: 0, tombstones: 0 }
+  readonly #emptied = { emptiedBytes: 0, emptiedRatioMin: 1, previewedBytes: 0 }
+  #addedBytes = 0
+
+  constructor(context: CurrentNeedlesContext, volume: Volume, options: MeasureOptions) {
+    this.#context = context
+    this.#volume = volume
+    this.#options = options
+    this.#atStart = { usedBytes: volume.usedBytes, replacedBytes: volume.replacedBytes }
+  }
+
+  /** `present` is the entry of the needle's name in the key map. */
+  add(needle: JudgedNeedle, present: NeedleLocation | undefined): void {
+    const { needs = allCurrent, trash, onRetained } = this.#options
+    const sums = this.#sums
+    const neededBytes = needs.hasExpired(needle.expirySeconds) ? tombstoneBytesMax : needle.lengthBytes
+    this.#addedBytes += needle.lengthBytes
+    if (isSamePlace(needle, present)) {
+      if (!needs.isNeeded(needle) || this.#context.damaged.has(needle)) return
+      sums.liveBytes += neededBytes
+      sums.liveNeedles++
+      if (needle.tombstone) sums.tombstones++
+    } else if (trash !== undefined) {
+      const fate = trash.fateOf(needle, present)
+      if (fate === 'retained') onRetained?.(needle)
+      if (fate === 'retained' || (needle.tombstone && trash.provesEmptied(needle, fate)))
+        sums.keptBytes += neededBytes
+      // A tombstone is not worth moving a volume for.
+      else if (fate === 'emptied' && !needle.tombstone) {
+        const emptied = this.#emptied
+        emptied.emptiedBytes += needle.lengthBytes
+        emptied.emptiedRatioMin = Math.min(emptied.emptiedRatioMin, trash.garbageRatioFor(needle))
+        if (trash.isPreviewed(needle)) emptied.previewedBytes += needle.lengthBytes
       }
     }
   }
-  const dueBytes = Math.max(0, usedBytes - liveBytes - keptBytes)
-  if (trash?.preview?.assumesEmptied !== true) {
-    // What was replaced meanwhile may have been counted as live.
-    volume.tombstones = tombstones
-    volume.retainedBytes = Math.max(0, usedBytes - liveBytes - dueBytes)
-    volume.garbageBytes = dueBytes + volume.replacedBytes - replacedBytes
+
+  /** Counts the bytes of all needles that were not added as live. `liveNeedles` does not include those needles. */
+  addRestAsLive(): void {
+    this.#sums.liveBytes += this.#atStart.usedBytes - this.#volume.damagedBytes - this.#addedBytes
   }
-  const use = { volumeId: volume.id, usedBytes, liveBytes, keptBytes, dueBytes, liveNeedles, tombstones }
-  if (emptiedBytes === 0) return use
-  return {
-    ...use,
-    emptiedBytes,
-    ...(emptiedRatioMin > 0 && { emptiedRatioMin }),
-    ...(previewedBytes > 0 && { previewedBytes }),
+
+  /** Also updates the statistics of the volume. */
+  finish(): VolumeUse {
+    const volume = this.#volume
+    const { usedBytes, replacedBytes } = this.#atStart
+    const { liveBytes, keptBytes, liveNeedles, tombstones } = this.#sums
+    const { emptiedBytes, emptiedRatioMin, previewedBytes } = this.#emptied
+    const dueBytes = Math.max(0, usedBytes - liveBytes - keptBytes)
+    if (this.#options.trash?.preview?.assumesEmptied !== true) {
+      // What was replaced meanwhile may have been counted as live.
+      volume.tombstones = tombstones
+      volume.retainedBytes = Math.max(0, usedBytes - liveBytes - dueBytes)
+      volume.garbageBytes = dueBytes + volume.replacedBytes - replacedBytes
+    }
+    const use = { volumeId: volume.id, usedBytes, liveBytes, keptBytes, dueBytes, liveNeedles, tombstones }
+    if (emptiedBytes === 0) return use
+    return {
+      ...use,
+      emptiedBytes,
+      ...(emptiedRatioMin > 0 && { emptiedRatioMin }),
+      ...(previewedBytes > 0 && { previewedBytes }),
+    }
   }
 }
 

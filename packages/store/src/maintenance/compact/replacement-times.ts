@@ -1,51 +1,63 @@
 // Finds out when needles were replaced: at the time of the next version of their name. The key map cannot tell, because it knows only
 // the newest one. If `cat` was written on Monday, Tuesday and Friday, Monday's needle has been in the trash since Tuesday.
 //
-// One pass collects the replaced needles of some volumes, and another looks for their successors in all index logs. A successor that
-// is missed can only make a time later, so that a needle is retained longer.
-import { headersInLines, namespaceInName, writtenAtMs } from '@backpack/protocol'
+// The change index has the successors. A successor that is missed can only make a time later, so that a needle is retained longer.
+import { headersInLines, writtenAtMs } from '@backpack/protocol'
+import type { KnownNeedle } from '../../changes/known-needle.js'
+import type { StoreChanges } from '../../changes/store-changes.js'
 import { openReplaced } from '../../engine/blob/open-replaced.js'
+import { type CurrentNeedlesContext, replacedNeedles } from '../../engine/index-scan/current-needles.js'
 import type { StoreClock } from '../../engine/store-clock.js'
-import type { StoreRetention } from '../../engine/store-retention.js'
+import { hasExpired } from '../../engine/volume/blob-metadata.js'
 import { versionMs } from '../../engine/volume/blob-version.js'
 import type { DeletionTimes } from '../../engine/volume/deletion-times.js'
-import { type IndexCursor, isErased } from '../../engine/volume/index-format.js'
+import type { IndexCursor } from '../../engine/volume/index-format.js'
 import { metadataIn } from '../../engine/volume/needle-format.js'
 import { isSamePlace, type Place } from '../../engine/volume/needle-location.js'
 import type { Volume } from '../../engine/volume/volume.js'
 import type { VolumeSet } from '../../engine/volume/volume-set.js'
-import {
-  type CurrentNeedlesContext,
-  indexedNeedles,
-  replacedNeedles,
-} from '../../engine/index-scan/current-needles.js'
 
-/** One search covers this many needles, or this share of all names. So memory is bounded, and so is the number of searches. */
-const searched = { needlesMin: 2 ** 18, share: 1 / 16 }
+/** These limits bound the memory of one search. Without the change index, a search costs a scan, so it takes more names. */
+const searched = { needlesMax: 2 ** 17, indexedNamesMax: 2_000 }
 /** A version that is further ahead comes from a wrong clock. */
 const aheadMsMax = 300_000
-const severalVolumes = -1
 
 /** The result for a needle whose version is still current in another location, such as one that compaction has moved. */
 export const notReplaced = 0
 
 export interface ReplacementTimesContext {
   readonly volumes: VolumeSet
+  readonly changes: StoreChanges
   readonly clock: Pick<StoreClock, 'latestMs'>
   readonly deletionTimes: DeletionTimes
-  readonly retention: Pick<StoreRetention, 'emptiedAtMs'>
 }
 
-interface ReplacedNeedle extends Place {
-  readonly version: bigint
-  replacedAtMs: number
-  hasCopy: boolean
-  /** The id of the volume with older blobs of its name, or `severalVolumes`. Undefined if there are none. */
-  olderBlobsIn: number | undefined
+export interface Replacement {
+  /** See ReplacementTimes.of(). */
+  readonly atMs: number
+  /** Whether another volume may have an older blob of the name. */
+  readonly hasOlderBlob: boolean
 }
 
-/** By name, in Latin-1. */
-type ReplacedNames = Map<string, ReplacedNeedle[]>
+/** A record of an index log, or a needle of the change index, which comes with its `replacement`. */
+export interface JudgedNeedle
+  extends Pick<
+    IndexCursor,
+    | 'bytes'
+    | 'nameStart'
+    | 'nameEnd'
+    | 'volumeId'
+    | 'offsetBytes'
+    | 'lengthBytes'
+    | 'tombstone'
+    | 'kind'
+    | 'versionMs'
+    | 'expirySeconds'
+  > {
+  readonly replacement?: Replacement | undefined
+}
+
+const unknownReplacement: Replacement = { atMs: Number.POSITIVE_INFINITY, hasOlderBlob: true }
 
 /** The offsets ascend. */
 interface VolumeTimes {
@@ -58,13 +70,15 @@ interface VolumeTimes {
 export class ReplacementTimes {
   readonly #context: ReplacementTimesContext
   readonly #byVolume = new Map<number, VolumeTimes>()
+  readonly #scanned = new Set<Volume>()
 
   constructor(context: ReplacementTimesContext) {
     this.#context = context
   }
 
   /** In ms since 1970, or `notReplaced`. Infinity if the needle was replaced after its volume was scanned. */
-  of({ volumeId, offsetBytes }: Place): number {
+  of({ volumeId, offsetBytes, replacement }: Place & Pick<JudgedNeedle, 'replacement'>): number {
+    if (replacement !== undefined) return replacement.atMs
     const { offsets, timesMs, movedOffsets } = this.#timesIn(volumeId)
     const isBefore = (offset: number) => offset < offsetBytes
     if (movedOffsets[countWhile(movedOffsets, isBefore)] === offsetBytes) return notReplaced
@@ -72,8 +86,9 @@ export class ReplacementTimes {
     return offsets[at] === offsetBytes ? (timesMs[at] as number) : Number.POSITIVE_INFINITY
   }
 
-  /** False only if the scan has shown that no other volume has an older blob of the needle's name. Erased blobs do not count. */
-  mayHaveOlderBlob({ volumeId, offsetBytes }: Place): boolean {
+  /** False only if the scan has shown that no other volume has an older blob of the needle's name. */
+  mayHaveOlderBlob({ volumeId, offsetBytes, replacement }: JudgedNeedle): boolean {
+    if (replacement !== undefined) return replacement.hasOlderBlob
     const { offsets, hasOlderBlob } = this.#timesIn(volumeId)
     const at = countWhile(offsets, (offset) => offset < offsetBytes)
     return offsets[at] !== offsetBytes || hasOlderBlob[at] === true
@@ -84,104 +99,109 @@ export class ReplacementTimes {
     this.#timesIn(volumeId).movedOffsets.push(offsetBytes)
   }
 
-  /** Call it once for each volume. Throws the errors of the key map. */
+  /** Dates the replaced needles of these volumes, once for each volume. Throws the errors of the key map. */
   async scan(context: CurrentNeedlesContext, volumes: readonly Volume[]): Promise<void> {
-    const needlesMax = Math.max(searched.needlesMin, searched.share * context.keyMap.stats().names)
-    const names: ReplacedNames = new Map()
-    const needles: ReplacedNeedle[] = []
-    const search = async () => {
-      if (needles.length === 0) return
-      await this.#findSuccessors(context, names)
-      for (const needle of needles.splice(0)) this.#note(needle)
-      names.clear()
-    }
-    // An erased needle matters only as the proof that an older one was emptied.
-    const isWanted = (cursor: IndexCursor) =>
-      !isErased(cursor) ||
-      cursor.versionMs <= this.#context.retention.emptiedAtMs(namespaceInName(nameAt(cursor)))
-    for (const volume of volumes) {
-      for await (const { cursor, places } of replacedNeedles(context, volume, isWanted)) {
-        for (const place of places) {
+    const { index } = this.#context.changes
+    const presentByName = new Map<string, Place | undefined>()
+    const replaced: Place[] = []
+    for (const volume of volumes.filter((each) => !this.#scanned.has(each))) {
+      this.#scanned.add(volume)
+      for await (const { cursor, places, present } of replacedNeedles(context, volume)) {
+        for (const [at, place] of places.entries()) {
           cursor.at = place
-          const { volumeId, offsetBytes } = cursor
-          const version = versionAt(cursor)
-          const needle = {
-            volumeId,
-            offsetBytes,
-            version,
-            replacedAtMs: Infinity,
-            hasCopy: false,
-            olderBlobsIn: undefined,
-          }
-          const name = nameAt(cursor)
-          if (names.get(name)?.push(needle) === undefined) names.set(name, [needle])
-          needles.push(needle)
+          const name = cursor.bytes.toString('utf8', cursor.nameStart, cursor.nameEnd)
+          presentByName.set(name, present[at])
+          replaced.push({ volumeId: volume.id, offsetBytes: cursor.offsetBytes })
         }
-        if (needles.length >= needlesMax) await search()
-      }
-    }
-    await search()
-  }
-
-  async #findSuccessors(context: CurrentNeedlesContext, names: ReplacedNames): Promise<void> {
-    for (const needles of names.values()) needles.sort((one, other) => Number(one.version - other.version))
-    /** Returns the needle that this record replaces, if only the record's header can tell when. */
-    const visit = (cursor: IndexCursor): ReplacedNeedle | undefined => {
-      const needles = names.get(nameAt(cursor))
-      if (needles === undefined) return undefined
-      const version = versionAt(cursor)
-      const older = countWhile(needles, (needle) => needle.version < version)
-      for (let at = older, same = needles[at]; same?.version === version; same = needles[++at])
-        same.hasCopy ||= !isSamePlace(same, cursor)
-      const next = needles[countWhile(needles, (needle) => needle.version <= version)]
-      if (next !== undefined && !cursor.tombstone && !isErased(cursor)) noteOlderBlob(next, cursor.volumeId)
-      const previous = needles[older - 1]
-      if (previous === undefined) return undefined
-      // A change of tags keeps the millisecond of the object's version.
-      if (versionMs(previous.version) === cursor.versionMs && !cursor.tombstone) return previous
-      previous.replacedAtMs = Math.min(previous.replacedAtMs, cursor.versionMs)
-      return undefined
-    }
-    for (const volume of this.#context.volumes.living()) {
-      const needsHeader = (cursor: IndexCursor) => visit(cursor) !== undefined
-      for await (const { cursor, places } of indexedNeedles(context, volume, needsHeader)) {
-        for (const place of places) {
-          cursor.at = place
-          const previous = visit(cursor) as ReplacedNeedle
-          previous.replacedAtMs = Math.min(previous.replacedAtMs, await this.#writtenAtMs(cursor))
+        if (
+          replaced.length >= searched.needlesMax ||
+          (index.wasReady && presentByName.size >= searched.indexedNamesMax)
+        ) {
+          await this.#search(context, replaced.splice(0), presentByName)
+          presentByName.clear()
         }
       }
     }
-    // What replaces a needle also replaces all older ones, and its copies.
-    for (const needles of names.values()) {
-      let earliestMs = Number.POSITIVE_INFINITY
-      for (const needle of needles.toReversed())
-        needle.replacedAtMs = earliestMs = Math.min(earliestMs, needle.replacedAtMs)
-      for (const [at, needle] of needles.entries()) noteOlderBlob(needle, needles[at - 1]?.olderBlobsIn)
+    if (replaced.length > 0) await this.#search(context, replaced, presentByName)
+  }
+
+  /** Takes all needles of a name, the newest first, and returns a result for each. The key map has pointed to `present`. */
+  async replacementsOf(
+    name: string,
+    needles: readonly KnownNeedle[],
+    present: Place | undefined,
+  ): Promise<Replacement[]> {
+    const { clock, deletionTimes } = this.#context
+    const presentVersion = needles.find((needle) => isSamePlace(needle, present))?.version
+    // If any older blob is in another volume than a needle, one of these two is.
+    const oldest = needles.findLast(({ tombstone }) => !tombstone)
+    const oldBlobs = [
+      oldest,
+      needles.findLast(({ tombstone, volumeId }) => !tombstone && volumeId !== oldest?.volumeId),
+    ]
+    const replacements: Replacement[] = []
+    let earliestMs = Number.POSITIVE_INFINITY
+    let newer = 0
+    for (const needle of needles) {
+      // What replaces a needle also replaces all older ones, and its copies.
+      for (; (needles[newer] as KnownNeedle).version > needle.version; newer++) {
+        const successor = needles[newer] as KnownNeedle
+        const successorMs = versionMs(successor.version)
+        // A change of tags keeps the millisecond of the object's version.
+        const isRetagged = !successor.tombstone && successorMs === versionMs(needle.version)
+        earliestMs = Math.min(earliestMs, isRetagged ? await this.#writtenAtMs(name, successor) : successorMs)
+      }
+      let atMs = earliestMs
+      if (newer === 0 && needle.version === presentVersion) atMs = notReplaced
+      // A successor from next year would keep the needle for a year. It counts from when it is first seen.
+      else if (Number.isFinite(atMs) && atMs > clock.latestMs + aheadMsMax)
+        atMs = deletionTimes.note(needle, clock.latestMs)
+      const hasOlderBlob = oldBlobs.some(
+        (blob) => blob !== undefined && blob.version < needle.version && blob.volumeId !== needle.volumeId,
+      )
+      replacements.push({ atMs, hasOlderBlob })
+    }
+    return replacements
+  }
+
+  async #search(
+    { throwIfStopped }: CurrentNeedlesContext,
+    replaced: readonly Place[],
+    presentByName: ReadonlyMap<string, Place | undefined>,
+  ): Promise<void> {
+    const keyOf = ({ volumeId, offsetBytes }: Place) => `${volumeId}:${offsetBytes}`
+    const names = [...presentByName.keys()]
+    const lists = await this.#context.changes.needlesOfAll(names, throwIfStopped)
+    const found = new Map<string, Replacement | undefined>()
+    for (const [position, name] of names.entries()) {
+      const needles = lists[position] ?? []
+      const replacements = await this.replacementsOf(name, needles, presentByName.get(name))
+      for (const [at, needle] of needles.entries()) found.set(keyOf(needle), replacements[at])
+      if ((position + 1) % searched.indexedNamesMax === 0) await new Promise(setImmediate)
+    }
+    for (const needle of replaced) {
+      const { atMs, hasOlderBlob } = found.get(keyOf(needle)) ?? unknownReplacement
+      const times = this.#timesIn(needle.volumeId)
+      times.offsets.push(needle.offsetBytes)
+      times.timesMs.push(atMs)
+      times.hasOlderBlob.push(hasOlderBlob)
     }
   }
 
-  async #writtenAtMs(cursor: IndexCursor): Promise<number> {
-    const record = { ...cursor.record(), volumeId: cursor.volumeId }
-    const opened = await openReplaced(this.#context.volumes, record, { withData: false })
+  async #writtenAtMs(name: string, needle: KnownNeedle): Promise<number> {
+    if (needle.taggedAtMs !== 0 && !hasExpired(needle.expirySeconds)) return needle.taggedAtMs
+    const opened = await openReplaced(
+      this.#context.volumes,
+      { ...needle, name: Buffer.from(name) },
+      { withData: false },
+    )
+    // Its volume was removed just now, so the needle has a copy, or the next compaction will know more.
+    if (opened === 'moved') return Number.POSITIVE_INFINITY
     // It has expired, like the needle that it replaces, or it is damaged or erased.
-    if (typeof opened === 'string') return versionMs(record.version)
+    if (opened === 'unsound') return versionMs(needle.version)
     opened.release()
     const { bytes, header } = opened.found.needle
-    return writtenAtMs(versionMs(record.version), headersInLines(metadataIn(bytes, 0, header)))
-  }
-
-  #note(needle: ReplacedNeedle): void {
-    const { clock, deletionTimes } = this.#context
-    const { volumeId, offsetBytes, replacedAtMs, hasCopy, olderBlobsIn } = needle
-    const { offsets, timesMs, hasOlderBlob } = this.#timesIn(volumeId)
-    offsets.push(offsetBytes)
-    hasOlderBlob.push(olderBlobsIn !== undefined && olderBlobsIn !== volumeId)
-    if (replacedAtMs === Number.POSITIVE_INFINITY) timesMs.push(hasCopy ? notReplaced : replacedAtMs)
-    // A successor from next year would keep the needle for a year. It counts from when it is first seen.
-    else if (replacedAtMs > clock.latestMs + aheadMsMax)
-      timesMs.push(deletionTimes.note(needle, clock.latestMs))
-    else timesMs.push(replacedAtMs)
+    return writtenAtMs(versionMs(needle.version), headersInLines(metadataIn(bytes, 0, header)))
   }
 
   #timesIn(volumeId: number): VolumeTimes {
@@ -190,19 +210,6 @@ export class ReplacementTimes {
       this.#byVolume.set(volumeId, (times = { offsets: [], timesMs: [], hasOlderBlob: [], movedOffsets: [] }))
     return times
   }
-}
-
-function noteOlderBlob(needle: ReplacedNeedle, volumeId: number | undefined): void {
-  if (volumeId === undefined || volumeId === needle.olderBlobsIn) return
-  needle.olderBlobsIn = needle.olderBlobsIn === undefined ? volumeId : severalVolumes
-}
-
-function nameAt({ bytes, nameStart, nameEnd }: IndexCursor): string {
-  return bytes.toString('latin1', nameStart, nameEnd)
-}
-
-function versionAt({ bytes, at }: IndexCursor): bigint {
-  return bytes.readBigUInt64LE(at)
 }
 
 /** A binary search: `holds` must be true up to some item, and false from there on. */

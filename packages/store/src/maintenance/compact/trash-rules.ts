@@ -2,11 +2,9 @@
 import { fullyEmptiedAtMs, namespaceInName, thresholdOf } from '@backpack/protocol'
 import type { StoreClock } from '../../engine/store-clock.js'
 import type { StoreRetention } from '../../engine/store-retention.js'
-import { type IndexCursor, isErased } from '../../engine/volume/index-format.js'
+import { isErased } from '../../engine/volume/index-format.js'
 import type { NeedleLocation } from '../../engine/volume/needle-location.js'
-import type { Volume } from '../../engine/volume/volume.js'
-import { type CurrentNeedlesContext, replacedNeedles } from '../../engine/index-scan/current-needles.js'
-import { notReplaced, type ReplacementTimes } from './replacement-times.js'
+import { type JudgedNeedle, notReplaced, type ReplacementTimes } from './replacement-times.js'
 
 /** The trash yields in steps of this length. */
 const yieldStepMs = 60_000
@@ -39,7 +37,7 @@ export function dueUntilMs({ retention: { keepDeletedMs }, clock }: TrashRulesCo
   return keepDeletedMs === undefined ? Number.POSITIVE_INFINITY : clock.dueUntilMs(keepDeletedMs)
 }
 
-function namespaceAt({ bytes, nameStart, nameEnd }: IndexCursor): string | undefined {
+function namespaceAt({ bytes, nameStart, nameEnd }: JudgedNeedle): string | undefined {
   return namespaceInName(bytes.toString('latin1', nameStart, nameEnd))
 }
 
@@ -47,6 +45,7 @@ export class TrashRules {
   readonly #context: TrashRulesContext
   readonly times: ReplacementTimes
   readonly preview: TrashPreview | undefined
+  readonly #bytesByStep = new Map<number, number>()
   #yieldsUntilMs = 0
 
   constructor(context: TrashRulesContext, times: ReplacementTimes, preview?: TrashPreview) {
@@ -56,7 +55,7 @@ export class TrashRules {
   }
 
   /** For a replaced needle. `present` is where the newest one of its name is. */
-  fateOf(cursor: IndexCursor, present: NeedleLocation | undefined): Fate {
+  fateOf(cursor: JudgedNeedle, present: NeedleLocation | undefined): Fate {
     // Without a newer needle, a retained one would be the name's newest after a restart.
     if (present === undefined || isErased(cursor)) return 'void'
     const { retention, clock } = this.#context
@@ -72,14 +71,14 @@ export class TrashRules {
   }
 
   /** For an emptied needle: its volume is compacted if at least this fraction is garbage. */
-  garbageRatioFor(cursor: IndexCursor): number {
+  garbageRatioFor(cursor: JudgedNeedle): number {
     const { setting } = this.#context.retention
     const namespace = namespaceAt(cursor)
     if (this.times.of(cursor) <= fullyEmptiedAtMs(setting, namespace)) return 0
     return this.#isAssumedEmptied(namespace) ? 1 : (thresholdOf(setting, namespace)?.percent ?? 0) / 100
   }
 
-  isPreviewed(cursor: IndexCursor): boolean {
+  isPreviewed(cursor: JudgedNeedle): boolean {
     return this.preview !== undefined && namespaceAt(cursor) === this.preview.namespace
   }
 
@@ -88,33 +87,33 @@ export class TrashRules {
    * `cat` is written on Monday, Tuesday and Friday, and the trash is emptied on Wednesday. Without Tuesday's needle, Monday's would seem
    * to have lasted until Friday, and could be restored. A needle that is emptied itself leaves this task to its successor.
    */
-  provesEmptied(cursor: IndexCursor, fate: Fate): boolean {
+  provesEmptied(cursor: JudgedNeedle, fate: Fate): boolean {
     if (fate === 'emptied' || (fate === 'void' && !isErased(cursor))) return false
     const emptiedAtMs = this.#emptiedAtMs(cursor)
     return emptiedAtMs > 0 && cursor.versionMs <= emptiedAtMs && this.times.mayHaveOlderBlob(cursor)
   }
 
+  /** Call it before the needles are counted again. */
+  resetCounts(): void {
+    this.#bytesByStep.clear()
+  }
+
+  /** Counts a retained needle for yieldBytes(). */
+  readonly countRetained = (needle: JudgedNeedle): void => {
+    const untilMs = Math.ceil(this.times.of(needle) / yieldStepMs) * yieldStepMs
+    this.#bytesByStep.set(untilMs, (this.#bytesByStep.get(untilMs) ?? 0) + needle.lengthBytes)
+  }
+
   /** Gives up the oldest needles of a trash that yields, until they have this size or only the guaranteed ones are left. */
-  async yieldBytes(context: CurrentNeedlesContext, volumes: readonly Volume[], bytes: number): Promise<void> {
-    const bytesByStep = new Map<number, number>()
-    for (const volume of volumes) {
-      for await (const { cursor, places, present } of replacedNeedles(context, volume)) {
-        for (const [at, place] of places.entries()) {
-          cursor.at = place
-          if (this.fateOf(cursor, present[at]) !== 'retained') continue
-          const untilMs = Math.ceil(this.times.of(cursor) / yieldStepMs) * yieldStepMs
-          bytesByStep.set(untilMs, (bytesByStep.get(untilMs) ?? 0) + cursor.lengthBytes)
-        }
-      }
-    }
-    for (const [untilMs, stepBytes] of [...bytesByStep].sort(([one], [other]) => one - other)) {
+  yieldBytes(bytes: number): void {
+    for (const [untilMs, stepBytes] of [...this.#bytesByStep].sort(([one], [other]) => one - other)) {
       if (bytes <= 0) break
       this.#yieldsUntilMs = untilMs
       bytes -= stepBytes
     }
   }
 
-  #emptiedAtMs(cursor: IndexCursor): number {
+  #emptiedAtMs(cursor: JudgedNeedle): number {
     const namespace = namespaceAt(cursor)
     return this.#isAssumedEmptied(namespace)
       ? Number.POSITIVE_INFINITY

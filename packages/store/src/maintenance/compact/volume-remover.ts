@@ -22,8 +22,8 @@ export interface VolumeRemoverContext {
   readonly finder: BlobFinder
   /** All writers that may be appending to a volume. */
   readonly writers: readonly VolumeWriter[]
-  /** Reads what it needs of a volume. Throws only the reason of the signal. */
-  readonly names: { release(volume: Volume, signal: AbortSignal): Promise<void> }
+  /** Each index reads what it needs of a volume. That throws only the reason of the signal. */
+  readonly indexes: readonly { release(volume: Volume, signal: AbortSignal): Promise<void> }[]
 }
 
 export class VolumeRemover {
@@ -42,11 +42,9 @@ export class VolumeRemover {
     // A Redis that takes no writes may lack the newest needles of this volume.
     keyMap.requireWritable?.()
     if (!keyMap.ready()) throw new StoreError('KEY_MAP_AWAY', 'The key map is waiting for Redis')
-    const { liveNeedles } = await measureVolume(
-      currentContext(keyMap, signal),
-      volume,
-      this.#context.liveness,
-    )
+    const { liveNeedles } = await measureVolume(currentContext(keyMap, signal), volume, {
+      needs: this.#context.liveness,
+    })
     if (liveNeedles > 0 || (await this.#hidesBlobs(volume)) || volume.index.isDamaged) return false
     return this.#isReplacedForGood(volume)
   }
@@ -79,7 +77,7 @@ export class VolumeRemover {
   async remove(volume: Volume, signal: AbortSignal): Promise<boolean> {
     if (!(await this.isEmptied(volume))) return false
     const { keyMap, volumes } = this.#context
-    await this.#context.names.release(volume, signal)
+    for (const index of this.#context.indexes) await index.release(volume, signal)
     await keyMap.forgetVolume?.(volume.id)
     // A reader of an index log can read it to its end, even after the volume was removed.
     const tombstones = currentNeedles(currentContext(keyMap), volume, (cursor) => cursor.tombstone)

@@ -5,9 +5,10 @@ import { type BlobInfo, infoOfNeedle } from '../../engine/blob/blob-info.js'
 import { openReplaced } from '../../engine/blob/open-replaced.js'
 import { formatVersion, versionMs } from '../../engine/volume/blob-version.js'
 import type { VolumeSet } from '../../engine/volume/volume-set.js'
-import type { ChangedName } from './find-changes.js'
+import { hasExpired } from '../../engine/volume/blob-metadata.js'
+import { type KnownNeedle, timeOf } from '../../changes/known-needle.js'
+import type { ChangedName } from '../../changes/name-records.js'
 import { formatHint } from './location-hint.js'
-import type { HistoryRecord } from './name-records.js'
 
 export interface DescribeContext {
   readonly volumes: VolumeSet
@@ -21,18 +22,20 @@ export interface DescribeContext {
 /** Undefined if the name has not changed after all. 'moved': compaction has removed a volume since the scan. */
 export async function describeName(
   { volumes, sinceMs, scannedAtMs, emptiedAtMs }: DescribeContext,
-  { name, needles: { records, gapBefore } }: ChangedName,
+  { name, needles: records, gapBefore }: ChangedName,
 ): Promise<NameHistory | 'moved' | undefined> {
   const versions: StoredVersion[] = []
   for (let at = 0, end = 0; at < records.length; at = end) {
-    const record = records[at] as HistoryRecord
+    const record = records[at] as KnownNeedle
     while (records[end]?.version === record.version) end++
     const version = formatVersion(record.version)
-    const blobs = records.slice(at, end).filter(({ tombstone, hasExpired }) => !tombstone && !hasExpired)
+    const blobs = records
+      .slice(at, end)
+      .filter(({ tombstone, expirySeconds }) => !tombstone && !hasExpired(expirySeconds))
     // A tombstone with the version of a blob has removed an orphan copy. Only the coordinator can tell which of them counts.
-    if (blobs[0] !== record) versions.push({ version, writtenAtMs: record.timeMs, deleted: true })
+    if (blobs[0] !== record) versions.push({ version, writtenAtMs: timeOf(record), deleted: true })
     if (blobs.length === 0) continue
-    const info = await readInfo(volumes, name, blobs)
+    const info = await readInfo(volumes, Buffer.from(name), blobs)
     if (info === 'moved') return info
     const replacedAtMs = versions.at(-1)?.writtenAtMs
     const atMs = writtenAtMs(versionMs(record.version), info?.headers)
@@ -47,14 +50,14 @@ export async function describeName(
     break
   }
   const gap = gapBefore === undefined ? undefined : formatVersion(gapBefore)
-  return { name: name.toString('utf8'), versions, gapBefore: gap }
+  return { name, versions, gapBefore: gap }
 }
 
 /** Takes the locations of one version. Undefined if none has an intact header. */
 export async function readInfo(
   volumes: VolumeSet,
   name: Buffer,
-  records: readonly Omit<HistoryRecord, 'timeMs' | 'hasExpired'>[],
+  records: readonly KnownNeedle[],
 ): Promise<BlobInfo | 'moved' | undefined> {
   // A volume that compaction has emptied is about to be removed.
   const isRetired = ({ volumeId }: { volumeId: number }) =>

@@ -13,10 +13,10 @@ import { versionMs } from '../../engine/volume/blob-version.js'
 import type { NeedleLocation } from '../../engine/volume/needle-location.js'
 import { isReadWhole } from '../../engine/volume/needle-reader.js'
 import { StoreError } from '../../errors.js'
-import type { LogScanContext } from '../../engine/index-scan/scan-index-logs.js'
-import { VersionSearch } from '../../engine/index-scan/version-search.js'
+import type { VolumeSet } from '../../engine/volume/volume-set.js'
+import type { ChangedName } from '../../changes/name-records.js'
+import type { StoreChanges } from '../../changes/store-changes.js'
 import { describeName, readInfo } from './describe-name.js'
-import { type ChangedName, type Changes, findChanges } from './find-changes.js'
 import { formatHint, type LocationHint } from './location-hint.js'
 
 /** Each holds its memory until its client has read it. Further pages wait. */
@@ -24,7 +24,9 @@ const pagesAtOnce = 2
 /** About so many headers are read concurrently. */
 const needlesAtOnce = 128
 
-export interface StoreHistoryContext extends LogScanContext {
+export interface StoreHistoryContext {
+  readonly volumes: VolumeSet
+  readonly changes: StoreChanges
   readonly finder: BlobFinder
   readonly retention: StoreRetention
   readonly clock: Pick<StoreClock, 'dueUntilMs'>
@@ -39,19 +41,22 @@ export interface WantedVersion {
 
 export class StoreHistory {
   readonly #context: StoreHistoryContext
-  readonly #search: VersionSearch
   /** Each resolves when its page has ended. */
   readonly #pages = new Set<Promise<void>>()
-  readonly #scans = new Set<Promise<Changes>>()
   #closed = false
 
   constructor(context: StoreHistoryContext) {
     this.#context = context
-    this.#search = new VersionSearch(context)
+  }
+
+  /** Starts to build the change index, unless it exists. */
+  prepare(): void {
+    this.#context.changes.index.prepare()
   }
 
   /** Yields the lines of a page. Throws STORE_CLOSED, the signal's reason, and the errors of the disk and the key map. */
   async *page(query: HistoryQuery, signal: AbortSignal): AsyncGenerator<Buffer, void, undefined> {
+    this.prepare()
     while (this.#pages.size >= pagesAtOnce) await Promise.race(this.#pages)
     let end: () => void = () => undefined
     const ended = new Promise<void>((resolve) => (end = resolve))
@@ -92,37 +97,53 @@ export class StoreHistory {
     })
   }
 
-  /** Searches the index logs for a version, and returns a hint. Undefined if it is gone. Throws like page(). */
+  /** Searches for a version, and returns a hint. Undefined if it is gone. Throws like page(). */
   async find({ name, version, hint }: WantedVersion): Promise<string | undefined> {
     const nameBytes = encodeName(name)
     const atMs = versionMs(version)
     while (true) {
-      const records = await this.#search.find({ name: nameBytes, fromMs: atMs, toMs: atMs, version })
+      const needles = await this.#context.changes.needlesOf(name)
+      const records = needles.filter((needle) => needle.version === version)
       const info = await readInfo(this.#context.volumes, nameBytes, records)
       if (info !== 'moved') return info && formatHint(info.location, hint?.currentUntilMs ?? atMs)
     }
   }
 
-  /** Running scans end with STORE_CLOSED. When it resolves, none reads an index log any more. */
-  async close(): Promise<void> {
+  /** Running pages end with STORE_CLOSED. */
+  close(): void {
     this.#closed = true
-    await Promise.allSettled([this.#search.close(), ...this.#scans])
   }
 
   async *#lines(query: HistoryQuery, throwIfStopped: () => void): AsyncGenerator<Buffer, void, undefined> {
-    const { volumes, retention, clock } = this.#context
-    const { sinceMs, bytesMax } = query
+    const { volumes, changes, retention, clock } = this.#context
+    const { bytesMax } = query
     const scannedAtMs = Date.now()
-    const scan = findChanges(this.#context, query, throwIfStopped)
-    this.#scans.add(scan)
-    const { names, older, next } = await scan.finally(() => this.#scans.delete(scan))
-    const isDamaged = volumes.all().some(({ index }) => index.isDamaged)
     const { keepDeletedMs } = retention
     const dueUntilMs = keepDeletedMs === undefined ? undefined : clock.dueUntilMs(keepDeletedMs)
+    // What was replaced until this time has left the trash, however long it remains on the disk.
+    const goneUntilMs = Math.max(
+      keepDeletedMs === 0 ? 0 : (dueUntilMs ?? 0),
+      retention.emptiedAtMs(namespaceInName(`${query.prefix}/`)),
+    )
+    const wantedMs =
+      query.isTrashOnly === true ? Math.max(query.sinceMs, Math.floor(goneUntilMs)) : query.sinceMs
+    const { names, older, next, sinceMs } = await changes.page(
+      { ...query, sinceMs: wantedMs },
+      throwIfStopped,
+    )
+    const omittedUntilMs = sinceMs > wantedMs ? sinceMs : undefined
+    const isDamaged = volumes.all().some(({ index }) => index.isDamaged)
     const endOf = (after: string | undefined) =>
-      lineOf({ next: after, older, keepDeletedMs, dueUntilMs, isDamaged } satisfies HistoryEnd)
+      lineOf({
+        next: after,
+        older,
+        omittedUntilMs,
+        keepDeletedMs,
+        dueUntilMs,
+        isDamaged,
+      } satisfies HistoryEnd)
     const describe = (changed: ChangedName) => {
-      const emptiedAtMs = retention.emptiedAtMs(namespaceInName(changed.name.toString('utf8')))
+      const emptiedAtMs = retention.emptiedAtMs(namespaceInName(changed.name))
       return describeName({ volumes, sinceMs, scannedAtMs, emptiedAtMs }, changed)
     }
     let last = query.after ?? ''
@@ -131,7 +152,7 @@ export class StoreHistory {
       const described = await Promise.all(batch.map(describe))
       // The headers of a closed store cannot be read, which must not look like damage.
       throwIfStopped()
-      // After a move, the page ends early: one more scan finds the new locations of all remaining names.
+      // After a move, the page ends early: the next page has the new locations of all remaining names.
       const movedAt = described.indexOf('moved')
       const count = movedAt === -1 ? batch.length : movedAt
       const lines = Buffer.from(
@@ -140,7 +161,7 @@ export class StoreHistory {
           .map((each) => (each === undefined ? '' : lineOf(each)))
           .join(''),
       )
-      last = batch[count - 1]?.name.toString('utf8') ?? last
+      last = batch[count - 1]?.name ?? last
       sentBytes += lines.length
       if (lines.length > 0) yield lines
       if (movedAt === -1 && (sentBytes < bytesMax || batch.at(-1) === names.at(-1))) continue
@@ -175,7 +196,7 @@ function* batchesOf(names: readonly ChangedName[]): Generator<ChangedName[]> {
   let needles = 0
   for (const name of names) {
     batch.push(name)
-    needles += name.needles.records.length
+    needles += name.needles.length
     if (needles < needlesAtOnce) continue
     yield batch
     ;[batch, needles] = [[], 0]

@@ -4,8 +4,7 @@ import { formatVersion, versionMs } from '../../engine/volume/blob-version.js'
 import type { VolumeSet } from '../../engine/volume/volume-set.js'
 import { openReplaced } from '../../engine/blob/open-replaced.js'
 import { hasExpired } from '../../engine/volume/blob-metadata.js'
-import { isErased, needsNewerRelease } from '../../engine/volume/index-format.js'
-import type { FoundRecord } from '../../engine/index-scan/version-search.js'
+import type { KnownNeedle } from '../../changes/known-needle.js'
 
 export interface DeletedVersion extends BlobInfo {
   /** When it was deleted or overwritten, in ms since 1970. Undefined: it is the present blob. */
@@ -29,7 +28,7 @@ export interface DeletedVersions {
 }
 
 export interface EarlierVersion {
-  readonly record: FoundRecord
+  readonly record: KnownNeedle
   /** When something newer took its place, in ms since 1970. Undefined: nothing newer was found. */
   readonly replacedAtMs: number | undefined
   /** Whether it was deleted then. Otherwise it was overwritten. */
@@ -67,7 +66,7 @@ export async function describeEarlier(
   for (const { record, replacedAtMs, deleted } of earlier) {
     // Equal needles may be in several locations.
     if (versions.at(-1)?.version === record.version) continue
-    const opened = await openReplaced(volumes, record, { withData: false })
+    const opened = await openReplaced(volumes, { ...record, name: Buffer.from(name) }, { withData: false })
     if (opened === 'moved') return 'moved'
     if (opened === 'unsound') continue
     opened.release()
@@ -79,16 +78,15 @@ export async function describeEarlier(
 
 /**
  * `records` are those of one name, the newest first. Of equal needles all are returned, because only one may be intact. Leaves out
- * tombstones, expired blobs, and what this release cannot serve.
+ * tombstones and expired blobs.
  */
-export function earlierVersions(records: readonly FoundRecord[]): EarlierVersion[] {
+export function earlierVersions(records: readonly KnownNeedle[]): EarlierVersion[] {
   const earlier: EarlierVersion[] = []
-  let newer: FoundRecord | undefined
+  let newer: KnownNeedle | undefined
   for (const [at, record] of records.entries()) {
     const before = records[at - 1]
     if (before !== undefined && before.version !== record.version) newer = before
-    if (record.tombstone || isErased(record) || hasExpired(record.expirySeconds) || needsNewerRelease(record))
-      continue
+    if (record.tombstone || hasExpired(record.expirySeconds)) continue
     earlier.push({
       record,
       replacedAtMs: newer === undefined ? undefined : versionMs(newer.version),

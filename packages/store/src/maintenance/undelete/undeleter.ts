@@ -27,7 +27,9 @@ import {
   earlierVersions,
 } from './deleted-versions.js'
 import { openReplaced } from '../../engine/blob/open-replaced.js'
-import { VersionSearch, type VersionSearchContext } from '../../engine/index-scan/version-search.js'
+import type { VolumeSet } from '../../engine/volume/volume-set.js'
+import { needlesPerNameMax } from '../../changes/name-records.js'
+import type { StoreChanges } from '../../changes/store-changes.js'
 
 /** Meanwhile somebody may write under the name, or compaction may move what was found. Then it is searched again. */
 const searchesMax = 5
@@ -45,7 +47,9 @@ export interface UndeleteOptions extends Preconditions {
   readonly client?: string | undefined
 }
 
-export interface UndeleterContext extends VersionSearchContext {
+export interface UndeleterContext {
+  readonly volumes: VolumeSet
+  readonly changes: Pick<StoreChanges, 'needlesOf'>
   readonly finder: BlobFinder
   readonly blobs: BlobWriter
   readonly space: SpaceGuard
@@ -64,16 +68,9 @@ interface Candidates {
 
 export class Undeleter {
   readonly #context: UndeleterContext
-  readonly #search: VersionSearch
 
   constructor(context: UndeleterContext) {
     this.#context = context
-    this.#search = new VersionSearch(context)
-  }
-
-  /** Running searches end with STORE_CLOSED. */
-  close(): Promise<void> {
-    return this.#search.close()
   }
 
   async undelete(name: string, options: UndeleteOptions): Promise<PutResult> {
@@ -125,13 +122,13 @@ export class Undeleter {
     { from = 0n, to = versionMax }: { from?: bigint | undefined; to?: bigint | undefined },
   ): Promise<{ earlier: EarlierVersion[]; emptiedBefore: bigint | undefined }> {
     const emptiedAtMs = this.#context.retention.emptiedAtMs(namespaceInName(name.toString('utf8')))
-    // Only its successor tells whether a version was in the trash when that was emptied.
-    const toMs = Math.max(versionMs(to), emptiedAtMs)
-    const records = await this.#search.find({ name, fromMs: versionMs(from), toMs })
-    const earlier = earlierVersions(records).filter(
-      ({ record, replacedAtMs = Number.POSITIVE_INFINITY }) =>
-        record.version >= from && record.version <= to && replacedAtMs > emptiedAtMs,
-    )
+    const records = await this.#context.changes.needlesOf(name.toString('utf8'))
+    const earlier = earlierVersions(records)
+      .filter(
+        ({ record, replacedAtMs = Number.POSITIVE_INFINITY }) =>
+          record.version >= from && record.version <= to && replacedAtMs > emptiedAtMs,
+      )
+      .slice(0, needlesPerNameMax)
     const newestThen = records.find(({ version }) => versionMs(version) <= emptiedAtMs)
     return { earlier, emptiedBefore: emptiedAtMs > 0 ? newestThen?.version : undefined }
   }
@@ -145,7 +142,7 @@ export class Undeleter {
     const { finder, volumes, blobs, space } = this.#context
     if (!isSame(await finder.present(nameBytes), present)) return undefined
     for (const { record } of earlier) {
-      const opened = await openReplaced(volumes, record, { withData: true })
+      const opened = await openReplaced(volumes, { ...record, name: nameBytes }, { withData: true })
       if (opened === 'moved') return undefined
       if (opened === 'unsound') continue
       try {
@@ -175,7 +172,7 @@ export class Undeleter {
   /** A large blob is copied in chunks. */
   async #takeMemory({ earlier }: Candidates, client: string | undefined): Promise<() => void> {
     const { budget } = this.#context
-    const largestBytes = earlier.reduce((most, { record }) => Math.max(most, record.dataLength), 0)
+    const largestBytes = earlier.reduce((most, { record }) => Math.max(most, record.lengthBytes), 0)
     const bytes = Math.min(largestBytes, wholeChecksumBytesMax)
     await budget.take(bytes, client)
     return () => budget.release(bytes, client)

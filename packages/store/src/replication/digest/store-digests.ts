@@ -21,7 +21,7 @@ import {
   type CurrentNeedlesContext,
 } from '../../engine/index-scan/current-needles.js'
 import { type DigestBucket, DigestSums, type DigestTotal } from './digest-sums.js'
-import { hourOf, VolumeHours } from '../../engine/index-scan/volume-hours.js'
+import { hourOf, VolumeHours } from './volume-hours.js'
 
 const waitingMax = 16
 

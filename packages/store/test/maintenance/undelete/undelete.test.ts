@@ -6,6 +6,7 @@ import { MemoryBudget } from '../../../src/engine/blob/incoming/memory-budget.js
 import type { Store } from '../../../src/index.js'
 import { IndexLog } from '../../../src/engine/volume/index-log.js'
 import { needleKinds } from '../../../src/engine/volume/needle-format.js'
+import { untilIndexed } from '../../changes/indexed-store.js'
 import { openStore } from '../../helpers/open-store.js'
 import { skipDirectoryLocks } from '../../helpers/skip-directory-locks.js'
 import { appendNeedle, flipBit, needlesOf, volumePath } from '../../helpers/volume-on-disk.js'
@@ -196,7 +197,7 @@ test('with a caller-supplied version, the same call again changes nothing, and a
   await expect(store.undelete('a', { newVersion })).rejects.toMatchObject({ code: 'VERSION_CONFLICT' })
 })
 
-test('concurrent calls share the reading of the index logs, and later ones read only those that matter', async () => {
+test('concurrent calls share the reading of the index logs, and read none with the change index', async () => {
   const store = await openStore({ volumeBytesMax: 20_000 })
   const names = Array.from({ length: 60 }, (_, at) => `photo ${at}`)
   const versions: bigint[] = []
@@ -212,10 +213,10 @@ test('concurrent calls share the reading of the index logs, and later ones read 
   try {
     await Promise.all(names.map((name) => store.undelete(name)))
     expect(reads.mock.calls.length).toBeLessThan(4 * logs)
-    await store.deletedVersions('photo 7')
+    await untilIndexed(store)
     reads.mockClear()
     await store.undelete('photo 7', { version: versions[7] })
-    expect(reads).toHaveBeenCalledTimes(1)
+    expect(reads).not.toHaveBeenCalled()
   } finally {
     reads.mockRestore()
   }

@@ -17,9 +17,11 @@ import { fetchedVersionOf } from '../../origin-reader.js'
  * Picks the version that an object returns to, instead of the one at the time of the rewind. Undefined leaves the object out. Unless
  * `mayReplace` is set, an object that differs from that version counts as skipped. It is called for the plan, and again for the writes.
  */
-export type ChooseVersion = (
-  object: ObjectHistory,
-) => { readonly version: ObjectVersion; readonly mayReplace: boolean } | undefined
+export interface ChooseVersion {
+  (object: ObjectHistory): { readonly version: ObjectVersion; readonly mayReplace: boolean } | undefined
+  /** Set if it picks only versions that are in the trash. The other objects are then not read. */
+  isTrashOnly?: boolean
+}
 
 export function historySource(
   scope: BucketWriteScope,
@@ -29,7 +31,8 @@ export function historySource(
   const { prefix, toMs, signal } = options
   return {
     async changes() {
-      const history = await readHistory(scope, { prefix, sinceMs: toMs, signal })
+      const selection = { isTrashOnly: choose?.isTrashOnly, countsUnchanged: choose === undefined }
+      const history = await readHistory(scope, { ...selection, prefix, sinceMs: toMs, signal })
       return {
         get completeSinceMs() {
           return history.completeSinceMs
@@ -60,7 +63,7 @@ export function historySource(
         },
       }
     },
-    // Reading the history costs a scan of every store, however short the result is. So all uploads share one pass.
+    // Without its change index, a store scans its logs for each reading. So all uploads share one pass.
     uploads: (uploadIds) =>
       uploadsAmong(uploadIds, async function* (start) {
         // Parts are removed after their object. Only an uncertain version may have been replaced before the time.

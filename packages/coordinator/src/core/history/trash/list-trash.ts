@@ -9,7 +9,12 @@ export async function listTrash(
   scope: BucketWriteScope,
   { prefix, after, sinceMs = 0, signal }: TrashOptions = {},
 ): Promise<TrashListing> {
-  const history = await readHistory(scope, { prefix, after, sinceMs, signal })
+  const options = { prefix, after, sinceMs, signal }
+  // If one node has only the old version and another only the new one, neither has anything in its trash until they are repaired. Only
+  // the new names show that overwrite, so they are read too if they are few.
+  const whole = sinceMs === 0 ? undefined : await readHistory(scope, options)
+  const history =
+    whole?.isShort === true ? whole : await readHistory(scope, { ...options, isTrashOnly: true })
   return {
     get completeSinceMs() {
       return history.completeSinceMs

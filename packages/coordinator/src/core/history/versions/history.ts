@@ -1,10 +1,11 @@
 // The types of a bucket's history: the versions that its objects have had since some time. See docs/design/formats/history.md.
 import type { ServerNode } from '@backpack/cluster-model'
 import type { NamespaceKind } from '@backpack/protocol'
+import type { HistorySelection } from '@backpack/store-client'
 import type { Photo } from '../../bucket/objects/bucket.js'
 import type { PartsPointer } from '../../bucket/objects/photo-of.js'
 
-export interface HistoryOptions {
+export interface HistoryOptions extends HistorySelection {
   /** Default: 'photo'. With 'part', names and prefix begin with the ID of an upload. */
   readonly kind?: NamespaceKind | undefined
   /** Default: the whole bucket. */
@@ -13,6 +14,8 @@ export interface HistoryOptions {
   readonly after?: string | undefined
   /** In ms since 1970. A change in this very millisecond belongs to the state at that time. */
   readonly sinceMs: number
+  /** Asks for History.unchanged. For a folder, that costs as much as listing it. */
+  readonly countsUnchanged?: boolean | undefined
   readonly signal?: AbortSignal | undefined
 }
 
@@ -23,8 +26,12 @@ export interface History extends AsyncIterable<ObjectHistory> {
    * iteration, so read it again at the end.
    */
   readonly completeSinceMs: number
-  /** How many objects exist and have not changed. Final after the iteration. */
+  /** How many objects exist and have not changed, or 0 without `countsUnchanged`. Final after the iteration. */
   readonly unchanged: number
+  /** `latest` has left out changes up to this time, or 0 if none. Final after the iteration. */
+  readonly omittedUntilMs: number
+  /** Whether the nodes have already sent all their changes. */
+  readonly isShort: boolean
 }
 
 export interface ObjectHistory {

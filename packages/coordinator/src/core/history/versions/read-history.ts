@@ -6,6 +6,7 @@ import {
   compareCodePoints,
   detailOf,
   emptiedAtMs,
+  isInSample,
   messageOf,
   msOfVersion,
   writtenAtMs,
@@ -26,8 +27,10 @@ import { type BucketWriteScope, prefixOf } from '../../bucket/objects/bucket-sco
 import type { History, HistoryOptions, ObjectHistory } from './history.js'
 import { mergeVersions, type NodeVersions } from './merge-versions.js'
 
-/** With more nodes, the pages do not shrink any further, because each costs a scan. */
+/** With more nodes, the pages do not shrink any further, because each may cost a scan. */
 const sharesMax = 32
+/** The pages of a node grow, so that a caller who stops early has paid for little more than it has read. */
+const pageNames = { first: 1_280, factor: 8, max: 2 ** 20 }
 const namesAtOnce = 256
 const prefixBytesMax = 1024
 
@@ -36,6 +39,8 @@ interface Source {
   readonly shard: Shard
   readonly node: ServerNode
   page: HistoryPage | undefined
+  /** How many names the next page may have. */
+  limit: number
   /** The next name of the page. */
   head: NameHistory | undefined
   /** How many of the node's objects have not changed, as far as is known. */
@@ -48,7 +53,7 @@ interface ReportedName {
 }
 
 /**
- * Resolves when every node has been scanned once, so `completeSinceMs` is known. Throws INVALID_OPTIONS, and here or during the
+ * Resolves when every node has sent its first page, so `completeSinceMs` is known. Throws INVALID_OPTIONS, and here or during the
  * iteration NODES_AWAY if a shard is unreachable or has only stores of 1.2.0 or older, and like bucketOf().
  */
 export async function readHistory(scope: BucketWriteScope, options: HistoryOptions): Promise<History> {
@@ -72,6 +77,7 @@ export async function readHistory(scope: BucketWriteScope, options: HistoryOptio
 
 class MergedHistory implements History {
   completeSinceMs = 0
+  omittedUntilMs = 0
   readonly #scope: BucketWriteScope
   readonly #shards: readonly Shard[]
   readonly #options: HistoryOptions
@@ -94,13 +100,24 @@ class MergedHistory implements History {
     for (const shard of shards) {
       for (const node of shard.nodes) {
         if (scope.context.isUp(node))
-          this.#sources.add({ shard, node, page: undefined, head: undefined, unchanged: 0 })
+          this.#sources.add({
+            shard,
+            node,
+            page: undefined,
+            limit: pageNames.first,
+            head: undefined,
+            unchanged: 0,
+          })
         else this.#unread.add(node.id)
       }
     }
     this.#copiesBefore = scope.context.currentCopies.record
     const shareBytes = scope.context.limits.historyBytesMax / Math.min(this.#sources.size, sharesMax)
     this.#pageBytesMax = Math.min(Math.ceil(shareBytes), historyPageBytesMax)
+  }
+
+  get isShort(): boolean {
+    return [...this.#sources].every(({ page }) => page?.next === undefined)
   }
 
   get unchanged(): number {
@@ -114,8 +131,10 @@ class MergedHistory implements History {
     while (true) {
       this.#options.signal?.throwIfAborted()
       while ([...this.#sources].some(needsPage)) await this.readPages()
-      const names = this.#takeNames()
-      if (names.length === 0) return
+      const taken = this.#takeNames()
+      if (taken.length === 0) return
+      // A store may ignore the sample.
+      const names = taken.filter(({ name }) => isInSample(name, this.#options.sample))
       const { size } = this.#sources
       const completed = await Promise.all(names.map((each) => this.#lookUpOthers(each)))
       if (this.#sources.size < size) await this.#judge()
@@ -136,17 +155,20 @@ class MergedHistory implements History {
 
   async #readPage(source: Source): Promise<void> {
     const { model, nodes } = this.#scope.context
-    const { prefix = '', after = '', sinceMs, signal } = this.#options
+    const { prefix = '', after = '', countsUnchanged = false, signal, ...selection } = this.#options
     const query = {
+      ...selection,
       prefix: this.#namespace + prefix,
       after: source.page?.next ?? this.#namespace + after,
-      sinceMs,
+      limit: source.limit,
       bytesMax: this.#pageBytesMax,
-      countsOlder: source.page === undefined,
+      countsOlder: countsUnchanged && source.page === undefined,
     }
     try {
       source.page = await model.send(() => nodes.history.page(source.node, query, signal))
       source.head = source.page.names.next().value
+      source.limit = Math.min(pageNames.max, pageNames.factor * source.limit)
+      this.omittedUntilMs = Math.max(this.omittedUntilMs, source.page.omittedUntilMs ?? 0)
       source.unchanged += source.page.older ?? 0
       if (source.page.isDamaged) this.#unread.add(source.node.id)
     } catch (error) {
@@ -263,7 +285,7 @@ class MergedHistory implements History {
       },
     ] of reports)
       if (newest !== undefined && newest.deleted !== true && msOfVersion(newest.version) <= sinceMs)
-        source.unchanged--
+        source.unchanged -= this.#options.sample ?? 1
     return object
   }
 

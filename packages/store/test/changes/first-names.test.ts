@@ -1,6 +1,6 @@
 import { printedRandom } from '@backpack/test-cluster/seeded-random'
 import { expect, test } from 'vitest'
-import { FirstNames } from '../../../src/maintenance/history/first-names.js'
+import { FirstNames } from '../../src/changes/first-names.js'
 
 test('whatever the order of arrival, the first names that fit are kept', () => {
   const random = printedRandom('first names')

@@ -1,12 +1,12 @@
-// Decides where the name index is. LevelDB cannot even open without writing, so on a full disk the index is rebuilt in a temporary
+// Decides where an essential index is. LevelDB cannot even open without writing, so on a full disk the index is rebuilt in a temporary
 // directory. It returns to the store when that has room again.
 import { spaceOf } from '@backpack/system'
 import { rmSync } from 'node:fs'
 import fs from 'node:fs/promises'
 import { tmpdir } from 'node:os'
-import { dirname, join } from 'node:path'
+import { basename, dirname, join } from 'node:path'
 import { ballastOf } from '../engine/disk/ballast-files.js'
-import type { NameFolder } from './name-folder.js'
+import type { IndexFolder } from './index-folder.js'
 
 const mebibyte = 1024 * 1024
 /** Index logs of this size are indexed within seconds. A larger index is better continued where it is. */
@@ -19,18 +19,18 @@ const keptBallastBytes = 4 * mebibyte
 /** A quota does not show in the free space, so only another attempt reveals whether it is still exceeded. */
 const returnCheckMs = { full: 5_000, quota: 600_000 }
 
-export class NameLocation {
-  readonly #home: NameFolder
+export class IndexLocation {
+  readonly #home: IndexFolder
   #temporary: string | undefined
   #hasTidied = false
   #checkedAtMs = 0
   #checkMs = returnCheckMs.full
 
-  constructor(home: NameFolder) {
+  constructor(home: IndexFolder) {
     this.#home = home
   }
 
-  get folder(): NameFolder {
+  get folder(): IndexFolder {
     return { uuid: this.#home.uuid, path: this.#temporary ?? this.#home.path }
   }
 
@@ -66,7 +66,7 @@ export class NameLocation {
   }
 
   get #prefix(): string {
-    return `backpack-names-${this.#home.uuid}-`
+    return `backpack-${basename(this.#home.path)}-${this.#home.uuid}-`
   }
 
   #releaseBallast(): boolean {

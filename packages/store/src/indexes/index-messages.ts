@@ -1,21 +1,21 @@
-// The messages between a store and the process of its name index. They travel in arrays.
-import type { KnownVolume } from './name-folder.js'
-import type { NamesStatus } from './name-keeper.js'
-import type { PageQuery } from './name-page.js'
-import type { PageFormat } from './page-text.js'
+// The messages between a store and the process of an index. They travel in arrays.
+import type { KnownVolume } from './index-folder.js'
+import type { IndexStatus } from './index-keeper.js'
+import type { IndexName } from './index-kind.js'
 
 export interface WorkerOrders {
-  /** `DIR/names` */
+  readonly name: IndexName
+  /** The folder of the index. */
   readonly path: string
   /** `DIR/volumes` */
   readonly volumesPath: string
   readonly uuid: string
 }
 
-export type NamesRequest =
+export type IndexRequest =
   | { readonly kind: 'open'; readonly orders: WorkerOrders }
   | { readonly kind: 'follow'; readonly volumes: readonly KnownVolume[]; readonly isShort: boolean }
-  | { readonly kind: 'list'; readonly query: PageQuery; readonly format: PageFormat }
+  | { readonly kind: 'query'; readonly query: unknown }
   | { readonly kind: 'release'; readonly volumeId: number }
   | { readonly kind: 'startAgain'; readonly volumeId: number }
   | { readonly kind: 'close' }
@@ -23,23 +23,23 @@ export type NamesRequest =
 export interface SentRequest {
   readonly id: number
   readonly indexId: number
-  readonly request: NamesRequest
+  readonly request: IndexRequest
 }
 
-export interface NamesResponse {
+export interface IndexResponse {
   /** The id of the request. */
   readonly id: number
-  /** If it was a listing that succeeded. Buffers are outside V8's heap, and would cause at least twice as many major collections. */
-  readonly page?: string | undefined
+  /** If it was a query that succeeded. */
+  readonly result?: unknown
   /** If it was a release that has made progress, and must be requested again. */
   readonly isPending?: boolean
   readonly error?: string | undefined
   /** Undefined if the index is closed. */
-  readonly status?: NamesStatus | undefined
+  readonly status?: IndexStatus | undefined
 }
 
 /** A message for the log. */
-export interface NamesNote {
+export interface IndexNote {
   /** Undefined if it concerns all indexes. */
   readonly indexId?: number
   readonly reason: string

@@ -1,4 +1,4 @@
-// Opens the name index of a store, or creates an empty one if the existing one does not match the volumes: they were restored from a
+// Opens an index of a store, or creates an empty one if the existing one does not match the volumes: they were restored from a
 // copy, some were removed without its knowledge, or the index is damaged.
 import { isShortage } from '@backpack/protocol'
 import { privateDirectoryMode } from '@backpack/system'
@@ -7,15 +7,15 @@ import fs from 'node:fs/promises'
 import { join } from 'node:path'
 import { nodeDiskFiles } from '../engine/disk/disk-files.js'
 import { replaceFile } from '../engine/disk/replace-file.js'
-import { NameIndexDamaged, namesFormat } from './name-entry.js'
-import { type Mark, NameTable } from './name-table.js'
+import { IndexDamaged, type Mark } from './checkpoints.js'
+import type { IndexKind, IndexTable } from './index-kind.js'
 import { TableCheck, type TablePaths } from './table-check.js'
 
-/** This much of the newest tables is verified before the first listing, and the rest afterwards. */
+/** This much of the newest tables is verified before the first query, and the rest afterwards. */
 const verifiedAtStartBytes = 64 * 1024 * 1024
 
-export interface OpenNames {
-  readonly table: NameTable
+export interface OpenFolder<Query, Result> {
+  readonly table: IndexTable<Query, Result>
   /** Has the table files that are not verified yet. */
   readonly check: TableCheck
 }
@@ -30,15 +30,18 @@ export interface KnownVolume {
   readonly logBytes: number
 }
 
-export interface NameFolder {
-  /** `DIR/names` */
+export interface IndexFolder {
+  /** Such as `DIR/names`. */
   readonly path: string
   /** Of the store. */
   readonly uuid: string
 }
 
-export function namesDirectory(storePath: string): string {
-  return join(storePath, 'names')
+export interface FolderOptions<Query, Result> extends IndexFolder {
+  readonly Level: typeof ClassicLevel
+  readonly kind: IndexKind<Query, Result>
+  /** `DIR/volumes` */
+  readonly volumesPath: string
 }
 
 /** Without this file, an index is ignored. */
@@ -53,27 +56,25 @@ export async function disown(path: string): Promise<void> {
 }
 
 /** Throws the errors of LevelDB and the disk. */
-export async function openNames(
-  Level: typeof ClassicLevel,
-  folder: NameFolder,
+export async function openFolder<Query, Result>(
+  folder: FolderOptions<Query, Result>,
   volumes: readonly KnownVolume[],
   onDamage: (error: unknown) => void,
-): Promise<OpenNames> {
-  const present = await openPresent(Level, folder, volumes).catch((error: unknown) => {
+): Promise<OpenFolder<Query, Result>> {
+  const present = await openPresent(folder, volumes).catch((error: unknown) => {
     if (!isDamage(error)) throw error
     onDamage(error)
     return undefined
   })
-  if (present !== undefined && fits(present.table, volumes)) return present
-  await present?.table.database.close()
-  return { table: await makeNames(Level, folder, volumes), check: new TableCheck(tablePaths(folder)) }
+  if (present !== undefined && fits(present.table.checkpoints, volumes)) return present
+  await present?.table.checkpoints.database.close()
+  return { table: await makeTable(folder, volumes), check: new TableCheck(tablePaths(folder)) }
 }
 
-async function openPresent(
-  Level: typeof ClassicLevel,
-  folder: NameFolder,
+async function openPresent<Query, Result>(
+  folder: FolderOptions<Query, Result>,
   volumes: readonly KnownVolume[],
-): Promise<OpenNames | undefined> {
+): Promise<OpenFolder<Query, Result> | undefined> {
   const text = await fs.readFile(identityPath(folder.path), 'utf8').catch((error: unknown) => {
     // A shortage passes, and must not cause a rebuild.
     if (isShortage(error)) throw error
@@ -82,29 +83,28 @@ async function openPresent(
   if (text !== identityText(folder)) return undefined
   const paths = tablePaths(folder)
   const check = await TableCheck.prepare(paths)
-  const table = await NameTable.open(Level, paths.level, logBytesOf(volumes))
+  const table = await folder.kind.open({ ...folder, path: paths.level, logBytes: logBytesOf(volumes) })
   try {
     await check.verify(verifiedAtStartBytes)
     return { table, check }
   } catch (error) {
-    await table.database.close()
+    await table.checkpoints.database.close()
     throw error
   }
 }
 
-async function makeNames(
-  Level: typeof ClassicLevel,
-  folder: NameFolder,
+async function makeTable<Query, Result>(
+  folder: FolderOptions<Query, Result>,
   volumes: readonly KnownVolume[],
-): Promise<NameTable> {
+): Promise<IndexTable<Query, Result>> {
   const { path } = folder
   await fs.mkdir(path, { recursive: true, mode: privateDirectoryMode })
   await disown(path)
   const { level, unchecked } = tablePaths(folder)
   for (const directory of [level, unchecked]) await fs.rm(directory, { recursive: true, force: true })
-  const table = await NameTable.open(Level, level, logBytesOf(volumes))
+  const table = await folder.kind.open({ ...folder, path: level, logBytes: logBytesOf(volumes) })
   try {
-    await table.addVolumes(volumes)
+    await table.checkpoints.addVolumes(volumes)
     await replaceFile(nodeDiskFiles, {
       directory: path,
       path: identityPath(path),
@@ -112,7 +112,7 @@ async function makeNames(
     })
     return table
   } catch (error) {
-    await table.database.close()
+    await table.checkpoints.database.close()
     throw error
   }
 }
@@ -121,12 +121,12 @@ function logBytesOf(volumes: readonly KnownVolume[]): number {
   return volumes.reduce((sum, { logBytes }) => sum + logBytes, 0)
 }
 
-function tablePaths({ path }: NameFolder): TablePaths {
+function tablePaths({ path }: IndexFolder): TablePaths {
   return { level: join(path, 'level'), unchecked: join(path, 'unchecked') }
 }
 
-function identityText({ uuid }: NameFolder): string {
-  return `${JSON.stringify({ format: namesFormat, store: uuid })}\n`
+function identityText({ uuid, kind }: FolderOptions<never, unknown>): string {
+  return `${JSON.stringify({ format: kind.format, store: uuid })}\n`
 }
 
 /** Whether all that the index has read is still there, and nothing was removed that it has not read. */
@@ -145,7 +145,7 @@ export function fits(
 
 /** Missing files count, and tables that are shorter than LevelDB has noted. Other errors, such as a full disk, leave the index as it is. */
 export function isDamage(error: unknown): boolean {
-  if (error instanceof NameIndexDamaged) return true
+  if (error instanceof IndexDamaged) return true
   const { message = '', cause } = error as Error
   return (
     /corruption|no such file|\.ldb: invalid argument/i.test(message) ||

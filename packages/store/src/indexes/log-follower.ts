@@ -1,20 +1,15 @@
-// Reads the index logs of a store from the position that the name index has reached, and adds their records to it.
+// Reads the index logs of a store from the position that an index has reached, and adds their records to it.
 import { join } from 'node:path'
 import { nodeDiskFiles } from '../engine/disk/disk-files.js'
-import { OperationQueue } from '../engine/disk/operation-queue.js'
-import type { IndexRecord } from '../engine/volume/index-format.js'
+import { blockHeaderBytes, type IndexPiece } from '../engine/volume/index-format.js'
 import { IndexLogReader } from '../engine/volume/index-log-reader.js'
-import { indexFileName, volumeFileName } from '../engine/volume/volume-file.js'
-import { inNeighbours, readAttributes } from './listed-attributes.js'
-import type { KnownVolume } from './name-folder.js'
-import type { NameTable } from './name-table.js'
+import { indexFileName } from '../engine/volume/volume-file.js'
+import type { KnownVolume } from './index-folder.js'
+import type { TableWriter } from './index-kind.js'
 
-/** The indexes share their threads, and a disk that hangs keeps one for each read. */
-const readsAtOnce = 4
-const readsPerStep = 32
-/** On a slow disk, the needles of one block are read in several steps, so that the worker keeps responding. */
-const readingMsMax = 5_000
-/** Listings wait at most this long, and one more block, for a volume that is being forgotten. */
+/** A store that has grown slowly has one record in each block. Blocks are joined up to this many records, so that they share a write. */
+const recordsPerWrite = 2_000
+/** Queries wait at most this long, and one more block, for a volume that is being forgotten. */
 const forgettingMsMax = 100
 
 interface Place {
@@ -25,7 +20,7 @@ interface Place {
 }
 
 export class LogFollower {
-  readonly #table: NameTable
+  readonly #table: TableWriter
   /** `DIR/volumes` */
   readonly #directory: string
   readonly #volumes = new Map<number, KnownVolume>()
@@ -33,22 +28,23 @@ export class LogFollower {
   readonly #places = new Map<number, Place>()
   /** How far forget() has come. */
   readonly #forgotten = new Map<number, Place>()
-  readonly #reads = new OperationQueue({ slots: () => readsAtOnce })
   #logBytes = 0
   #readBytes = 0
 
-  constructor(table: NameTable, directory: string) {
+  constructor(table: TableWriter, directory: string) {
     this.#table = table
     this.#directory = directory
   }
 
   /** Throws the errors of LevelDB. */
   async follow(volumes: readonly KnownVolume[]): Promise<void> {
-    await this.#table.addVolumes(volumes.filter(({ id }) => !this.#table.marks.has(id)))
+    await this.#table.checkpoints.addVolumes(
+      volumes.filter(({ id }) => !this.#table.checkpoints.marks.has(id)),
+    )
     for (const volume of volumes) {
       const { id, endBytes, logBytes } = volume
       this.#logBytes += logBytes - (this.#volumes.get(id)?.logBytes ?? 0)
-      const coversToBytes = this.#table.marks.get(id)?.coversToBytes ?? 0
+      const coversToBytes = this.#table.checkpoints.marks.get(id)?.coversToBytes ?? 0
       if (!this.#volumes.has(id) && coversToBytes >= endBytes)
         this.#pass(id, { atBytes: logBytes, coversToBytes })
       this.#volumes.set(id, volume)
@@ -85,15 +81,14 @@ export class LogFollower {
     const file = await nodeDiskFiles.open(this.#pathOf(volumeId), 'r')
     try {
       const reader = await IndexLogReader.open(file, place?.coversToBytes, place?.atBytes)
-      const known = this.#table.marks.get(volumeId)?.coversToBytes ?? 0
+      const known = this.#table.checkpoints.marks.get(volumeId)?.coversToBytes ?? 0
       if (place === undefined && known > 0) await reader.skip((_from, toBytes) => toBytes > known)
       while (reader.validBytes < logBytes) {
-        const piece = await reader.next()
+        const piece = await readBlocks(reader, logBytes)
         if (piece === undefined)
           throw new Error(`The index log of volume ${volumeId} is damaged. The next start repairs it`)
         const { coversToBytes, validBytes: atBytes } = reader
-        const read = (records: readonly IndexRecord[]) => this.#readAttributes(volumeId, records)
-        if (!(await this.#table.apply(piece, volumeId, { identity, coversToBytes }, read))) return
+        if (!(await this.#table.apply(piece, volumeId, { identity, coversToBytes }))) return
         this.#pass(volumeId, { atBytes, coversToBytes })
         if (!mayGoOn()) return
       }
@@ -113,39 +108,21 @@ export class LogFollower {
     const file = await nodeDiskFiles.open(this.#pathOf(volumeId), 'r')
     try {
       const reader = await IndexLogReader.open(file, place?.coversToBytes, place?.atBytes)
-      for (let piece = await reader.next(); piece !== undefined; piece = await reader.next()) {
-        await this.#table.forgetHidden(piece, volumeId)
+      for (let piece = await readBlocks(reader); piece !== undefined; piece = await readBlocks(reader)) {
+        await this.#table.forget(piece, volumeId)
         this.#forgotten.set(volumeId, { atBytes: reader.validBytes, coversToBytes: reader.coversToBytes })
         if (performance.now() > untilMs) return false
       }
     } finally {
       await file.close()
     }
-    await this.#table.forgetVolume(volumeId)
+    await this.#table.checkpoints.forgetVolume(volumeId)
     this.#logBytes -= this.#volumes.get(volumeId)?.logBytes ?? 0
     this.#readBytes -= this.#places.get(volumeId)?.atBytes ?? 0
     this.#volumes.delete(volumeId)
     this.#places.delete(volumeId)
     this.#forgotten.delete(volumeId)
     return true
-  }
-
-  async #readAttributes(volumeId: number, records: readonly IndexRecord[]): Promise<string[]> {
-    const untilMs = performance.now() + readingMsMax
-    const file = await nodeDiskFiles.open(join(this.#directory, volumeFileName(volumeId)), 'r')
-    const runs = inNeighbours(records)
-    const found: string[] = []
-    try {
-      do {
-        const some = runs
-          .splice(0, readsPerStep)
-          .map((run) => this.#reads.run(() => readAttributes(file, run)))
-        for (const attributes of await Promise.all(some)) found.push(...attributes)
-      } while (runs.length > 0 && performance.now() < untilMs)
-      return found
-    } finally {
-      await file.close()
-    }
   }
 
   #pass(volumeId: number, place: Place): void {
@@ -156,4 +133,22 @@ export class LogFollower {
   #pathOf(volumeId: number): string {
     return join(this.#directory, indexFileName(volumeId))
   }
+}
+
+/** Returns the records of the next blocks that begin before `endBytes`, or undefined if there is no valid block. */
+async function readBlocks(
+  reader: IndexLogReader,
+  endBytes = Number.POSITIVE_INFINITY,
+): Promise<IndexPiece | undefined> {
+  const blocks: Buffer[] = []
+  let count = 0
+  while (count < recordsPerWrite && reader.validBytes < endBytes) {
+    const startBytes = reader.validBytes + blockHeaderBytes
+    const piece = await reader.next()
+    if (piece === undefined) break
+    blocks.push(Buffer.from(piece.bytes.subarray(piece.start, piece.start + reader.validBytes - startBytes)))
+    count += piece.count
+  }
+  if (blocks.length === 0 || reader.superblock === undefined) return undefined
+  return { format: reader.superblock.format, bytes: Buffer.concat(blocks), start: 0, count }
 }

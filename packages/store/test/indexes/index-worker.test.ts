@@ -3,23 +3,23 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
-import type { NamesNote } from '../../src/names/names-messages.js'
-import { NamesProcess, type ProcessEnd } from '../../src/names/names-process.js'
-import { NamesWorker } from '../../src/names/names-worker.js'
+import type { IndexNote } from '../../src/indexes/index-messages.js'
+import { IndexProcess, type ProcessEnd } from '../../src/indexes/index-process.js'
+import { IndexWorker } from '../../src/indexes/index-worker.js'
 
-function startProcess(code: string): NamesProcess {
+function startProcess(code: string): IndexProcess {
   const file = join(temporaryDirectory(), 'worker.mjs')
   writeFileSync(file, code)
-  return new NamesProcess(file)
+  return new IndexProcess(file)
 }
 
-function workerIn(namesProcess: NamesProcess, { isDiskSlow = false } = {}) {
-  const notes: NamesNote[] = []
+function workerIn(indexProcess: IndexProcess, { isDiskSlow = false } = {}) {
+  const notes: IndexNote[] = []
   let onEnd: (end: ProcessEnd) => void
   const end = new Promise<ProcessEnd>((resolve) => (onEnd = resolve))
-  const worker = new NamesWorker(
-    namesProcess,
-    { path: '', volumesPath: '', uuid: '' },
+  const worker = new IndexWorker(
+    indexProcess,
+    { name: 'names', path: '', volumesPath: '', uuid: '' },
     {
       isDiskSlow: () => isDiskSlow,
       onNote: (note) => notes.push(note),

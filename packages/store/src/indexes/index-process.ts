@@ -1,15 +1,16 @@
-// The child process that keeps name indexes. The stores of a program share one, which saves memory and lets a listing of many shards
+// The child process that keeps indexes of one kind. The stores of a program share it, which saves memory and lets a listing of many shards
 // travel in one message. If an index crashes that process or holds it up, the process ends, and the suspected stores continue with
 // processes of their own. See docs/design/formats/names.md#the-index-process.
 import { forkWorker, within } from '@backpack/system'
 import type { ChildProcess } from 'node:child_process'
 import {
   batchedPerTurn,
-  type NamesNote,
-  type NamesRequest,
-  type NamesResponse,
+  type IndexNote,
+  type IndexRequest,
+  type IndexResponse,
   type SentRequest,
-} from './names-messages.js'
+} from './index-messages.js'
+import type { IndexName } from './index-kind.js'
 import { isKilled } from './stale-lock.js'
 
 /** Waits are counted in ticks of a timer, so that a pause of this process does not count. */
@@ -41,7 +42,7 @@ export interface ProcessEnd {
 /** A store whose index is in the process. */
 export interface IndexOwner {
   isDiskSlow(): boolean
-  onNote(note: NamesNote): void
+  onNote(note: IndexNote): void
   /** Not called after leave(). */
   onEnd(end: ProcessEnd): void
 }
@@ -54,14 +55,14 @@ interface Fault {
 interface PendingRequest {
   readonly indexId: number
   readonly sentAtTick: number
-  resolve(response: NamesResponse): void
+  resolve(response: IndexResponse): void
   reject(error: Error): void
 }
 
-/** By the file that they run. */
-const sharedProcesses = new Map<string, NamesProcess>()
+/** By the kind of index and the file that they run. */
+const sharedProcesses = new Map<string, IndexProcess>()
 
-export class NamesProcess {
+export class IndexProcess {
   readonly #child: ChildProcess
   /** Resolves when the owners know that the process has ended. */
   readonly #exited: Promise<void>
@@ -79,17 +80,18 @@ export class NamesProcess {
   /** Why it takes no more requests. */
   #end: Error | undefined
 
-  static shared(file: string): NamesProcess {
-    let shared = sharedProcesses.get(file)
+  static shared(file: string, name: IndexName): IndexProcess {
+    const key = `${name} ${file}`
+    let shared = sharedProcesses.get(key)
     if (shared === undefined || shared.#end !== undefined)
-      sharedProcesses.set(file, (shared = new NamesProcess(file, sharedThreads)))
+      sharedProcesses.set(key, (shared = new IndexProcess(file, sharedThreads)))
     return shared
   }
 
   constructor(file: string, threads?: number) {
     const child = forkWorker(file, [], { threads })
     this.#child = child
-    child.on('message', (messages: readonly (NamesResponse | NamesNote)[]) => this.#receive(messages))
+    child.on('message', (messages: readonly (IndexResponse | IndexNote)[]) => this.#receive(messages))
     child.on('error', (error) => this.#refuseRequests(error, []))
     this.#keepAlive()
     this.#exited = new Promise((resolve) => {
@@ -122,7 +124,7 @@ export class NamesProcess {
   }
 
   /** Waiting calls keep this process alive. Rejects when the child ends. */
-  request(indexId: number, request: NamesRequest): Promise<NamesResponse> {
+  request(indexId: number, request: IndexRequest): Promise<IndexResponse> {
     if (this.#end !== undefined) return Promise.reject(this.#end)
     const id = ++this.#lastId
     return new Promise((resolve, reject) => {
@@ -138,7 +140,7 @@ export class NamesProcess {
     if (this.#child.connected) this.#child.send(requests, () => undefined)
   }
 
-  #receive(messages: readonly (NamesResponse | NamesNote)[]): void {
+  #receive(messages: readonly (IndexResponse | IndexNote)[]): void {
     this.#heardAtTick = this.#tick
     for (const message of messages) {
       if ('id' in message) {

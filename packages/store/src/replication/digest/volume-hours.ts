@@ -1,6 +1,6 @@
 // Remembers the first and the last hour of the versions in each volume, as a scan has found them. Most volumes were filled within
 // hours. So a search within one hour reads only one or two index logs.
-import type { Volume } from '../volume/volume.js'
+import type { Volume } from '../../engine/volume/volume.js'
 
 const hourMs = 3_600_000
 

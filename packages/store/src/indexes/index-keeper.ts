@@ -1,32 +1,31 @@
-// Keeps the name index up to date and serves listings. It runs in the worker. One loop makes all changes to the index.
+// Keeps an index up to date and answers its queries. It runs in the worker. One loop makes all changes to the index.
 import { isDiskFull } from '@backpack/system'
-import type { ClassicLevel } from 'classic-level'
 import { OperationQueue } from '../engine/disk/operation-queue.js'
-import { ExpirySweeper } from './expiry-sweeper.js'
 import { LogFollower } from './log-follower.js'
 import {
   disown,
   isDamage,
   type KnownVolume,
-  type NameFolder,
-  type OpenNames,
-  openNames,
-} from './name-folder.js'
-import { NameLocation } from './name-location.js'
-import type { NamePage, PageQuery } from './name-page.js'
+  type FolderOptions,
+  type OpenFolder,
+  openFolder,
+} from './index-folder.js'
+import { IndexLocation } from './index-location.js'
 
-/** A listing waits for at most this much of the index logs, which takes about a second. When more is missing, it is refused. */
+/** A query waits for at most this much of the index logs, which takes about a second. When more is missing, it is refused. */
 const waitedBytesMax = 8 * 1024 * 1024
+/** An index that is not essential is replaced by a scan of all logs. Waiting for this share of them is quicker. */
+const waitedInsteadOfScan = { share: 1 / 20, bytesMax: 32 * 1024 * 1024 }
 /** When the disk is full up to its reserve, the index catches up on at most this much. */
 const backlogBytesMax = 64 * 1024 * 1024
 /** A release that takes longer is answered as pending, so that the store can tell a slow index from a stuck one. */
 const releaseMsMax = 5_000
-/** The indexes share their threads, and a disk that hangs keeps one for each page. */
-const pagesAtOnce = 4
+/** The indexes share their threads, and a disk that hangs keeps one for each query. */
+const queriesAtOnce = 4
 /** After an error. */
 const retryMs = 10_000
 
-export interface NamesStatus {
+export interface IndexStatus {
   /** `making`: it is new, or far behind. `behind`: it cannot proceed now, and `reason` says why. */
   readonly state: 'making' | 'ready' | 'behind'
   /** The fraction of the index logs that is in the index, from 0 to 1. */
@@ -34,10 +33,7 @@ export interface NamesStatus {
   readonly reason?: string | undefined
 }
 
-export interface KeeperContext extends NameFolder {
-  readonly Level: typeof ClassicLevel
-  /** `DIR/volumes` */
-  readonly volumesPath: string
+export interface KeeperContext<Query, Result> extends FolderOptions<Query, Result> {
   /** Called with each new reason why the index cannot proceed, or is rebuilt. */
   readonly onFailure: (reason: string) => void
 }
@@ -51,40 +47,47 @@ interface Waiter {
   reject(error: unknown): void
 }
 
-interface OpenIndex extends OpenNames {
-  readonly sweeper: ExpirySweeper
+interface OpenIndex<Query, Result> extends OpenFolder<Query, Result> {
   readonly follower: LogFollower
 }
 
-export class NameKeeper {
-  readonly #context: KeeperContext
-  readonly location: NameLocation
+export class IndexKeeper<Query, Result> {
+  readonly #context: KeeperContext<Query, Result>
+  readonly location: IndexLocation
   /** As the store last described them. */
   readonly #volumes = new Map<number, KnownVolume>()
-  readonly #pages = new OperationQueue({ slots: () => pagesAtOnce })
-  #open: OpenIndex | undefined
+  readonly #queries = new OperationQueue({ slots: () => queriesAtOnce })
+  #open: OpenIndex<Query, Result> | undefined
   #waiters: Waiter[] = []
   #working: Promise<void> | undefined
   /** There is new work for the loop. */
   #isCalled = false
   #startsAgain = false
   #isShort = false
+  /** Set while an index that is not essential leaves the last free space of a full disk to deletes. */
+  #awaitsRoom = false
   #failure: { readonly reason: string; readonly atMs: number } | undefined
   #damagedAtMs = Number.NEGATIVE_INFINITY
   #timer: NodeJS.Timeout | undefined
   #closed = false
 
-  constructor(context: KeeperContext) {
+  constructor(context: KeeperContext<Query, Result>) {
     this.#context = context
-    this.location = new NameLocation(context)
+    this.location = new IndexLocation(context)
   }
 
-  get status(): NamesStatus {
+  get status(): IndexStatus {
     const { behindBytes = Number.POSITIVE_INFINITY, progress = 0 } = this.#open?.follower ?? {}
     if (this.#failure !== undefined) return { state: 'behind', progress, reason: this.#failure.reason }
     if (this.#isStopped) return { state: 'behind', progress, reason: 'The disk is full up to its reserve' }
-    if (this.#open?.sweeper.mustRestore === true) return { state: 'making', progress }
-    return behindBytes > waitedBytesMax ? { state: 'making', progress } : { state: 'ready', progress: 1 }
+    if (this.#open?.table.sweeper?.mustRestore === true) return { state: 'making', progress }
+    return this.#isFarBehind(behindBytes) ? { state: 'making', progress } : { state: 'ready', progress: 1 }
+  }
+
+  #isFarBehind(behindBytes: number): boolean {
+    if (behindBytes <= waitedBytesMax) return false
+    const { share, bytesMax } = waitedInsteadOfScan
+    return this.#context.kind.isEssential || behindBytes > Math.min(bytesMax, share * this.#logBytes)
   }
 
   get #logBytes(): number {
@@ -99,18 +102,20 @@ export class NameKeeper {
   follow(volumes: readonly KnownVolume[], { isShort }: { isShort: boolean }): void {
     for (const volume of volumes) this.#volumes.set(volume.id, volume)
     this.#isShort = isShort
+    this.#awaitsRoom &&= isShort
     this.#call()
   }
 
   /**
-   * Returns a page with everything that the index logs had when it was called. Returns undefined if that would take long; see
+   * Answers a query with everything that the index logs had when it was called. Returns undefined if that would take long; see
    * `status`. Throws the errors of LevelDB.
    */
-  async list(query: PageQuery): Promise<NamePage | undefined> {
+  async query(query: Query): Promise<Result | undefined> {
     // The loop rests only when it has read all that it can.
     const isCurrent =
       this.#working === undefined &&
-      this.#open?.sweeper.hasWork === false &&
+      this.#open !== undefined &&
+      this.#open.table.sweeper?.hasWork !== true &&
       this.#open.follower.next() === undefined &&
       !this.#closed
     if (!isCurrent) {
@@ -118,16 +123,16 @@ export class NameKeeper {
       if (this.status.state !== 'ready') return undefined
       await this.#reach([...this.#volumes.keys()])
     }
-    return this.#pages.run(() => this.#readPage(query))
+    return this.#queries.run(() => this.#answer(query))
   }
 
-  async #readPage(query: PageQuery): Promise<NamePage | undefined> {
-    const sweeper = this.#open?.sweeper
-    if (sweeper === undefined || sweeper.mustRestore || this.#startsAgain) return undefined
+  async #answer(query: Query): Promise<Result | undefined> {
+    const table = this.#open?.table
+    if (table === undefined || table.sweeper?.mustRestore === true || this.#startsAgain) return undefined
     try {
-      const page = await sweeper.readPage(query, { maySweep: !this.#isShort })
-      if (sweeper.hasWork) this.#call()
-      return page
+      const result = await table.query(query, { isShort: this.#isShort })
+      if (table.sweeper?.hasWork === true) this.#call()
+      return result
     } catch (error) {
       if (isDamage(error)) {
         this.#noteDamage(error)
@@ -177,7 +182,7 @@ export class NameKeeper {
   #call(): void {
     this.#isCalled = true
     const isResting = this.#failure !== undefined && performance.now() < this.#failure.atMs + retryMs - 1
-    if (isResting || this.#closed) this.#rejectWaiters()
+    if (isResting || this.#awaitsRoom || this.#closed) this.#rejectWaiters()
     else this.#working ??= this.#work()
   }
 
@@ -193,7 +198,8 @@ export class NameKeeper {
         // After a failed write, LevelDB must be opened again.
         await this.#leave()
         if (this.#startsAgainFor(error)) continue
-        if (lacksSpace(error) && (await this.location.makeRoom(this.#logBytes))) continue
+        if (!this.#context.kind.isEssential) this.#awaitsRoom = lacksSpace(error)
+        else if (lacksSpace(error) && (await this.location.makeRoom(this.#logBytes))) continue
         this.#fail(error)
         break
       }
@@ -208,15 +214,15 @@ export class NameKeeper {
       await this.#leave()
       this.location.returnHome()
     }
-    const { follower, sweeper, check } = (this.#open ??= await this.#start())
+    const { follower, table, check } = (this.#open ??= await this.#start())
     await follower.follow([...this.#volumes.values()])
-    if (sweeper.hasWork) await sweeper.step()
+    if (table.sweeper?.hasWork === true) await table.sweeper.step()
     await this.#settle(follower)
     const next = this.#wanted(follower) ?? (this.#isStopped ? undefined : follower.next())
     const isReleasing = this.#waiters.some(({ leavingUntilMs }) => leavingUntilMs !== undefined)
     if (next !== undefined) await follower.read(next, () => !this.#isCalled && !isReleasing)
     if (this.#waiters.length === 0) await check.verify(1)
-    return next === undefined && !isReleasing && !sweeper.hasWork && check.isDone
+    return next === undefined && !isReleasing && table.sweeper?.hasWork !== true && check.isDone
   }
 
   /** A damaged index is rebuilt at once, but not repeatedly. */
@@ -241,14 +247,12 @@ export class NameKeeper {
     this.#timer = setTimeout(() => this.#call(), retryMs)
   }
 
-  async #start(): Promise<OpenIndex> {
-    const { Level, volumesPath } = this.#context
+  async #start(): Promise<OpenIndex<Query, Result>> {
+    const folder = { ...this.#context, ...this.location.folder }
     await this.location.removeLeftovers()
     const volumes = [...this.#volumes.values()]
-    const { table, check } = await openNames(Level, this.location.folder, volumes, (error) =>
-      this.#noteDamage(error),
-    )
-    return { table, check, follower: new LogFollower(table, volumesPath), sweeper: new ExpirySweeper(table) }
+    const { table, check } = await openFolder(folder, volumes, (error) => this.#noteDamage(error))
+    return { table, check, follower: new LogFollower(table, folder.volumesPath) }
   }
 
   async #drop(): Promise<void> {
@@ -260,7 +264,7 @@ export class NameKeeper {
   async #leave(): Promise<void> {
     const open = this.#open
     this.#open = undefined
-    await open?.table.database.close().catch(() => undefined)
+    await open?.table.checkpoints.database.close().catch(() => undefined)
   }
 
   /** A volume that somebody waits for. */

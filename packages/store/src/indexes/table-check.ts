@@ -3,7 +3,7 @@
 import { privateDirectoryMode } from '@backpack/system'
 import fs from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
-import { NameIndexDamaged } from './name-entry.js'
+import { IndexDamaged } from './checkpoints.js'
 import { hasFooter, isSoundTable } from './table-format.js'
 
 export interface TablePaths {
@@ -56,7 +56,7 @@ export class TableCheck {
     return this.#files.length === 0
   }
 
-  /** Verifies tables, the newest first, until it has read `bytes`. LevelDB must be open. Throws NameIndexDamaged and the errors of the disk. */
+  /** Verifies tables, the newest first, until it has read `bytes`. LevelDB must be open. Throws IndexDamaged and the errors of the disk. */
   async verify(bytes: number): Promise<void> {
     for (let readBytes = 0; readBytes < bytes && !this.isDone; ) {
       const file = this.#files.pop() as string
@@ -65,7 +65,7 @@ export class TableCheck {
       readBytes += table.length
       // An unfinished table is normal after a kill, and LevelDB has removed it while opening.
       if (!isSoundTable(table) && (hasFooter(table) || (await this.#isInUse(file))))
-        throw new NameIndexDamaged(`The name index has a damaged table, ${tableName(file)}`)
+        throw new IndexDamaged(`The index has a damaged table, ${tableName(file)}`)
       if (dirname(file) === this.#paths.unchecked) await fs.rm(file, { force: true })
     }
   }
@@ -84,7 +84,7 @@ function tableName(file: string): string {
 }
 
 function ifMissing(error: NodeJS.ErrnoException): undefined {
-  if (error.code === 'EIO') throw new NameIndexDamaged('The name index cannot be read', { cause: error })
+  if (error.code === 'EIO') throw new IndexDamaged('The index cannot be read', { cause: error })
   if (error.code !== 'ENOENT') throw error
   return undefined
 }

@@ -1,25 +1,25 @@
-// The name index of one store in its child process, as the store sees it.
+// An index of one store in its child process, as the store sees it.
 import { within } from '@backpack/system'
-import type { NamesStatus } from './name-keeper.js'
-import type { NamesRequest, NamesResponse, WorkerOrders } from './names-messages.js'
-import type { IndexOwner, NamesProcess } from './names-process.js'
+import type { IndexStatus } from './index-keeper.js'
+import type { IndexRequest, IndexResponse, WorkerOrders } from './index-messages.js'
+import type { IndexOwner, IndexProcess } from './index-process.js'
 
 const closeMsMax = 10_000
 
-export class NamesWorker {
-  readonly #process: NamesProcess
+export class IndexWorker {
+  readonly #process: IndexProcess
   readonly #indexId: number
-  status: NamesStatus = { state: 'making', progress: 0 }
+  status: IndexStatus = { state: 'making', progress: 0 }
 
-  constructor(namesProcess: NamesProcess, orders: WorkerOrders, owner: IndexOwner) {
-    this.#process = namesProcess
-    this.#indexId = namesProcess.join(owner)
+  constructor(indexProcess: IndexProcess, orders: WorkerOrders, owner: IndexOwner) {
+    this.#process = indexProcess
+    this.#indexId = indexProcess.join(owner)
     // It fails only if the process ends, which the owner learns anyway.
     this.request({ kind: 'open', orders }).catch(() => undefined)
   }
 
   /** Rejects with the error of the index, or when its process ends. */
-  async request(request: NamesRequest): Promise<NamesResponse> {
+  async request(request: IndexRequest): Promise<IndexResponse> {
     const response = await this.#process.request(this.#indexId, request)
     this.status = response.status ?? this.status
     if (response.error !== undefined) throw new Error(response.error)

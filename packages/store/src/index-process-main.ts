@@ -1,25 +1,28 @@
-// The process of the name indexes. LevelDB sometimes takes a second for one write, and ends its process when a table is damaged. Neither
+// The program of an index process. LevelDB sometimes takes a second for one write, and ends its process when a table is damaged. Neither
 // may hold up a store.
 import { messageOf } from '@backpack/protocol'
-import { NameKeeper } from './name-keeper.js'
+import { IndexKeeper } from './indexes/index-keeper.js'
 import {
   batchedPerTurn,
-  type NamesNote,
-  type NamesRequest,
-  type NamesResponse,
+  type IndexNote,
+  type IndexRequest,
+  type IndexResponse,
   type SentRequest,
-} from './names-messages.js'
-import { textOfPage } from './page-text.js'
+} from './indexes/index-messages.js'
+import type { IndexKind, IndexName } from './indexes/index-kind.js'
+import { nameKind } from './names/name-kind.js'
+import { changeKind } from './changes/change-kind.js'
 
-type Outcome = Omit<NamesResponse, 'id' | 'status'>
+type Outcome = Omit<IndexResponse, 'id' | 'status'>
 
+const kinds: Record<IndexName, IndexKind<unknown, unknown>> = { names: nameKind, changes: changeKind }
 /** By the id of the index. */
-const keepers = new Map<number, NameKeeper>()
+const keepers = new Map<number, IndexKeeper<unknown, unknown>>()
 /** Without waiting for LevelDB, whose lock the next store needs. */
 const end = () => process.kill(process.pid, 'SIGKILL')
 const send = batchedPerTurn(sendNow)
 
-function sendNow(messages: (NamesResponse | NamesNote)[], onSent: () => void = () => undefined): void {
+function sendNow(messages: (IndexResponse | IndexNote)[], onSent: () => void = () => undefined): void {
   process.send?.(messages, undefined, undefined, onSent)
 }
 
@@ -34,7 +37,8 @@ async function start(): Promise<void> {
     for (const { id, indexId, request } of requests) {
       if (request.kind === 'open') {
         const onFailure = (reason: string) => send({ indexId, reason, missing: false })
-        keepers.set(indexId, new NameKeeper({ ...request.orders, Level: ClassicLevel, onFailure }))
+        const kind = kinds[request.orders.name]
+        keepers.set(indexId, new IndexKeeper({ ...request.orders, kind, Level: ClassicLevel, onFailure }))
       }
       const respond = (about: Outcome) => send({ id, status: keepers.get(indexId)?.status, ...about })
       handle(indexId, request).then(respond, (error: unknown) => respond({ error: messageOf(error) }))
@@ -42,7 +46,7 @@ async function start(): Promise<void> {
   })
 }
 
-async function handle(indexId: number, request: NamesRequest): Promise<Outcome> {
+async function handle(indexId: number, request: IndexRequest): Promise<Outcome> {
   const keeper = keepers.get(indexId)
   if (keeper === undefined) throw new Error('The store is closed')
   switch (request.kind) {
@@ -51,10 +55,8 @@ async function handle(indexId: number, request: NamesRequest): Promise<Outcome> 
     case 'follow':
       keeper.follow(request.volumes, request)
       return {}
-    case 'list': {
-      const page = await keeper.list(request.query)
-      return { page: page && textOfPage(page, request.query.prefix, request.format) }
-    }
+    case 'query':
+      return { result: await keeper.query(request.query) }
     case 'release':
       return { isPending: !(await keeper.release(request.volumeId)) }
     case 'startAgain':

@@ -1,0 +1,48 @@
+// Schedules the comparison of the change index with the index logs. If they differ, the index logs a warning and is rebuilt.
+import { type PeriodicJob, sleep } from '@backpack/system'
+import * as z from 'zod'
+import { StateFile } from '../engine/disk/state-file.js'
+import type { MaintenanceContext } from './maintenance-context.js'
+
+const everyMsMax = 30 * 86_400_000
+const pollMs = 10_000
+/** The rest after a step, as a multiple of its duration. */
+const restFactor = 3
+const fileSchema = z.object({ checkedAtMs: z.number() })
+
+export function startChangeIndexCheck({
+  changes,
+  retention,
+  options,
+  disk,
+  jobs,
+}: MaintenanceContext): PeriodicJob {
+  const file = new StateFile(options, 'changes/checked.json', fileSchema)
+  let checkedAtMs = file.read()?.checkedAtMs
+  const check = async (signal: AbortSignal) => {
+    while (true) {
+      const startedAtMs = performance.now()
+      const step = await changes.ask({ kind: 'check' })
+      if (step === undefined || step.isDone) return step !== undefined
+      await sleep(restFactor * (performance.now() - startedAtMs), { signal, ref: false })
+      await disk.clients.yieldAfter(step.readBytes, signal)
+    }
+  }
+  return jobs.start({
+    name: 'change-index-check',
+    failure: 'the change index could not be checked, and will be checked again',
+    waitMs: () => pollMs,
+    async run(signal) {
+      const nowMs = Date.now()
+      const everyMs = Math.min(everyMsMax, (retention.eraseAfterMs ?? Number.POSITIVE_INFINITY) / 2)
+      // A time in the future comes from a wrong clock.
+      if (checkedAtMs !== undefined && checkedAtMs <= nowMs && nowMs < checkedAtMs + everyMs) return 'skipped'
+      if ((await changes.index.stats()).state !== 'ready') return 'skipped'
+      // A new index has just been read from the logs.
+      if (checkedAtMs !== undefined && !(await check(signal))) return 'skipped'
+      checkedAtMs = nowMs
+      await file.tryWrite({ checkedAtMs }, 'the time of the check of the change index could not be saved')
+      return undefined
+    },
+  })
+}
