@@ -1,6 +1,7 @@
 // Runs the background jobs of a daemon, and reports how they are doing. Runs of one job never overlap, and no job keeps the process
 // alive.
 import { messageOf } from '@backpack/protocol'
+import { channel } from 'node:diagnostics_channel'
 import type { DaemonLog } from './log.js'
 import { shareTick, untilTickMs } from './share-tick.js'
 
@@ -8,6 +9,8 @@ import { shareTick, untilTickMs } from './share-tick.js'
 const waitMsMax = 2 ** 31 - 1
 /** How many different errors a failing job remembers as logged. */
 const loggedMax = 1_000
+/** Gets each new job, so that the growth test can decide when it runs. */
+const startedJobs = channel('backpack:job')
 
 type JobLog = Pick<DaemonLog, 'info' | 'warn'>
 
@@ -70,6 +73,7 @@ export class Jobs {
   start(options: JobOptions): PeriodicJob {
     const job = new PeriodicJob(options, this.#log, () => this.#open.delete(job))
     this.#open.add(job)
+    startedJobs.publish(job)
     return job
   }
 

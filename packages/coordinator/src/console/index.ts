@@ -31,7 +31,7 @@ const bodyBytesMax = 64 * 1024
 const listBytesMax = 2 * 1024 * 1024
 const listRoutes = new Set(['POST delete', 'POST move', 'POST restore', 'POST archive'])
 
-const routes = new Map<string, (call: ConsoleCall) => unknown>([
+export const routes = new Map<string, (call: ConsoleCall) => unknown>([
   ['GET session', describeSession],
   ['GET usage', describeUsage],
   ['POST setting', changeSetting],

@@ -9,6 +9,7 @@
 // The log of a volume of format 1 begins with "BPINDEX1". Its records have nothing between the flags and the name, and the data
 //   length of a damaged part is its length / 8.
 import { namespaceInName, crc32 } from '@backpack/protocol'
+import { channel } from 'node:diagnostics_channel'
 import { kindShift, needleAlignBytes, needleKinds, needleLength1 } from './needle-format.js'
 import type { Superblock, VolumeFormat } from './superblock.js'
 
@@ -20,6 +21,8 @@ const magics = { 1: 'BPINDEX1', 2: 'BPINDEX2' } as const
 const blockMagic = 0x4b42_5049 // "IPBK"
 const flagTombstone = 1
 const flagDamage = 2
+/** Gets the number of records of each visit, for the growth test. */
+const visits = channel('backpack:index-records')
 
 /** What the index says about one needle, or about one damaged part of a volume. The name of a damaged part is empty. */
 export interface IndexRecord {
@@ -169,6 +172,7 @@ export class IndexCursor {
 
   /** Moves over the records of a piece and calls `visit` for each. Returns where the last one ends. */
   visitAll({ format, bytes, start, count }: IndexPiece, visit: (cursor: IndexCursor) => void): number {
+    visits.publish(count)
     this.bytes = bytes
     this.#view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length)
     this.#headerBytes = format === 1 ? recordBytes1 : recordBytes2

@@ -1,0 +1,32 @@
+// The tasks that are known to grow more than the table allows. The test fails when one of them no longer does, so remove it with its cure.
+
+/** They scan the stores to find what has changed. */
+const scansForChanges: string[] = [
+  'backpack undelete',
+  'backpack rewind',
+  'backpack trash list: a small trash among many photos',
+  'backpack trash list: the last hour among old deletes',
+  'backpack retention: a shorter period that discards nothing',
+  'backpack backup: after an erasure',
+  'backpack-cluster undelete',
+  'console POST trash',
+  'console POST restore',
+  'console POST versions',
+  'console POST restore-version',
+  'console POST rewind-plan',
+  'console POST rewind',
+  'job mass-deletions',
+  'job compaction: with a candidate',
+  'job variant-compaction',
+  'job variant-erasure',
+  'job multipart-maintenance',
+  'job part-erasure',
+]
+
+/** A start repeats its passes over the index logs, and reads every photo to build the name index. */
+const slowStarts: string[] = [
+  'backpack start: a restart reads the index logs at most five times',
+  'backpack start: a start without a name index does not read each photo',
+]
+
+export const expectedFailures: ReadonlySet<string> = new Set([...scansForChanges, ...slowStarts])

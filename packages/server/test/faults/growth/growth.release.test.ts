@@ -1,0 +1,15 @@
+// @module-tag linux
+import { compareSizes } from './compare-sizes.js'
+import { stages } from './tasks.js'
+
+const shape = {
+  photos: 20_000,
+  photoBytes: 4_200,
+  movedRatio: 0.25,
+  deletedRatio: 0.1,
+  specialEvery: 50,
+  volumeNeedles: 500,
+  blockRecords: 1,
+}
+
+compareSizes(shape, stages)
