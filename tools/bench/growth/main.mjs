@@ -1,0 +1,204 @@
+// `npm run bench:growth`: the same small tasks on an old server and on one with ten times as many photos.
+import assert from 'node:assert/strict'
+import { dirname, resolve } from 'node:path'
+import { workspaceRoot } from '../../setup/commands.mjs'
+import { repeat, required } from '../lists.mjs'
+import { rowOptions, runBench, wholeNumber } from '../run-bench.mjs'
+import { buildEngineParts, loadEngineParts } from '../store/engine/build-parts.mjs'
+import { compare, single } from '../store/report/row.mjs'
+import { openSite } from './site.mjs'
+/** @import { Site } from './site.mjs' */
+/** @import { Line } from '../types.js' */
+
+/** @typedef {Awaited<ReturnType<Site['measure']>>} Cost */
+
+const hourMs = 3_600_000
+/** The alarm needs a loss of more than a fifth. */
+const wipedRatio = 0.21
+
+/** Each task restores what it deletes. @type {Record<string, { work: string, measure: (site: Site, runs: number) => Promise<Cost[]> }>} */
+const tasks = {
+  page: {
+    work: 'the first page of the trash',
+    measure(site, runs) {
+      const list = () => site.request('/-/ui/trash?bucket=photos', { method: 'POST', body: '{}' })
+      return repeat(runs, () =>
+        site.measure(async () => assert.notEqual(JSON.parse(await list()).entries.length, 0)),
+      )
+    },
+  },
+  recent: {
+    work: 'the trash of the last hour, with ten entries',
+    async measure(site, runs) {
+      const time = await site.delete(site.fixture.keysOf(site.shape, 'plain', 10))
+      const since = site.usedAtMs < Date.now() - hourMs ? '1h' : time
+      const list = () => site.run('trash', 'list', 'photos', '--since', since)
+      const costs = await repeat(runs, () =>
+        site.measure(async () => assert.equal((await list()).trim().split('\n').length, 10)),
+      )
+      await site.run('rewind', 'photos', '--to', time, '--yes')
+      return costs
+    },
+  },
+  undelete: {
+    work: 'undeleting one photo',
+    measure(site, runs) {
+      const keys = site.fixture.keysOf(site.shape, 'plain', 1)
+      return repeat(runs, () =>
+        site.delete(keys).then(() => site.measure(() => site.run('undelete', `photos/${keys[0]}`))),
+      )
+    },
+  },
+  folder: {
+    work: 'rewinding a folder of 20',
+    measure(site, runs) {
+      const keys = site.fixture.keysOf(site.shape, 'moved', site.fixture.folderPhotos)
+      return repeat(runs, () => undoWipe(site, keys, `photos/${dirname(required(keys[0]))}/`))
+    },
+  },
+}
+
+const rows = { memory: true, ...tasks, wipe: true, alarm: true }
+const flags = {
+  only: Object.keys(rows).join(','),
+  small: '300000',
+  large: '3000000',
+  wiped: '10000',
+  runs: '3',
+  'block-records': '1000',
+  directory: undefined,
+  checkout: workspaceRoot,
+}
+
+await runBench({
+  usage: `Usage: npm run bench:growth -- [options]
+  --only ROWS       some rows only (all: ${flags.only})
+  --small N         photos of the smaller server (${flags.small})
+  --large N         photos of the larger server (${flags.large})
+  --wiped N         the row wipe undoes the deletion of N and of 10 N photos on the larger server (${flags.wiped})
+  --runs N          runs of each small task; a figure is their median (${flags.runs})
+  --block-records N records in an index block; a site that grew slowly has 1 (${flags['block-records']})
+  --directory DIR   keep the filled servers here, and reuse them; after the row alarm they are filled again
+  --checkout DIR    measure this built checkout instead`,
+  footnote: `Each server has two disks. A tenth of its photos was deleted two days ago.
+The figures are those of the server, its child processes and the command together.
+Bytes read include the page cache and sockets, but not the files that LevelDB maps into memory.`,
+  flags,
+  parse: (values) => ({
+    only: /** @type {string[]} */ (rowOptions(values, rows).only),
+    small: wholeNumber(values, 'small', 1_000, 1e8),
+    large: wholeNumber(values, 'large', Number(values['small']) + 1, 1e8),
+    wiped: wholeNumber(values, 'wiped', 1, 1e6),
+    runs: wholeNumber(values, 'runs', 1, 100),
+    blockRecords: wholeNumber(values, 'block-records', 1, 10_000),
+    checkout: resolve(String(values['checkout'])),
+  }),
+  programs: () => [],
+  needs: ({ small, large }) => ({ memoryBytes: 1e9 + 500 * large, diskBytes: 1_500 * (small + large) }),
+  async measure(context) {
+    const { only, small, large, wiped, runs, blockRecords, say } = context
+    const fixture = loadEngineParts(await buildEngineParts(context.work)).oldServer
+    /** @type {Line[]} */
+    const lines = []
+    /** @type {Map<string, Cost[]>} */
+    const ofSmall = new Map()
+    for (const photos of [small, large]) {
+      say(`\n• ${photos} photos`)
+      const shape = {
+        photos,
+        photoBytes: 0,
+        movedRatio: 0.1,
+        deletedRatio: 0.1,
+        specialEvery: 2_000,
+        volumeNeedles: 10_000,
+        blockRecords,
+      }
+      const site = await openSite({ ...context, fixture }, shape)
+      /** @param {import('../types.js').Heading} heading @param {number} value */
+      const report = (heading, value) => {
+        say(`  ${heading.work}: ${Math.round(value)} ${heading.unit}`)
+        lines.push(single(heading, value, [`${photos} photos`]))
+      }
+      if (only.some((key) => key !== 'alarm')) {
+        await site.start()
+        await site.finishStart()
+        if (only.includes('memory'))
+          report(
+            { key: 'memory', work: 'anonymous memory after the work of a start', unit: 'MiB' },
+            site.anonymousBytes() / 2 ** 20,
+          )
+        site.mark(false)
+        for (const [key, { work, measure }] of Object.entries(tasks).filter(([key]) => only.includes(key))) {
+          const ours = await measure(site, runs)
+          say(
+            `  ${work}: ${ours.map((run) => `${run.cpuSeconds.toFixed(2)} s, ${run.megabytes.toFixed(1)} MB`).join('; ')}`,
+          )
+          const theirs = ofSmall.get(key)
+          if (theirs === undefined) ofSmall.set(key, ours)
+          else lines.push(...linesOf({ key, work, goal: { most: 2 } }, { ours, theirs }, `${small} photos`))
+        }
+        if (only.includes('wipe') && photos === large) lines.push(...(await compareWipes(site, wiped)))
+        await site.stop()
+        site.mark(true)
+      }
+      if (only.includes('alarm'))
+        report(
+          {
+            key: 'alarm',
+            work: 'from a wipe just after a start to its alarm',
+            unit: 's',
+            goal: { most: 180 },
+          },
+          await secondsUntilAlarm(site),
+        )
+    }
+    return { lines }
+  },
+})
+
+/** @param {Omit<import('../types.js').Heading, 'unit'>} heading @param {{ ours: Cost[], theirs: Cost[] }} runs @param {string} against */
+function linesOf(heading, runs, against) {
+  return [
+    compare({ ...heading, unit: 's CPU', field: 'cpuSeconds' }, runs, against),
+    compare({ ...heading, unit: 'MB read', field: 'megabytes' }, runs, against),
+  ]
+}
+
+/** @param {Site} site @param {string[]} keys */
+async function undoWipe(site, keys, folder = 'photos') {
+  const time = await site.delete(keys)
+  return site.measure(async () =>
+    assert.equal(JSON.parse(await site.run('rewind', folder, '--to', time, '--yes')).restored, keys.length),
+  )
+}
+
+/** @param {Site} site @param {number} count */
+async function compareWipes(site, count) {
+  const keys = site.fixture.keysOf(site.shape, 'plain', 11 * count)
+  assert.equal(keys.length, 11 * count, 'The larger server has too few photos for --wiped')
+  const runs = {
+    theirs: [await undoWipe(site, keys.slice(0, count))],
+    ours: [await undoWipe(site, keys.slice(count))],
+  }
+  return linesOf(
+    { key: 'wipe', work: `undoing a wipe of ${10 * count}`, goal: { most: 12 } },
+    runs,
+    `a wipe of ${count}`,
+  )
+}
+
+/** Counted from the last delete. @param {Site} site */
+async function secondsUntilAlarm(site) {
+  const { photos, deletedRatio } = site.shape
+  const hasAlarm = async () => (await site.request('/-/cluster')).includes('"MASS_DELETION"')
+  const keys = site.fixture.keysOf(site.shape, 'plain', wipedRatio * (1 - deletedRatio) * photos)
+  await site.start()
+  assert.equal(await hasAlarm(), false, 'An earlier wipe has raised the alarm already: lower --wiped')
+  site.mark(false)
+  await site.delete(keys)
+  const wipedAtMs = performance.now()
+  await site.until('the alarm', hasAlarm)
+  const seconds = (performance.now() - wipedAtMs) / 1e3
+  await site.stop()
+  return seconds
+}
