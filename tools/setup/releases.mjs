@@ -10,6 +10,7 @@ export const releases = {
   '1.2.0': '48caf70',
   '1.3.0': 'dc579e1',
   '1.4.0': '2ee6dad',
+  '1.5.0': 'deb10ed',
 }
 
 export const lastRelease = Object.keys(releases).at(-1) ?? ''

@@ -61,6 +61,17 @@ test('a threshold leaves an earlier emptying in force, and needs format 2 only w
   expect(empty(limited, 8)).toEqual({ ...first, revision: first.revision + 4, emptied: { photos: 9 } })
 })
 
+test('the bytes of format 1 are read and written unchanged', () => {
+  const golden =
+    '{"format":1,"origin":"6f1c0a9be2d47358","revision":7,"keepDeletedMs":604800000,"yields":true,"emptied":{"photos":7}}'
+  const plan = planRecordEmptied(
+    retentionCodec.decode('/retention', Buffer.from(golden)),
+    { namespace: 'photos', atMs: 8 },
+    8,
+  )
+  expect(plan.writes[0]?.data.toString()).toBe(golden.replaceAll(':7', ':8'))
+})
+
 test('an entry with a threshold is never pruned', () => {
   const emptied = Object.fromEntries(Array.from({ length: 1_000 }, (_, at) => [`bucket-${at}`, at + 1]))
   const full = { ...first, emptied, thresholds: { 'bucket-0': { percent: 10, sinceMs: 0 } } }

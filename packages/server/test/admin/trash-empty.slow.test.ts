@@ -1,9 +1,12 @@
 // `backpack trash empty` on a running and on a stopped server.
+// @module-tag release-1-5-0
+import { runCommand } from '@backpack/test-cluster/run-command'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { runHosted } from '@backpack/test-cluster/command-host'
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
+import { releaseFolder } from '../../../../tools/setup/releases.mjs'
 import { started } from '../start/started.js'
 
 const bodyOf = (text: string) => Buffer.alloc(100_000, `${text} `)
@@ -49,4 +52,38 @@ test("it frees one bucket's trash with the parts of its objects, and later that 
   expect((await backpack('trash', 'empty', 'other', '--yes')).stdout).toMatch(/freed 9\d(\.\d)? KB/)
   expect(onDisk(directory, ...texts)).toEqual([])
   expect((await backpack('audit', '--json')).stdout.match(/trash-emptied/g)?.length).toBeGreaterThanOrEqual(2)
+})
+
+test('--min-garbage leaves a photo on the disk but unrestorable, and 1.5.0 refuses the server until it is gone', async () => {
+  const directory = join(temporaryDirectory(), 'data')
+  const backpack = (...args: string[]) => runHosted('backpack', [...args, '--file', directory])
+  const empty = (...args: string[]) => backpack('trash', 'empty', 'photos', ...args)
+  const { status, close } = await started({ directory, store: { keepDeletedMs: 86_400_000 } })
+  for (let at = 0; at < 12; at++) await status('PUT', `/photos/${at}`, bodyOf('stays'))
+  await status('PUT', '/photos/cat', bodyOf('emptied'))
+  const before = new Date().toISOString()
+  expect((await empty('--min-garbage', '101')).code).toBe(2)
+  await status('DELETE', '/photos/cat')
+  expect((await empty()).stdout).toMatch(/rewrite 1.\d MB in 1 volume.* 1 s .*\n.*backup would copy 1.\d MB/)
+
+  const emptied = await empty('--yes', '--min-garbage', '10')
+  expect([emptied.code, emptied.stdout]).toEqual([
+    0,
+    expect.stringMatching(/freed 0 .*\nAnother 9\d.* KB stays/),
+  ])
+  await status('PUT', '/photos/cat', bodyOf('later'))
+  expect((await backpack('trash', 'list', 'photos')).stdout).toMatch(/^0 versions/)
+  const rewound = await backpack('rewind', 'photos/cat', '--to', before, '--include-uncertain', '--yes')
+  expect(rewound.code, rewound.stderr).not.toBe(2)
+  await close()
+  expect(onDisk(directory, 'emptied')).toEqual(['emptied'])
+
+  const program = join(releaseFolder('1.5.0'), 'packages/store/bin/backpack.cjs')
+  const released = () => runCommand(program, ['compact', '--file', directory])
+  const refused = await released()
+  expect([refused.code, refused.stderr]).toEqual([1, expect.stringMatching(/retention|store.json/)])
+  expect(onDisk(directory, 'emptied')).toEqual(['emptied'])
+  // This also shows that the rewind has not restored the photo.
+  expect([(await empty('--yes')).code, onDisk(directory, 'emptied')]).toEqual([0, []])
+  expect((await released()).code).toBe(0)
 })

@@ -336,3 +336,12 @@ test.for([
     expect(JSON.stringify(alarms)).not.toContain('backpack start')
   },
 )
+
+test.for([
+  [1, true],
+  [20, false],
+] as const)('with %i of 50 GB in the trash, a full disk recommends --min-garbage: %s', ([gb, recommends]) => {
+  const deletedSpace = { retainedBytes: gb * 2 ** 30, garbageBytes: 0 }
+  const { alarms } = judgeCluster(someFacts({ nodes: { 2: { availableBytes: 0, deletedSpace } } }))
+  expect(JSON.stringify(alarms).includes('--min-garbage 10')).toBe(recommends)
+})

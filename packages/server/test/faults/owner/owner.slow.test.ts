@@ -3,7 +3,14 @@ import { faultCount, fullFaults } from '@backpack/test-cluster/fault-count'
 import { afterAll, expect, test } from 'vitest'
 import { play } from './play.js'
 import { firstSeed, seedsToPlay } from './seeds.js'
-import { generate, lossDuringMove, shrink, swapOfCurrentDisk, swapOfOldestDisk } from './sequences.js'
+import {
+  emptyingWithThreshold,
+  generate,
+  lossDuringMove,
+  shrink,
+  swapOfCurrentDisk,
+  swapOfOldestDisk,
+} from './sequences.js'
 import { Build } from './site.js'
 
 const { BACKPACK_MODEL_SHRINK_MS } = process.env
@@ -39,6 +46,7 @@ test.each([
     swapOfCurrentDisk,
   ],
   ['the trash of a replaced disk is not given up without a warning', swapOfOldestDisk],
+  ['a trash that was emptied with a threshold retains later deletions', emptyingWithThreshold],
 ])('%s', async (_title, sequence) => {
   const failure = await play(build, sequence)
   expect(failure?.message, `\n${failure?.transcript}\n`).toBeUndefined()

@@ -341,9 +341,10 @@ export class Owner implements Record<StepName, (choice: number) => Promise<Permi
       this.reference.keepDays(days)
   }
 
-  async emptyTrash() {
+  async emptyTrash(choice: number) {
+    const threshold = pick([[], ['--min-garbage', '10'], ['--min-garbage', '100']], choice)!
     // It exits with 1 if a disk has not freed its space yet.
-    const { stdout } = await this.site.admin('trash', 'empty', 'photos', '--yes')
+    const { stdout } = await this.site.admin('trash', 'empty', 'photos', '--yes', ...threshold)
     if (stdout.includes('Emptied the trash')) this.reference.trash.clear()
   }
 

@@ -133,6 +133,21 @@ export const swapOfOldestDisk: Sequence = {
   hasHeartbeat: false,
 }
 
+/** The volumes have both emptied and retained versions when they are compacted and backed up. */
+export const emptyingWithThreshold: Sequence = {
+  copies: 2,
+  shards: 1,
+  steps: [
+    { name: 'put', choice: 0 },
+    { name: 'emptyTrash', choice: 2 },
+    { name: 'delete', choice: 0 },
+    { name: 'backup', choice: 0 },
+    { name: 'compact', choice: 0 },
+    { name: 'restore', choice: 0 },
+  ],
+  hasHeartbeat: false,
+}
+
 /** Removes steps for as long as the sequence still fails, and time remains. */
 export async function shrink(
   sequence: Sequence,
