@@ -64,7 +64,7 @@ test('--min-garbage leaves a photo on the disk but unrestorable, and 1.5.0 refus
   const before = new Date().toISOString()
   expect((await empty('--min-garbage', '101')).code).toBe(2)
   await status('DELETE', '/photos/cat')
-  expect((await empty()).stdout).toMatch(/rewrite 1.\d MB in 1 volume.* 1 s .*\n.*backup would copy 1.\d MB/)
+  expect((await empty()).stdout).toMatch(/rewrite 1.\d MB in 1 volume.* 1 s, .*\n.*backup would copy 1.\d MB/)
 
   const emptied = await empty('--yes', '--min-garbage', '10')
   expect([emptied.code, emptied.stdout]).toEqual([

@@ -58,7 +58,7 @@ export function describeTrashCosts({ plan, recommendedPlan: other }: TrashCosts)
   if (plan.rewrittenBytes === 0) return ['It would rewrite nothing.']
   const duration = describeAge(Math.max(1_000, plan.durationMsMin))
   const lines = [
-    `It would rewrite ${formatBytes(plan.rewrittenBytes)} in ${countOf(plan.volumes, 'volume')}. That takes about ${duration} at the full rate, and much longer on busy disks.`,
+    `It would rewrite ${formatBytes(plan.rewrittenBytes)} in ${countOf(plan.volumes, 'volume')}. That takes at least ${duration}, and much longer on busy disks.`,
     `The next backup would copy ${formatBytes(plan.backupBytes)} again, and need that much more space.`,
   ]
   if (other !== null)

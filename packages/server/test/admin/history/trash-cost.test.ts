@@ -27,7 +27,7 @@ function costsOf(plainMb: number, recommendedMb: number) {
 
 test('all nodes rewrite at the same time, and the backup copies one of each shard', () => {
   expect(describeTrashCosts(costsOf(200, 10)).join(' ')).toMatch(
-    /800 MB in 4 volumes.* 2 h .*copy 400 MB.*--min-garbage 10, which would rewrite 40 MB and free 8 MB/,
+    /800 MB in 4 volumes.* 2 h, .*copy 400 MB.*--min-garbage 10, which would rewrite 40 MB and free 8 MB/,
   )
 })
 
