@@ -103,7 +103,7 @@ export function planRecordEmptied(
   if (percent !== 0) thresholds.push([namespace, { percent, sinceMs: fullyEmptiedAtMs(present, namespace) }])
   if (thresholds.length > thresholdsMax)
     refuse(
-      `The trash of ${thresholdsMax} buckets was last emptied with --min-garbage, which is the limit. Empty this trash or one of those without the option`,
+      `The trash of ${thresholdsMax} buckets was last emptied by \`backpack trash empty BUCKET --min-garbage\`, which is the limit. Empty this trash or one of those without the option`,
     )
   const fields = { ...prune(present, emptied, nowMs), ...thresholdFields(thresholds) }
   return { writes: [writeOf(revise(present, fields, nowMs))], ...report }
@@ -155,7 +155,7 @@ function prune(present: Retention | undefined, emptied: Retention['emptied'], no
   const rest = entries.filter(([namespace]) => namespace !== oldest)
   if (oldestMs >= nowMs - (effectiveRetention(present).keepDeletedMs ?? 0))
     refuse(
-      `The trash of ${emptiedMax} buckets was emptied within the retention period or with --min-garbage, which is the limit. Wait, or shorten the retention`,
+      `The trash of ${emptiedMax} buckets was emptied within the retention period or by \`backpack trash empty BUCKET --min-garbage\`, which is the limit. Wait, or shorten the retention`,
     )
   return { emptied: Object.fromEntries(rest), prunedMs: Math.max(oldestMs, present?.prunedMs ?? 0) }
 }
