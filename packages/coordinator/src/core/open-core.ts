@@ -6,6 +6,7 @@ import { Jobs } from '@backpack/system'
 import { AlarmWatch } from './alarms/alarm-watch.js'
 import { BucketReopener } from './consistency/closed-buckets.js'
 import { LifecycleJob } from './bucket/lifecycle/lifecycle-job.js'
+import { findChangedUploads } from './history/versions/find-changed-uploads.js'
 import { PartsMaintenance } from './bucket/multipart/parts-maintenance.js'
 import { UsageJob } from './bucket/usage/usage-job.js'
 import { IntentCleanup } from './consistency/write-intents.js'
@@ -232,7 +233,7 @@ export async function openCore(options: ResolvedOptions, closers: Closer[]): Pro
   const probe = new NodeProbe(context)
   const bucketChecks = new BucketChecks(context)
   const reopener = new BucketReopener(context)
-  const maintenance = new PartsMaintenance(context)
+  const maintenance = new PartsMaintenance(context, findChangedUploads)
   const intents = new IntentCleanup(context)
   const lifecycle = new LifecycleJob(context)
   const originJob = new OriginJob(context, origins)

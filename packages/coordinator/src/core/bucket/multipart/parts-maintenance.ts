@@ -2,18 +2,28 @@
 // abandoned, has expired, or was forgotten because a coordinator stopped. It also counts the orphans, which only a command removes.
 //
 // The stores erase a part only some time after it was removed, so with an erasure period all of this must happen within a fraction of
-// that period. A further search then goes through all uploads, and waits neither for a node that is down nor for the clock.
+// that period. A further search then covers all uploads, and waits neither for a node that is down nor for the clock.
+// upload-search.ts spares both the sweep and the search the uploads that have not changed.
 import type { PeriodicJob } from '@backpack/system'
 import { codeOf, effectiveRetention, formatVersion, msOfVersion } from '@backpack/protocol'
-import { pMapIterable } from 'p-map'
 import { requireComplete } from '../../consistency/completeness.js'
+import { bucketOf } from '../../consistency/current-bucket.js'
 import type { CoreContext, PartsOwner } from '../../core-context.js'
-import type { BucketWriteContext, BucketWriteScope } from '../objects/bucket-scope.js'
+import { type BucketWriteContext, type BucketWriteScope, folderOfUpload } from '../objects/bucket-scope.js'
+import { listNames } from '../objects/list-names.js'
 import type { KnownUpload, Verdict } from './judge-upload.js'
 import { removeUnusedParts, uploadIdsOf } from './remove-parts.js'
 import { markCompleted } from './upload-markers.js'
+import { UploadSearch } from './upload-search.js'
 
 type MaintenanceContext = BucketWriteContext & Pick<CoreContext, 'orphanedUploads' | 'nodeStats'>
+
+/** See findChangedUploads(). The history imports this folder, so the function is passed in. */
+type FindChanged = (
+  scope: BucketWriteScope,
+  options: { sinceMs: number; signal: AbortSignal },
+  onUpload: (uploadId: string) => void,
+) => Promise<boolean>
 
 const waitingMax = 100_000
 const triesMax = 12
@@ -34,11 +44,9 @@ interface Waiting extends KnownUpload {
 
 /** How far the sweeps of a bucket have come. */
 interface Progress {
-  /** The ids of the last uploads that were checked. */
+  /** The id of the last upload that was checked when its time had run out. */
   ended: string
-  revisited: string
-  /** Among the uploads up to `revisited`. */
-  orphans: number
+  readonly search: UploadSearch
 }
 
 export class PartsMaintenance {
@@ -46,6 +54,10 @@ export class PartsMaintenance {
   readonly #waiting: Waiting[] = []
   /** By bucket. */
   readonly #progress = new Map<string, Progress>()
+  /** The searches for parts that must be erased, by bucket. */
+  readonly #urgent = new Map<string, UploadSearch>()
+  #searchFailures = 0
+  readonly #findChanged: FindChanged
   readonly #job: PeriodicJob
   #sweptAtMs = performance.now()
   /** The search for parts that must be erased: when it last began, and when the last one began that has reached its end. */
@@ -53,7 +65,8 @@ export class PartsMaintenance {
   #completeAtMs = performance.now()
   readonly #search: PeriodicJob
 
-  constructor(context: MaintenanceContext) {
+  constructor(context: MaintenanceContext, findChanged: FindChanged) {
+    this.#findChanged = findChanged
     this.#context = context
     this.#job = context.jobs.start({
       name: 'multipart-maintenance',
@@ -78,6 +91,7 @@ export class PartsMaintenance {
     const erasureMs = this.#erasureMs
     if (erasureMs === Infinity || !this.#context.leadership.isLeader) {
       this.#completeAtMs = performance.now()
+      this.#urgent.clear()
       this.#search.noteSuccess()
     } else if (!this.#search.status.running) this.#search.runWithin(this.#searchDueInMs)
   }
@@ -101,6 +115,12 @@ export class PartsMaintenance {
 
   get #graceMs(): number {
     return Math.min(this.#context.limits.partsGraceMs, erasureRatios.grace * this.#erasureMs)
+  }
+
+  /** An upload that began before this time is no longer open. */
+  get #endedBeforeMs(): number {
+    const { partUploadMs, partsGraceMs } = this.#context.limits
+    return Date.now() - partUploadMs - partsGraceMs
   }
 
   get #searchDueInMs(): number {
@@ -127,24 +147,49 @@ export class PartsMaintenance {
     const context = this.#context
     if (this.#erasureMs === Infinity || !context.leadership.isLeader) return 'idle'
     const startedAtMs = (this.#searchedAtMs = performance.now())
-    let isComplete = true
-    const onFailure = (err: unknown) => {
-      if (codeOf(err) === 'BUCKET_UNKNOWN' || this.#search.signal.aborted) return
-      isComplete = false
-      this.#search.noteFailure(err)
+    const failuresBefore = this.#searchFailures
+    const { buckets } = context.watch.snapshot
+    for (const name of this.#urgent.keys()) if (!buckets.has(name)) this.#urgent.delete(name)
+    for (const bucketName of buckets.keys()) {
+      if (this.#search.signal.aborted) return
+      const search = this.#urgent.get(bucketName) ?? this.#newUrgentSearch({ context, bucketName })
+      this.#urgent.set(bucketName, search)
+      await search.runRound().catch(this.#onSearchFailure)
     }
-    for (const bucketName of context.watch.snapshot.buckets.keys())
-      await this.#searchBucket({ context, bucketName }, onFailure).catch(onFailure)
-    if (isComplete) this.#completeAtMs = startedAtMs
+    if (this.#searchFailures === failuresBefore) this.#completeAtMs = startedAtMs
     this.#search.runWithin(this.#searchDueInMs)
   }
 
-  async #searchBucket(scope: BucketWriteScope, onFailure: (error: unknown) => void): Promise<void> {
-    const check = (uploadId: string) => this.#check(scope, { uploadId, isUrgent: true }).catch(onFailure)
-    for await (const _done of pMapIterable(uploadIdsOf(scope, '', 'every shard'), check, {
+  #newUrgentSearch(scope: BucketWriteScope): UploadSearch {
+    const { signal } = this.#search
+    return new UploadSearch({
+      list: (afterId) => uploadIdsOf(scope, afterId, 'every shard'),
+      findChanged: async (sinceMs, onUpload) =>
+        scope.context.clock.agrees && this.#findChanged(scope, { sinceMs, signal }, onUpload),
+      check: (uploadId) => this.#checkFolder(scope, { uploadId, isUrgent: true }),
+      describeNodes: () => describeNodes(scope),
+      onFailure: this.#onSearchFailure,
+      revisitedMax: Number.POSITIVE_INFINITY,
       concurrency: searchedAtOnce,
-    }))
-      if (this.#search.signal.aborted) return
+      signal,
+    })
+  }
+
+  #newSweep(scope: BucketWriteScope): UploadSearch {
+    const { signal } = this.#job
+    return new UploadSearch({
+      list: (afterId) => this.#endedUploads(scope, afterId),
+      findChanged: (sinceMs, onUpload) =>
+        this.#findChanged(scope, { sinceMs, signal }, (uploadId) => {
+          if (msOfVersion(uploadId) < this.#endedBeforeMs) onUpload(uploadId)
+        }),
+      check: (uploadId) => this.#checkFolder(scope, { uploadId }),
+      describeNodes: () => describeNodes(scope),
+      onFailure: this.#onFailure,
+      revisitedMax,
+      concurrency: 1,
+      signal,
+    })
   }
 
   async #run(): Promise<'skipped' | 'idle' | void> {
@@ -154,7 +199,7 @@ export class PartsMaintenance {
     for (const upload of this.#waiting.splice(0, due)) {
       if (this.#job.signal.aborted) return
       const isDone = await this.#check({ context, bucketName: upload.bucket }, upload).then(
-        (kind) => kind !== 'open',
+        ({ kind }) => kind !== 'open',
         this.#onFailure,
       )
       if (!isDone) this.#enqueue({ ...upload, tries: upload.tries + 1 })
@@ -175,11 +220,11 @@ export class PartsMaintenance {
       if (!this.#job.signal.aborted) await this.#sweep({ context, bucketName }).catch(this.#onFailure)
   }
 
-  async #check(scope: BucketWriteScope, upload: KnownUpload): Promise<Verdict['kind']> {
+  async #check(scope: BucketWriteScope, upload: KnownUpload): Promise<Verdict> {
     const { uploadId, isUrgent } = upload
     const verdict = await removeUnusedParts(scope, upload)
     const { kind, name } = verdict
-    if (name === undefined) return kind
+    if (name === undefined) return verdict
     // The grace period begins now: a version does not tell when its needle was written.
     if (kind === 'replaced' && verdict.version !== upload.replaced)
       this.#enqueue({
@@ -199,36 +244,44 @@ export class PartsMaintenance {
         { shardId: shard.id, version, expiresAtMs: blob.expiresAtMs },
       )
     }
-    return kind
+    return verdict
+  }
+
+  /** Undefined if the folder is empty, which a verdict does not tell from parts without markers. */
+  async #checkFolder(scope: BucketWriteScope, upload: KnownUpload): Promise<Verdict | undefined> {
+    const verdict = await this.#check(scope, upload)
+    if (verdict.name !== undefined) return verdict
+    const names = await listNames(
+      scope,
+      { prefix: folderOfUpload(scope, upload.uploadId), needs: 'every shard' },
+      1,
+    )
+    return names.length === 0 ? undefined : verdict
   }
 
   async #sweep(scope: BucketWriteScope): Promise<void> {
     const { bucketName } = scope
-    const { partUploadMs, partsGraceMs } = this.#context.limits
+    const { partUploadMs } = this.#context.limits
     // With a wrong clock, the cursors would pass uploads that are still open.
     await requireComplete(scope, 'part cleanup')
-    const endedBeforeMs = Date.now() - partUploadMs - partsGraceMs
-    const ended = formatVersion(BigInt(Math.floor(endedBeforeMs - partUploadMs)) << 16n)
-    const progress = this.#progress.get(bucketName) ?? { ended, revisited: '', orphans: 0 }
+    const ended = formatVersion(BigInt(Math.floor(this.#endedBeforeMs - partUploadMs)) << 16n)
+    const progress = this.#progress.get(bucketName) ?? { ended, search: this.#newSweep(scope) }
     this.#progress.set(bucketName, progress)
-    // Returns whether it has reached the end.
-    const walk = async (cursor: 'ended' | 'revisited', countMax: number) => {
-      let count = 0
-      for await (const uploadId of uploadIdsOf(scope, progress[cursor])) {
-        if (!(msOfVersion(uploadId) < endedBeforeMs)) break
-        if (this.#job.signal.aborted || count++ === countMax) return false
-        // Before the work, so that one that always fails does not stop the others.
-        progress[cursor] = uploadId
-        const kind = await this.#check(scope, { uploadId })
-        if (kind === 'orphan' && cursor === 'revisited') progress.orphans++
-      }
-      return true
+    for await (const uploadId of this.#endedUploads(scope, progress.ended)) {
+      if (this.#job.signal.aborted) return
+      progress.ended = uploadId
+      await progress.search.check(uploadId)
     }
-    await walk('ended', Number.POSITIVE_INFINITY)
-    const isAtEnd = await walk('revisited', revisitedMax)
-    if (isAtEnd || progress.orphans > (this.#context.orphanedUploads.get(bucketName) ?? 0))
-      this.#reportOrphans(bucketName, progress.orphans)
-    if (isAtEnd) Object.assign(progress, { revisited: '', orphans: 0 })
+    await progress.search.runRound()
+    this.#reportOrphans(bucketName, progress.search.orphans)
+  }
+
+  async *#endedUploads(scope: BucketWriteScope, afterId: string): AsyncGenerator<string, void, undefined> {
+    const endedBeforeMs = this.#endedBeforeMs
+    for await (const uploadId of uploadIdsOf(scope, afterId)) {
+      if (!(msOfVersion(uploadId) < endedBeforeMs)) return
+      yield uploadId
+    }
   }
 
   #reportOrphans(bucket: string, uploads: number): void {
@@ -239,10 +292,21 @@ export class PartsMaintenance {
     else orphanedUploads.set(bucket, uploads)
   }
 
+  readonly #onSearchFailure = (err: unknown): void => {
+    if (codeOf(err) === 'BUCKET_UNKNOWN' || this.#search.signal.aborted) return
+    this.#searchFailures++
+    this.#search.noteFailure(err)
+  }
+
   /** Returns whether there is nothing more to try. */
   readonly #onFailure = (err: unknown): boolean => {
     if (codeOf(err) === 'BUCKET_UNKNOWN') return true
     this.#job.noteFailure(err)
     return false
   }
+}
+
+function describeNodes(scope: BucketWriteScope): string {
+  const reachable = bucketOf(scope).shards.flatMap(({ nodes }) => nodes.filter(scope.context.isUp))
+  return reachable.map(({ id }) => id).join()
 }

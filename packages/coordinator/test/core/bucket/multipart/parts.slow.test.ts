@@ -1,10 +1,11 @@
 import { msOfVersion, namespaceOf } from '@backpack/protocol'
 import { until } from '@backpack/test-cluster/until'
 import { Readable } from 'node:stream'
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { bucketCluster, storedParts, textOf, uploadOf } from '../bucket-cluster.js'
 import { advanceClock } from '../../../helpers/advance-clock.js'
 import { Coordinator } from '../../../../src/coordinator.js'
+import { UploadSearch } from '../../../../src/core/bucket/multipart/upload-search.js'
 import { coordinatorLimits } from '../../../../src/core/limits.js'
 
 const uploadExpiryMs = coordinatorLimits.partUploadMs + 60_000
@@ -121,6 +122,44 @@ test('the sweep finds abandoned uploads, and parts whose photo disappeared unnot
   await until(async () => (await storedParts(cluster)) === 'aged kept list', 'the other parts are gone')
   expect(await textOf(photos, 'kept')).toBe('kept')
 })
+
+test.each([
+  ['sweep', {}, uploadExpiryMs],
+  ['search for erasure', { eraseAfterMs: 86_400_000 }, 120_000],
+])(
+  'the %s finds an unnoticed deletion in the history, without checking every upload',
+  async (_, storeOptions, ageMs) => {
+    const limits = { partsGraceMs: 100, partsSweepEveryMs: 300 }
+    const cluster = await bucketCluster({ nodesPerShard: [1], limits, storeOptions })
+    const { photos, nodes } = cluster
+    const ids: string[] = []
+    for (let at = 0; at < 20; at++) {
+      const { upload, parts } = await uploadOf(photos, `photo-${at}`, [`part-${at}`])
+      await photos.uploads.complete(upload, parts)
+      ids.push(upload.uploadId)
+    }
+    const check = vi.spyOn(UploadSearch.prototype, 'check')
+    const round = vi.spyOn(UploadSearch.prototype, 'runRound')
+    onTestFinished(() => void vi.restoreAllMocks())
+    /** The ids that each finished round has checked. The sweep runs beside the search, but then has nothing to check. */
+    const rounds = () => {
+      const starts = round.mock.invocationCallOrder.filter(
+        (_, at) => round.mock.contexts[at] === check.mock.contexts[0],
+      )
+      const countBefore = (start: number) =>
+        check.mock.invocationCallOrder.filter((order) => order < start).length
+      return starts
+        .slice(1)
+        .map((end, at) => check.mock.calls.slice(countBefore(starts[at]!), countBefore(end)).flat())
+    }
+    advanceClock(ageMs)
+    await expect.poll(rounds).toContainEqual(ids.slice(16))
+    await nodes.get('11')!.store.delete('-/b/photos/photo-5')
+    // A round checks what has changed before it continues its slow pass.
+    await expect.poll(() => rounds().some((each) => each[0] === ids[5] && each.length <= 17)).toBe(true)
+    await expect.poll(() => storedParts(cluster)).not.toContain('part-5')
+  },
+)
 
 test('the sweep keeps the parts of a replaced photo for ongoing reads', async () => {
   const limits = { partsGraceMs: 1_000, partsSweepEveryMs: 100 }
