@@ -33,6 +33,7 @@ import {
 } from './engine/recovery/open-directory.js'
 import type { RecoveryReport } from './engine/recovery/recover-volume.js'
 import { DamagedNeedles } from './engine/volume/damaged-needles.js'
+import { startErasureLog } from './engine/volume/erasure-log.js'
 import { VolumeSet } from './engine/volume/volume-set.js'
 import { StoreDisk, testBuffer } from './engine/disk/store-disk.js'
 
@@ -129,6 +130,7 @@ async function openComponents(
         await Promise.all([clock.close(), keyMap.close()])
         throw error
       })
+      if (writable) await startErasureLog({ files, directory, log })
       return {
         options,
         storeId,

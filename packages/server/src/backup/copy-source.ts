@@ -83,6 +83,7 @@ export async function copySource(options: CopyOptions): Promise<Copied> {
         copiers.set(uuid, copier)
         return { uuid, copier, volumes: snapshot.volumes.get(place) ?? [] }
       })
+    for (const { copier, volumes } of work) copier.readErasures(volumes)
     options.onPass({
       toRead: work.reduce((sum, { copier, volumes }) => sum + copier.bytesToRead(volumes), 0),
       toAdd: work.reduce((sum, { copier, volumes }) => sum + copier.bytesToAdd(volumes), 0),

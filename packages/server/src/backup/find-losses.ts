@@ -4,7 +4,7 @@ import type { Source } from './backup-source.js'
 import { type Generation, generationOf } from './generations.js'
 import { isLargeLoss } from './keep-policy.js'
 import { type BackupContents, indexesOf, segmentsOf } from './manifest.js'
-import { compareStates } from './names/compare-states.js'
+import { compareChanges, compareStates } from './names/compare-states.js'
 import type { IndexedNeedle } from './names/index-file.js'
 import type { NameIndex } from './names/name-index.js'
 import { ruleOutLosses } from './names/rule-out-losses.js'
@@ -36,7 +36,15 @@ export async function indexAndCompare(
     known.every((file) => segments.has(file)) &&
     hashes(previous) === hashes(copied)
   )
-    return { contents: { ...copied, indexes: known, objects: previous.objects }, retired: previous }
+    return {
+      contents: {
+        ...copied,
+        indexes: known,
+        objects: previous.objects,
+        firstExpirySeconds: previous.firstExpirySeconds,
+      },
+      retired: previous,
+    }
   return index.repairing(async () => {
     const earlier = previous && (await index.complete(previous, known))
     const later = await index.complete(copied, earlier?.indexes ?? known, { merges: true })
@@ -49,10 +57,15 @@ export async function indexAndCompare(
       const { objects, uncounted } = estimate
       return { contents: { ...later, objects, split: { ...later.split, uncounted } }, retired: earlier }
     }
-    const { before, after, lost, vanished } = await compareStates(context, { earlier, later, mayBeDeleted })
+    const ofChanges =
+      earlier && !verify && !later.split
+        ? await compareChanges(context, { earlier, later, mayBeDeleted })
+        : undefined
+    const { before, after, lost, vanished, firstExpirySeconds } =
+      ofChanges ?? (await compareStates(context, { earlier, later, mayBeDeleted }))
     const loss = isLargeLoss(lost, before) && !force ? { objects: lost, atMs: Date.now() } : undefined
     return {
-      contents: { ...later, objects: after },
+      contents: { ...later, objects: after, firstExpirySeconds },
       retired: earlier && { ...earlier, objects: before, loss, vanished },
     }
   })

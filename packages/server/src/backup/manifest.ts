@@ -35,6 +35,7 @@ export const volumeSchema = z.object({
   id: z.int().min(1),
   superblock: z.string().regex(/^[0-9a-f]{128}$/),
   stamp: z.string().optional(),
+  compared: z.object({ mark: z.string(), inode: z.string(), indexAtBytes: count }).partial().optional(),
   segments: segmentsSchema,
   list: z
     .object({
@@ -74,6 +75,7 @@ const contentsSchema = z.object({
   keep: z.object({ daily: z.int().min(1), weekly: count, isChosen: z.boolean() }).optional(),
   indexes: indexesSchema.optional(),
   objects: count.optional(),
+  firstExpirySeconds: count.optional(),
   loss: z.object({ objects: count, atMs: count }).optional(),
   vanished: z
     .object({ objects: count, sizeBytes: count, buckets: z.array(z.string()), indexes: indexesSchema })

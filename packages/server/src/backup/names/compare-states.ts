@@ -8,6 +8,8 @@ import type { IndexFile, SegmentFiles } from '../volumes/segment-files.js'
 
 const needlesPerFileMax = 50_000
 const bucketsMax = 20
+const changedNamesMax = 100_000
+const neverSeconds = 2 ** 32
 /** The groups are the upload, and the part or list in its folder. Markers have a further dot. */
 const partPattern = /^-\/p\/[^/]+\/([^/]+)\/(?!list\.state\.)(.*)$/
 /** The needle of a multipart object is empty. The groups are its upload, its list, its size and its checksum. */
@@ -19,6 +21,8 @@ export interface Comparison {
   /** Objects of the earlier state that were deleted, or replaced by other bytes. Those that have expired by their own time do not count. */
   readonly lost: number
   readonly vanished: Vanished | undefined
+  /** No object of the later state expires before this time, in seconds since 1970. */
+  readonly firstExpirySeconds: number
 }
 
 export interface ComparedStates {
@@ -29,14 +33,76 @@ export interface ComparedStates {
   readonly mayBeDeleted: (needle: IndexedNeedle) => boolean
 }
 
+interface CompareContext {
+  readonly index: NameIndex
+  readonly segments: SegmentFiles
+}
+
+interface Selection {
+  /** Default: all names. */
+  readonly names?: ReadonlySet<string>
+  /** The uploads whose absent parts are judged. */
+  readonly uploads?: ReadonlySet<string>
+}
+
 /** Writes the list of what has vanished to `segments`. Throws DamagedIndex. */
-export async function compareStates(
-  { index, segments }: { readonly index: NameIndex; readonly segments: SegmentFiles },
+export async function compareStates(context: CompareContext, states: ComparedStates): Promise<Comparison> {
+  const first = await compareNames(context, states, {})
+  // An absent part is rare. A second pass for it spares every other run the memory for all multipart objects.
+  return first.incomplete.size === 0 ? first : compareNames(context, states, { uploads: first.incomplete })
+}
+
+/**
+ * Like compareStates(), but looks only at the names that have changed, and adjusts the count of the earlier state. Returns undefined
+ * if that could give another result, or would not be cheaper.
+ */
+export async function compareChanges(
+  context: CompareContext,
+  states: ComparedStates & { readonly earlier: BackupContents },
+): Promise<Comparison | undefined> {
+  const { earlier, later } = states
+  const { objects, firstExpirySeconds = 0, createdAt } = earlier
+  const isCountValid = () => Date.now() >= Date.parse(createdAt) && Date.now() < firstExpirySeconds * 1000
+  if (objects === undefined || !isCountValid()) return undefined
+  const { ofEarlier, ofLater, changed } = compareFiles(earlier, later)
+  const names = new Set<string>()
+  for await (const { name, needles } of context.index.names(changed, '')) {
+    const dropped = needles.find(({ file }) => ofEarlier.has(file))
+    const added = needles.find(({ file }) => ofLater.has(file))
+    if (dropped?.version === added?.version && dropped?.kind === added?.kind) continue
+    if (names.add(name).size > changedNamesMax) return undefined
+  }
+  const found = await compareNames(context, states, { names })
+  if (found.incomplete.size > 0 || !isCountValid()) return undefined
+  return {
+    ...found,
+    before: objects,
+    after: Math.max(0, objects - found.before + found.after),
+    firstExpirySeconds: Math.min(firstExpirySeconds, found.firstExpirySeconds),
+  }
+}
+
+/** The hashes of the files of each catalogue, and the files that only one of them has. */
+export function compareFiles(
+  earlier: BackupContents | undefined,
+  later: BackupContents,
+): Record<'ofEarlier' | 'ofLater', ReadonlySet<string | undefined>> & { changed: IndexFile[] } {
+  const [before, after] = [indexesOf(earlier), indexesOf(later)]
+  const ofEarlier = new Set(before.map(({ sha256 }) => sha256))
+  const ofLater = new Set(after.map(({ sha256 }) => sha256))
+  const changed = [...before, ...after].filter(({ sha256 }) => ofEarlier.has(sha256) !== ofLater.has(sha256))
+  return { ofEarlier, ofLater, changed }
+}
+
+/** `incomplete` has the uploads of which a part is absent without a deletion. */
+async function compareNames(
+  { index, segments }: CompareContext,
   { earlier, later, mayBeDeleted }: ComparedStates,
-): Promise<Comparison> {
-  const [ofEarlier, ofLater] = [earlier, later].map(
-    (state) => new Set<string | undefined>(indexesOf(state).map(({ sha256 }) => sha256)),
-  )
+  { names, uploads }: Selection,
+): Promise<Comparison & { readonly incomplete: ReadonlySet<string> }> {
+  const { ofEarlier, ofLater } = compareFiles(earlier, later)
+  const incomplete = new Set<string>()
+  let firstExpirySeconds = neverSeconds
   const nowSeconds = Date.now() / 1000
   const ifLive = (needle: IndexedNeedle | undefined) =>
     needle?.kind === 'blob' && (needle.expirySeconds === 0 || needle.expirySeconds > nowSeconds)
@@ -45,11 +111,15 @@ export async function compareStates(
   const lostToOrigin = lostToOriginIn(later)
   const counts = { before: 0, after: 0, lost: 0 }
   const vanished = new VanishedList(segments)
-  /** The lists of the multipart objects of the later state, by upload. The names of objects come before those of parts. */
+  /** The lists that the later state uses of the selected uploads. The names of objects come before those of parts. */
   const lists = new Map<string, string>()
-  for await (const { name, needles } of index.names([...indexesOf(earlier), ...indexesOf(later)], '')) {
-    const newest = needles.find(({ file }) => ofLater?.has(file))
-    const previous = needles.find(({ file }) => ofEarlier?.has(file))
+  for await (const { name, needles } of index.names(
+    [...indexesOf(earlier), ...indexesOf(later)],
+    '',
+    names,
+  )) {
+    const newest = needles.find(({ file }) => ofLater.has(file))
+    const previous = needles.find(({ file }) => ofEarlier.has(file))
     const before = ifLive(previous)
     const after = ifLive(newest)
     const isLostToOrigin = previous !== undefined && lostToOrigin(previous, newest)
@@ -59,13 +129,15 @@ export async function compareStates(
       !mayBeDeleted(before)
     if (!isObject(name)) {
       const [, uploadId = '', id = ''] = (hasVanished && partPattern.exec(name)) || []
+      if (uploadId !== '' && after === undefined) incomplete.add(uploadId)
       const isUsed = id.startsWith('list.') ? id === `list.${lists.get(uploadId)}` : lists.has(uploadId)
       if (hasVanished && isUsed && after === undefined) await vanished.add(before, uploadId)
       continue
     }
     const [, uploadId, listId] = pointerPattern.exec(after?.metadata ?? '') ?? []
-    if (uploadId !== undefined && listId !== undefined) lists.set(uploadId, listId)
+    if (uploadId !== undefined && listId !== undefined && uploads?.has(uploadId)) lists.set(uploadId, listId)
     if (after !== undefined) counts.after++
+    firstExpirySeconds = Math.min(firstExpirySeconds, after?.expirySeconds || neverSeconds)
     if (isLostToOrigin && before === undefined) await vanished.add(previous, name)
     if (before === undefined) continue
     counts.before++
@@ -73,7 +145,7 @@ export async function compareStates(
     else if (after === undefined || (after !== before && contentOf(after) !== contentOf(before)))
       counts.lost++
   }
-  return { ...counts, vanished: earlier && (await vanished.finish(earlier)) }
+  return { ...counts, firstExpirySeconds, incomplete, vanished: earlier && (await vanished.finish(earlier)) }
 }
 
 /**

@@ -10,6 +10,7 @@ import type { SegmentNeedle } from '../volumes/source-volume.js'
 
 const format = 1
 const blockNeedles = 256
+const scatteredReadsMax = 48
 
 const headerSchema = z.object({
   format: z.number(),
@@ -94,31 +95,68 @@ export interface BlockQuery {
   readonly header: IndexHeader
   /** The blocks may also have other names. */
   readonly prefix: string
+  /** If given, blocks that have none of these names may be left out. The names are in order. */
+  readonly names?: readonly string[] | undefined
   /** How much one request reads, unless a block is larger. */
   readonly readBytesMax: number
+}
+
+interface BlockRead {
+  readonly offsetBytes: number
+  endBytes: number
+  /** Of its blocks. */
+  readonly sizes: number[]
 }
 
 /** Yields the needles of each block. Throws DamagedIndex. */
 export async function* readIndexBlocks(
   segments: SegmentFiles,
   file: IndexFile,
-  { header, prefix, readBytesMax }: BlockQuery,
+  query: BlockQuery,
 ): AsyncGenerator<IndexedNeedle[], void, undefined> {
-  const isBefore = ([name]: IndexHeader['blocks'][number]) => compareCodePoints(name, prefix) < 0
-  const first = Math.max(0, header.blocks.findLastIndex(isBefore))
-  const end = header.blocks.findLastIndex((block) => isBefore(block) || block[0].startsWith(prefix)) + 1
-  const sizes = header.blocks.map(([, sizeBytes]) => sizeBytes)
-  let offsetBytes = sizes.slice(0, first).reduce((sum, sizeBytes) => sum + sizeBytes, file.headerBytes)
-  let held: Buffer = Buffer.alloc(0)
-  const endBytes = sizes.slice(first, end).reduce((sum, sizeBytes) => sum + sizeBytes, offsetBytes)
-  for (const sizeBytes of sizes.slice(first, end)) {
-    const lengthBytes = Math.min(Math.max(sizeBytes, readBytesMax), endBytes - offsetBytes)
-    if (held.length < sizeBytes) held = await readBytes(segments, file, offsetBytes, lengthBytes)
-    const rows = decompress(segments, file, held.subarray(0, sizeBytes)) as Row[]
-    held = held.subarray(sizeBytes)
-    offsetBytes += sizeBytes
-    yield rows.map((row) => needleOf(row, header, file.sha256))
+  for (const { offsetBytes, endBytes, sizes } of planReads(file, query)) {
+    let held = await readBytes(segments, file, offsetBytes, endBytes - offsetBytes)
+    for (const sizeBytes of sizes) {
+      const rows = decompress(segments, file, held.subarray(0, sizeBytes)) as Row[]
+      held = held.subarray(sizeBytes)
+      yield rows.map((row) => needleOf(row, query.header, file.sha256))
+    }
   }
+}
+
+/** Neighbouring blocks share a request. */
+function planReads(file: IndexFile, { header, prefix, names, readBytesMax }: BlockQuery): BlockRead[] {
+  const reads: BlockRead[] = []
+  let endBytes = file.headerBytes
+  for (const [at, [first, sizeBytes]] of header.blocks.entries()) {
+    const offsetBytes = endBytes
+    endBytes += sizeBytes
+    // The needles of one name can span blocks, so a block may end with the first name of the next one.
+    const next = header.blocks[at + 1]?.[0]
+    const wanted = names === undefined ? prefix : firstFrom(names, first)
+    if (wanted === undefined || (compareCodePoints(first, prefix) > 0 && !first.startsWith(prefix))) break
+    if (next !== undefined && compareCodePoints(next, wanted) < 0) continue
+    const last = reads.at(-1)
+    if (last?.endBytes === offsetBytes && endBytes - last.offsetBytes <= readBytesMax) {
+      last.sizes.push(sizeBytes)
+      last.endBytes = endBytes
+    } else reads.push({ offsetBytes, endBytes, sizes: [sizeBytes] })
+  }
+  // One request for a whole file costs less than many requests for parts of it.
+  const isScattered = names !== undefined && reads.length > scatteredReadsMax
+  return isScattered ? planReads(file, { header, prefix, readBytesMax }) : reads
+}
+
+/** The first of the sorted names that is not before `from`. */
+function firstFrom(names: readonly string[], from: string): string | undefined {
+  let low = 0
+  let high = names.length
+  while (low < high) {
+    const middle = (low + high) >>> 1
+    if (compareCodePoints(names[middle] as string, from) < 0) low = middle + 1
+    else high = middle
+  }
+  return names[low]
 }
 
 function needleOf(row: Row, { segments }: IndexHeader, file: string): IndexedNeedle {

@@ -163,8 +163,12 @@ export class NameIndex {
     }
   }
 
-  /** Merges the files in the order of the names. Throws DamagedIndex. */
-  async *names(files: readonly IndexFile[], prefix: string): AsyncGenerator<IndexedName, void, undefined> {
+  /** Merges the files in the order of the names. With `only`, which is in that order, it yields no other names. Throws DamagedIndex. */
+  async *names(
+    files: readonly IndexFile[],
+    prefix: string,
+    only?: ReadonlySet<string>,
+  ): AsyncGenerator<IndexedName, void, undefined> {
     const found = await this.#withHeaders(files)
     if (found.length < new Set(files.map(({ sha256 }) => sha256)).size) throw new DamagedIndex()
     /** In descending order of their next names, so that the smallest is popped. */
@@ -182,11 +186,15 @@ export class NameIndex {
     }
     const refill = async ({ blocks }: Pick<Cursor, 'blocks'>) => {
       for (let next = await blocks.next(); next.done !== true; next = await blocks.next()) {
-        const needles = next.value.filter(({ name }) => name.startsWith(prefix))
+        const needles = next.value.filter(({ name }) => name.startsWith(prefix) && only?.has(name) !== false)
         if (needles.length > 0) return insert({ blocks, needles, at: 0 })
       }
     }
-    const query = { prefix, readBytesMax: Math.max(readBytesMin, Math.ceil(readBytesMax / found.length)) }
+    const query = {
+      prefix,
+      names: only && [...only],
+      readBytesMax: Math.max(readBytesMin, Math.ceil(readBytesMax / found.length)),
+    }
     for (const { file, header } of found)
       await refill({ blocks: readIndexBlocks(this.#segments, file, { ...query, header }) })
     while (cursors.length > 0) {

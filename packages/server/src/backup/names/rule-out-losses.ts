@@ -1,11 +1,12 @@
 // Spares most nights of a split backup the comparison of all names. An object can only have vanished if its needle is in a file of the
 // catalogue that the new state has dropped, and a loss can only be large if many needles have changed.
 import pMap from 'p-map'
-import { type BackupContents, indexesOf } from '../manifest.js'
-import { type ComparedStates, isObject, isPart, lostToOriginIn } from './compare-states.js'
+import { type BackupContents, volumesOf } from '../manifest.js'
+import { type ComparedStates, compareFiles, isObject, isPart, lostToOriginIn } from './compare-states.js'
 import { type IndexedNeedle, readDeletions, readIndexBlocks, readIndexHeader } from './index-file.js'
 import type { NameIndex } from './name-index.js'
-import type { IndexFile, SegmentFiles } from '../volumes/segment-files.js'
+import type { IndexFile, SegmentFiles, VolumeBackup } from '../volumes/segment-files.js'
+import { listIdOf, segmentsIn } from '../volumes/segment-list.js'
 
 /** Half of a large loss, which leaves room for the error of the estimated number of objects. */
 const uncountedRatioMax = 0.1
@@ -26,15 +27,15 @@ export async function ruleOutLosses(
   { earlier, later, mayBeDeleted }: ComparedStates & { readonly earlier: BackupContents },
 ): Promise<Estimate | undefined> {
   if (earlier.split === undefined || earlier.objects === undefined) return undefined
-  const [before, after] = [indexesOf(earlier), indexesOf(later)]
-  const [ofEarlier, ofLater] = [hashesOf(before), hashesOf(after)]
-  const changed = [...before, ...after].filter(({ sha256 }) => ofEarlier.has(sha256) !== ofLater.has(sha256))
+  const { ofEarlier, ofLater, changed } = compareFiles(earlier, later)
+  const onlyErased = await filesOfOnlyErased(segments, { earlier, later })
+  const compared = changed.filter(({ sha256 }) => !onlyErased.has(sha256))
   const lostToOrigin = lostToOriginIn(later)
   let { objects } = earlier
   let { uncounted } = earlier.split
-  /** The versions that the changed files have lost, by name. */
+  /** The versions that the changed files have lost, in the order of the names. */
   const absent = new Map<string, string>()
-  for await (const { name, needles } of index.names(changed, '')) {
+  for await (const { name, needles } of index.names(compared, '')) {
     if (!isObject(name) && !isPart(name)) continue
     const dropped = needles.filter(({ file }) => ofEarlier.has(file))
     const added = needles.filter(({ file }) => ofLater.has(file))
@@ -53,8 +54,36 @@ export async function ruleOutLosses(
     if (old !== undefined && lostToOrigin(old, added[0])) return undefined
     if (uncounted > uncountedRatioMax * earlier.objects || absent.size > absentMax) return undefined
   }
-  await dropSuperseded(segments, absent, after.filter(({ sha256 }) => ofEarlier.has(sha256)).reverse())
+  const others = newestFirst(later).filter(({ sha256 }) => ofEarlier.has(sha256) || onlyErased.has(sha256))
+  await dropSuperseded(segments, absent, others)
   return absent.size === 0 ? { objects: Math.max(0, objects), uncounted } : undefined
+}
+
+/**
+ * The files of the catalogue, in both states, of the volumes that have changed but still have the same versions. A day's erasures change
+ * most volumes of a large site, and comparing their names could show no loss.
+ */
+async function filesOfOnlyErased(
+  segments: SegmentFiles,
+  { earlier, later }: Pick<ComparedStates, 'earlier' | 'later'>,
+): Promise<Set<string>> {
+  const checksumsOf = async (volume: VolumeBackup) =>
+    (await segmentsIn(segments, volume))?.map(({ needlesChecksum }) => needlesChecksum).join()
+  const before = new Map(volumesOf(earlier).map((volume) => [volume.superblock, volume]))
+  const files = new Set<string>()
+  for (const volume of volumesOf(later)) {
+    const old = before.get(volume.superblock)
+    if (
+      old?.list === undefined ||
+      volume.list?.sizeBytes !== old.list.sizeBytes ||
+      listIdOf(volume) === listIdOf(old)
+    )
+      continue
+    const checksums = await checksumsOf(old)
+    if (checksums === undefined || checksums !== (await checksumsOf(volume))) continue
+    for (const { sha256 } of [...old.list.indexes, ...volume.list.indexes]) files.add(sha256)
+  }
+  return files
 }
 
 /** Removes from `absent` what the files have a version of that is at least as new. Compaction drops mostly what was deleted. */
@@ -71,16 +100,22 @@ async function dropSuperseded(
   await search(async (file) => {
     for (const [name, version] of await readDeletions(segments, file)) see(name, version)
   })
+  let names = [...absent.keys()]
   await search(async (file) => {
     const header = await readIndexHeader(segments, file)
-    for (const prefix of absent.size < header.blocks.length / 4 ? [...absent.keys()] : [''])
-      for await (const block of readIndexBlocks(segments, file, { header, prefix, readBytesMax }))
-        for (const { name, version } of block) see(name, version)
+    if (names.length > 2 * absent.size) names = [...absent.keys()]
+    for await (const block of readIndexBlocks(segments, file, { header, prefix: '', names, readBytesMax }))
+      for (const { name, version } of block) see(name, version)
   })
 }
 
-function hashesOf(files: readonly IndexFile[]): Set<string | undefined> {
-  return new Set(files.map(({ sha256 }) => sha256))
+/** The files of the catalogue. The stores take turns, so that a recent overwrite is found early in whichever shard it is. */
+function newestFirst({ shards }: BackupContents): IndexFile[] {
+  return shards
+    .flatMap(({ stores }) => stores)
+    .flatMap(({ volumes }) => volumes.map(({ list }, at) => ({ list, age: volumes.length - at })))
+    .sort((one, other) => one.age - other.age)
+    .flatMap(({ list }) => list?.indexes.toReversed() ?? [])
 }
 
 function identityOf({ version, kind }: IndexedNeedle): string {

@@ -30,8 +30,8 @@ export interface VolumeCopyOptions {
   readonly segments: SegmentFiles
   /** The segments that the backup has of this volume. */
   readonly previous: readonly Segment[]
-  /** False if this run has already compared them with the source. */
-  readonly mustCompare: boolean
+  /** The others of them are kept without a look at the source. */
+  readonly mustCompare: (segment: Segment) => boolean
   readonly isIntact: (segment: Segment) => Promise<boolean>
   readonly onProblem: (problem: SourceProblem) => void
   readonly onErased: () => void
@@ -54,12 +54,12 @@ export async function copyVolume(source: SourceVolume, options: VolumeCopyOption
   let offsetBytes = superblockBytes
   while (offsetBytes < source.limitBytes || byOffset.has(offsetBytes)) {
     const old = byOffset.get(offsetBytes)
-    const segment =
-      old !== undefined && !mustCompare ? old : await updateSegment(source, { offsetBytes, old }, options)
+    const isKept = old !== undefined && !mustCompare(old)
+    const segment = isKept ? old : await updateSegment(source, { offsetBytes, old }, options)
     if (segment === undefined) break
     copied.push(segment)
     offsetBytes += segment.sizeBytes
-    if (mustCompare || old === undefined) onBytes(segment.sizeBytes)
+    if (!isKept) onBytes(segment.sizeBytes)
   }
   if (source.isTruncated) {
     const kind = offsetBytes >= source.syncedBytes ? 'covered' : 'damaged'
@@ -72,14 +72,17 @@ export async function copyVolume(source: SourceVolume, options: VolumeCopyOption
 async function updateSegment(
   source: SourceVolume,
   { offsetBytes, old }: { offsetBytes: number; old: Segment | undefined },
-  { segments, isIntact, onProblem, onErased, onNeedles }: VolumeCopyOptions,
+  options: VolumeCopyOptions,
 ): Promise<Segment | undefined> {
+  const { segments, isIntact, onProblem, onErased, onNeedles } = options
   const { volume, limitBytes, isTruncated } = source
   const { file, path } = volume
   const untilBytes = offsetBytes + (old?.sizeBytes ?? segmentBytes)
   const isOldInSource = old !== undefined && untilBytes <= limitBytes
   const isSame = isOldInSource && (await segments.hash({ file, offsetBytes, ...old })) === old.sha256
   if (isSame && (await isIntact(old))) return old
+  const again = isOldInSource ? await copyAgain(source, { offsetBytes, old }, options) : undefined
+  if (again !== undefined) return again
   const syncedBytes = Math.max(source.syncedBytes, isOldInSource ? untilBytes : 0)
   const range = { fromBytes: offsetBytes, untilBytes, limitBytes, syncedBytes }
   for (let attempt = 1; attempt <= attemptsMax; attempt++) {
@@ -128,6 +131,28 @@ async function updateSegment(
     'READ_FAILED',
     `${path} returns different bytes on every read after offset ${offsetBytes}`,
   )
+}
+
+/** The fast path after an erasure, which reads the segment once. Returns undefined unless it has the same needles, and no damage. */
+async function copyAgain(
+  { volume }: SourceVolume,
+  { offsetBytes, old }: { offsetBytes: number; old: Segment },
+  { segments, onErased, onNeedles }: VolumeCopyOptions,
+): Promise<Segment | undefined> {
+  const held = await segments.hold({ file: volume.file, offsetBytes, sizeBytes: old.sizeBytes })
+  const found = await inspectSegment(volume, {
+    read: (buffer, position) => Promise.resolve(held.subarray(position).copy(buffer)),
+    fromBytes: offsetBytes,
+    endBytes: offsetBytes + held.length,
+  })
+  if (found.endBytes !== offsetBytes + old.sizeBytes || found.damagedBytes > 0 || differ(found, old)) {
+    segments.release(held)
+    return undefined
+  }
+  if (found.hasErased) onErased()
+  const sha256 = await segments.addHeld(held)
+  await onNeedles(sha256, found.needles)
+  return { ...old, sha256 }
 }
 
 /** Needles that are gone from a segment with damage may have been cut off by recovery. */

@@ -44,9 +44,19 @@ export interface VolumeBackup {
   readonly superblock: string
   /** The source file is unchanged while it has this stamp. Undefined: it must be compared. */
   readonly stamp?: string | undefined
+  readonly compared?: ComparedSource | undefined
   /** Empty if it has a `list`. segmentsIn() returns them in both cases. */
   readonly segments: readonly Segment[]
   readonly list?: SegmentList | undefined
+}
+
+/** The source at the last comparison. It is empty if that has found a problem, so that the next one reads the whole volume. */
+export interface ComparedSource {
+  /** The segments have every erasure before this mark of the store's erasure log. */
+  readonly mark?: string | undefined
+  readonly inode?: string | undefined
+  /** The offset of the last block of the index log. */
+  readonly indexAtBytes?: number | undefined
 }
 
 /** In a split backup, the segments of a volume are listed outside the manifest, and each volume has its own catalogue. */

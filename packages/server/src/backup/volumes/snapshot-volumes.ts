@@ -15,6 +15,7 @@ export interface VolumeSnapshot {
   /** Undefined if only its index log exists. Compaction removes the log first, so such a volume is lost. */
   readonly sizeBytes: number | undefined
   readonly stamp: string | undefined
+  readonly inode?: string
 }
 
 /** Returns the volumes of each store directory, in order of id. Throws STORE_BUSY and the errors of the disk. */
@@ -46,6 +47,11 @@ export async function snapshotVolumes(stores: readonly string[]): Promise<Volume
   )
 }
 
+/** Whether the volume is certain to be unchanged since the snapshot. */
+export function stillHasStamp({ path, stamp }: VolumeSnapshot): boolean {
+  return stamp !== undefined && describe(path).stamp === stamp
+}
+
 function listVolumes(store: string): VolumeSnapshot[] {
   const folder = volumesDirectory(store)
   const names = existsSync(folder) ? readdirSync(folder) : []
@@ -62,5 +68,10 @@ function describe(path: string): Omit<VolumeSnapshot, 'id'> {
   if (found === undefined) return { path, sizeBytes: undefined, stamp: undefined }
   const { ino, size, mtimeMs, mtimeNs } = found
   const isSettled = Date.now() - Number(mtimeMs) > modifiedAgoMsMin
-  return { path, sizeBytes: Number(size), stamp: isSettled ? `${ino}-${size}-${mtimeNs}` : undefined }
+  return {
+    path,
+    sizeBytes: Number(size),
+    inode: String(ino),
+    stamp: isSettled ? `${ino}-${size}-${mtimeNs}` : undefined,
+  }
 }

@@ -28,6 +28,8 @@ export interface SourceVolume {
   readonly syncedBytes: number
   /** Whether the file is shorter than that. */
   readonly isTruncated: boolean
+  /** The offset of the last block of the index log. The next run need not read the blocks before it. */
+  readonly indexAtBytes: number | undefined
 }
 
 export interface Inspection {
@@ -66,17 +68,27 @@ export interface InspectedRange {
 }
 
 /** The caller closes `volume`. Throws ENOENT if it has been removed, VOLUME_UNREADABLE and FORMAT_UNKNOWN. */
-export async function openSourceVolume(snapshot: VolumeSnapshot, disk: DiskFiles): Promise<SourceVolume> {
+export async function openSourceVolume(
+  snapshot: VolumeSnapshot,
+  disk: DiskFiles,
+  indexAtBytes?: number,
+): Promise<SourceVolume> {
   const { id, path, sizeBytes = 0 } = snapshot
   const files = { ...disk, open: async (name: string) => withZerosForBadSectors(await disk.open(name, 'r')) }
   // The log is read first, so that it cannot list more than the volume has.
-  const survey = await surveyIfThere(files, join(dirname(path), indexFileName(id)))
+  const survey = await surveyIfThere(files, join(dirname(path), indexFileName(id)), indexAtBytes)
   const sealedAtBytes = (await readSeal(join(dirname(path), sealFileName(id)))) ?? Number.POSITIVE_INFINITY
   const volume = await VolumeFile.open(files, path, { writable: false, fallback: survey?.superblock })
   const belongs = survey?.superblock?.salt.equals(volume.superblock.salt) === true
   const syncedBytes = belongs ? Math.min(survey.coversToBytes, sealedAtBytes) : 0
   const isTruncated = (await volume.file.size()) < syncedBytes
-  return { volume, limitBytes: Math.min(sizeBytes, sealedAtBytes), syncedBytes, isTruncated }
+  return {
+    volume,
+    limitBytes: Math.min(sizeBytes, sealedAtBytes),
+    syncedBytes,
+    isTruncated,
+    indexAtBytes: survey?.lastBlockAtBytes,
+  }
 }
 
 /** Verifies the checksums of every needle in the range. */
@@ -148,11 +160,15 @@ async function damageAt(volume: VolumeFile, fromBytes: number, { syncedBytes }: 
   return 0
 }
 
-async function surveyIfThere(files: DiskFiles, path: string): Promise<IndexSurvey | undefined> {
+async function surveyIfThere(
+  files: DiskFiles,
+  path: string,
+  fromBytes: number | undefined,
+): Promise<IndexSurvey | undefined> {
   let file: DiskFile | undefined
   try {
     file = await files.open(path, 'r')
-    return await surveyIndex(file)
+    return await surveyIndex(file, fromBytes)
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined
     throw error

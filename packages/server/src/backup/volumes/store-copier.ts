@@ -5,14 +5,23 @@ import {
   decodeSuperblock,
   type DiskFiles,
   encodeSuperblock,
+  LoggedErasures,
   nodeDiskFiles,
   StoreError,
   superblockBytes,
+  volumesDirectory,
 } from '@backpack/store/internal'
-import { type Segment, segmentBytesOf, type VolumeBackup, type SegmentFiles } from './segment-files.js'
+import {
+  type Segment,
+  segmentBytesOf,
+  sizeOf,
+  type VolumeBackup,
+  type SegmentFiles,
+} from './segment-files.js'
 import { copyVolume, type OnNeedles, type SourceProblem } from './copy-volume.js'
+import { findChangedSegments } from './find-changed-segments.js'
 import { segmentsIn } from './segment-list.js'
-import type { VolumeSnapshot } from './snapshot-volumes.js'
+import { stillHasStamp, type VolumeSnapshot } from './snapshot-volumes.js'
 import { openSourceVolume, type SourceVolume } from './source-volume.js'
 
 export interface StoreCopierOptions {
@@ -34,12 +43,18 @@ export interface CopyFacts {
   readonly isSound: boolean
 }
 
+interface CopiedSegments {
+  readonly segments: readonly Segment[]
+  readonly problems: readonly SourceProblem[]
+}
+
 export class StoreCopier {
   readonly #options: StoreCopierOptions
   #volumes: Map<number, VolumeBackup>
   /** The volumes that this run has compared with the source. Later passes only append to them. */
   readonly #compared = new Set<number>()
   readonly #problems = new Map<string, SourceProblem>()
+  readonly #erasures = new WeakMap<readonly VolumeSnapshot[], LoggedErasures>()
   #isOvertaken = false
   /** Hashes of segment files that were missing or damaged in the backup. */
   readonly brokenSegments = new Set<string>()
@@ -55,6 +70,17 @@ export class StoreCopier {
 
   get problems(): SourceProblem[] {
     return [...this.#problems.values()]
+  }
+
+  /**
+   * Reads the erasure log, once for each snapshot. Call it right after the snapshot: a volume that is erased in between gets an outdated
+   * stamp, so the next run may compare all of it.
+   */
+  readErasures(snapshot: readonly VolumeSnapshot[]): LoggedErasures {
+    const erasures =
+      this.#erasures.get(snapshot) ?? new LoggedErasures(volumesDirectory(this.#options.directory))
+    this.#erasures.set(snapshot, erasures)
+    return erasures
   }
 
   /** About how much copy() will pass to `onBytes`. */
@@ -80,6 +106,7 @@ export class StoreCopier {
   /** Returns false if the copy is complete only after another pass with a later snapshot. Throws what copyVolume() throws. */
   async copy(snapshot: readonly VolumeSnapshot[]): Promise<boolean> {
     this.#isOvertaken = false
+    const erasures = this.readErasures(snapshot)
     // A store never removes its highest volume.
     const highestId = this.volumes.at(-1)?.id ?? 0
     if (highestId > (snapshot.at(-1)?.id ?? 0))
@@ -87,7 +114,9 @@ export class StoreCopier {
     const copied = new Map<number, VolumeBackup>()
     for (const each of snapshot) {
       const old = this.#volumes.get(each.id)
-      const volume = this.#isUnchanged(each) ? old : await this.#copyVolume(each)
+      const volume = this.#isUnchanged(each)
+        ? old && withLatestMark(old, each, erasures)
+        : await this.#copyVolume(each, erasures)
       if (volume === undefined) continue
       const { withList } = this.#options
       const needsList = withList !== undefined && volume.segments.length > 0
@@ -105,12 +134,14 @@ export class StoreCopier {
     return this.#compared.has(id) || (!verify && old.segments.every((segment) => segments.has(segment)))
   }
 
-  async #copyVolume(snapshot: VolumeSnapshot): Promise<VolumeBackup | undefined> {
-    const { id, path, sizeBytes } = snapshot
+  async #copyVolume(snapshot: VolumeSnapshot, erasures: LoggedErasures): Promise<VolumeBackup | undefined> {
+    const { id, path, sizeBytes, inode } = snapshot
+    const { files = nodeDiskFiles, verify } = this.#options
+    const old = this.#volumes.get(id)
     if (sizeBytes === undefined) return this.#keepLost(snapshot, 'is missing, but its index log exists')
     let source: SourceVolume
     try {
-      source = await openSourceVolume(snapshot, this.#options.files ?? nodeDiskFiles)
+      source = await openSourceVolume(snapshot, files, old?.compared?.indexAtBytes)
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code === 'ENOENT') {
         this.#isOvertaken = true
@@ -122,30 +153,69 @@ export class StoreCopier {
     }
     try {
       const { superblock } = source.volume
-      const old = this.#volumes.get(id)
       const oldSalt = old && decodeSuperblock(Buffer.from(old.superblock, 'hex'))?.salt
       const same = oldSalt?.equals(superblock.salt) === true ? old : undefined
       if (old !== same) this.#note({ kind: 'reverted', path, text: 'is not the volume that was backed up' })
       const mustCompare = same === undefined || !this.#compared.has(id)
-      const segments = await copyVolume(source, {
-        ...this.#options,
-        previous: same === undefined ? [] : await this.#segmentsOf(same),
-        mustCompare,
-        isIntact: (segment) => this.#isIntact(segment),
-        onProblem: (problem) => this.#note(problem),
-        onErased: () => (this.#isOvertaken = true),
-      })
+      const previous = same === undefined ? [] : await this.#segmentsOf(same)
+      const changed =
+        same && !verify ? findChangedSegments(snapshot, { ...same, segments: previous }, erasures) : undefined
+      const { segments, problems } = mustCompare
+        ? await this.#compare(source, previous, changed)
+        : await this.#copySegments(source, previous, () => false)
+      for (const problem of problems) this.#note(problem)
       this.#compared.add(id)
       const stamp = mustCompare ? snapshot.stamp : same.stamp
+      const compared = mustCompare
+        ? { mark: erasures.mark, inode, indexAtBytes: source.indexAtBytes }
+        : same.compared
       return {
         id,
         superblock: same?.superblock ?? encodeSuperblock(superblock).toString('hex'),
         stamp,
+        compared: problems.length === 0 ? compared : {},
         segments,
       }
     } finally {
       await source.volume.close()
     }
+  }
+
+  /** A problem shows that more has happened to the volume than its store has logged. All segments are then compared. */
+  async #compare(
+    source: SourceVolume,
+    previous: readonly Segment[],
+    changed: ReadonlySet<Segment> | undefined,
+  ): Promise<CopiedSegments> {
+    const { segments, onBytes } = this.#options
+    const kept = new Set(
+      changed && previous.filter((segment) => !changed.has(segment) && segments.has(segment)),
+    )
+    const copied = await this.#copySegments(source, previous, (segment) => !kept.has(segment))
+    if (copied.problems.length === 0 || kept.size === 0) {
+      onBytes(sizeOf([...kept]))
+      return copied
+    }
+    // A file must not be written twice at the same time.
+    await segments.sync()
+    return this.#copySegments(source, previous, () => true)
+  }
+
+  async #copySegments(
+    source: SourceVolume,
+    previous: readonly Segment[],
+    mustCompare: (segment: Segment) => boolean,
+  ): Promise<CopiedSegments> {
+    const problems: SourceProblem[] = []
+    const segments = await copyVolume(source, {
+      ...this.#options,
+      previous,
+      mustCompare,
+      isIntact: (segment) => this.#isIntact(segment),
+      onProblem: (problem) => problems.push(problem),
+      onErased: () => (this.#isOvertaken = true),
+    })
+    return { segments, problems }
   }
 
   /** Without its list, a volume is copied anew. */
@@ -177,4 +247,14 @@ export class StoreCopier {
   #note(problem: SourceProblem): void {
     this.#problems.set(`${problem.path} ${problem.text}`, problem)
   }
+}
+
+/**
+ * The log forgets its oldest marks, so an unchanged volume gets the latest one too. The stamp is checked again, because an erasure may
+ * have ended between the snapshot and the reading of the log.
+ */
+function withLatestMark(old: VolumeBackup, snapshot: VolumeSnapshot, { mark }: LoggedErasures): VolumeBackup {
+  const hadProblem = old.compared !== undefined && old.compared.inode === undefined
+  if (hadProblem || old.compared?.mark === mark || !stillHasStamp(snapshot)) return old
+  return { ...old, compared: { ...old.compared, mark, inode: snapshot.inode } }
 }

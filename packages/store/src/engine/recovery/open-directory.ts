@@ -10,6 +10,7 @@ import type { DiskFiles } from '../disk/disk-files.js'
 import { replaceFile } from '../disk/replace-file.js'
 import { StoreError } from '../../errors.js'
 import { hashKeyBytes } from '../key-map/name-hash.js'
+import { erasureLogName } from '../volume/erasure-log.js'
 import { decodeSuperblock, superblockBytes } from '../volume/superblock.js'
 import type { Volume } from '../volume/volume.js'
 import { indexFileName, volumeFilePattern } from '../volume/volume-file.js'
@@ -141,7 +142,8 @@ export async function prepareFolders(path: string, files: DiskFiles): Promise<vo
   for (const name of await fs.readdir(path)) if (name.endsWith('.json')) await closeToOthers(join(path, name))
   for (const name of await fs.readdir(volumes)) {
     // The process that was writing it has died.
-    if (name.endsWith('.tmp') && name !== historyMarkerName) await files.remove(join(volumes, name))
+    if (name.endsWith('.tmp') && name !== historyMarkerName && name !== erasureLogName)
+      await files.remove(join(volumes, name))
     else await closeToOthers(join(volumes, name))
   }
   for (const name of await fs.readdir(incomingDirectory(path)))

@@ -28,6 +28,8 @@ export interface IndexSurvey {
   readonly superblock: Superblock | undefined
   /** The volume offset up to which the log is complete. */
   readonly coversToBytes: number
+  /** The offset in the log of its last valid block. Undefined if it has none. */
+  readonly lastBlockAtBytes?: number | undefined
   /** Bytes after the last valid block. */
   readonly tornBytes: number
   /** Whether valid blocks come after invalid bytes. */
@@ -135,15 +137,20 @@ export class IndexLogReader {
 /**
  * Reads the whole log once, perhaps while a store is appending to it. Only the bytes that existed at the start are examined: they
  * are whole blocks, or the beginning of one. Otherwise newer blocks could look like blocks after damage.
+ *
+ * Given the `lastBlockAtBytes` of an earlier survey, it skips the blocks before that offset, unless no block begins there any more.
  */
-export async function surveyIndex(file: DiskFile): Promise<IndexSurvey> {
+export async function surveyIndex(file: DiskFile, fromBytes?: number): Promise<IndexSurvey> {
   const endBytes = await file.size()
-  const reader = await IndexLogReader.open(file, superblockBytes)
-  while ((await reader.next()) !== undefined);
+  const reader = await IndexLogReader.open(file, superblockBytes, fromBytes)
+  let lastBlockAtBytes: number | undefined
+  for (let atBytes = reader.validBytes; (await reader.next()) !== undefined; atBytes = reader.validBytes)
+    lastBlockAtBytes = atBytes
+  if (lastBlockAtBytes === undefined && fromBytes !== undefined) return surveyIndex(file)
   const { superblock, validBytes, coversToBytes } = reader
   const tornBytes = Math.max(0, endBytes - validBytes)
   const rest = await readAt(file, validBytes, Math.min(tornBytes, searchBytesMax))
-  return { superblock, coversToBytes, tornBytes, brokenInside: holdsBlock(rest) }
+  return { superblock, coversToBytes, lastBlockAtBytes, tornBytes, brokenInside: holdsBlock(rest) }
 }
 
 function holdsBlock(bytes: Buffer): boolean {

@@ -1,17 +1,16 @@
 // Overwrites needles in one volume, so that the disk has a valid needle there at every moment: first the original one, then an erased
 // one with old bytes in it, then zeros.
 import { isDiskFull, type Throttle } from '@backpack/system'
-import type { DiskFiles } from '../../engine/disk/disk-files.js'
 import { writeFully, zeros } from '../../engine/disk/whole-io.js'
 import { encodeErasedPrefix, erasingBytes } from '../../engine/volume/erased-needle.js'
+import { type ErasureLogContext, logErasure } from '../../engine/volume/erasure-log.js'
 import type { IndexRecord } from '../../engine/volume/index-format.js'
 import type { Volume } from '../../engine/volume/volume.js'
 
 const writeBytesMax = 1024 * 1024
 const nothing = Buffer.alloc(0)
 
-export interface OverwriterContext {
-  readonly files: DiskFiles
+export interface OverwriterContext extends ErasureLogContext {
   readonly throttle: Throttle
   readonly signal: AbortSignal
   readonly onFatal: (error: Error) => void
@@ -46,14 +45,18 @@ export class NeedleOverwriter {
   async finish(needles: readonly IndexRecord[]): Promise<void> {
     // Without this sync, a power cut could leave zeros behind a header that promises a blob. That would look like damage.
     await this.#sync()
-    for (const needle of needles) await this.#overwrite(needle, this.#prefixOf(needle))
-    await this.#sync()
+    await logErasure(this.#context, { volumeId: this.#volume.id, ranges: needles }, async () => {
+      for (const needle of needles) await this.#overwrite(needle, this.#prefixOf(needle))
+      await this.#sync()
+    })
   }
 
   /** Overwrites a region of the volume that has no valid needle. */
   async clear(region: IndexRecord): Promise<void> {
-    await this.#overwrite(region)
-    await this.#sync()
+    await logErasure(this.#context, { volumeId: this.#volume.id, ranges: [region] }, async () => {
+      await this.#overwrite(region)
+      await this.#sync()
+    })
   }
 
   /** Writes `start` and then zeros. */

@@ -61,7 +61,9 @@ export class VolumeErasure {
   constructor(volume: Volume, context: ErasureContext) {
     this.#volume = volume
     this.#context = context
-    this.#overwriter = new NeedleOverwriter(volume, { ...context, files: context.options.files })
+    const { files, log } = context.options
+    const { directory } = context.volumes
+    this.#overwriter = new NeedleOverwriter(volume, { ...context, files, directory, log })
   }
 
   get isDue(): boolean {

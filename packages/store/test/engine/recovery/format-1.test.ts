@@ -4,6 +4,7 @@ import { appendFileSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
+import { erasureLogName } from '../../../src/engine/volume/erasure-log.js'
 import { historyMarkerName } from '../../../src/engine/recovery/open-directory.js'
 import { checkDirectory } from '../../../src/maintenance/check/check-directory.js'
 import { Store } from '../../../src/index.js'
@@ -26,7 +27,7 @@ function oldVolumes(path: string): string[] {
 
 function magicsIn(path: string): string[] {
   const folder = join(path, 'volumes')
-  const names = readdirSync(folder).filter((name) => name !== historyMarkerName)
+  const names = readdirSync(folder).filter((name) => name !== historyMarkerName && name !== erasureLogName)
   return names.sort().map((name) => {
     const bytes = readFileSync(join(folder, name))
     return name.endsWith('.index') ? bytes.toString('latin1', 0, 8) : `volume of format ${bytes[8]}`
