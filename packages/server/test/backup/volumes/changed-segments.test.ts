@@ -55,9 +55,12 @@ async function setUp() {
   }
 
   async function erase(name: string, files = nodeDiskFiles) {
-    await using store = await openStore({ path, files, eraseAfterMs: 100 })
+    const info = vi.fn()
+    await using store = await openStore({ path, files, eraseAfterMs: 100, log: { ...silentLog, info } })
     await store.delete(name)
-    await until(() => !readFileSync(volume).includes(name.repeat(3)), 'erasure')
+    // A store that closes before the end of the erasure repeats it after its next start.
+    await until(() => info.mock.calls.flat().includes('deleted blobs erased'), 'erasure')
+    expect(readFileSync(volume).includes(name.repeat(3))).toBe(false)
   }
 
   for (const name of names) {
