@@ -14,21 +14,24 @@ const drainSeconds = 20
 /**
  * Objects of one size, with the numbers first … first + count − 1.
  * @typedef {{ folder: string, bytes: number, first?: number, count: number }} Objects
- * @typedef {{ mode: 'put' | 'get' | 'miss' | 'download' | 'list', connections: number, seconds: number, requestsMax?: number, seed?: number, query?: Record<string, string>, isAnonymous?: boolean }} Plan
+ * @typedef {{ mode: 'put' | 'delete' | 'get' | 'miss' | 'download' | 'list', connections: number, seconds: number, requestsMax?: number, seed?: number, query?: Record<string, string>, isAnonymous?: boolean }} Plan
  */
 
+/** A write uses each name once. @param {Pick<Plan, 'mode'>} plan */
+export const isWrite = ({ mode }) => mode === 'put' || mode === 'delete'
+
 /**
- * A load for wrk. It ends after `seconds`, after `requestsMax`, or when every object is uploaded.
+ * A load for wrk. It ends after `seconds`, after `requestsMax`, or when every object is uploaded or deleted.
  * @param {string} work @param {Pick<Contender, 'port' | 'role' | 'group'>} contender @param {Objects} objects @param {Plan} plan
  */
 export function loadOf(work, { port, role, group }, { folder, bytes, first = 0, count }, plan) {
-  const { mode, connections, seconds, requestsMax = mode === 'put' ? count : 1e9, seed = first } = plan
+  const { mode, connections, seconds, requestsMax = isWrite(plan) ? count : 1e9, seed = first } = plan
   // Names are in no order, so that neighbours in a listing were not uploaded together.
   const suffix = mode === 'miss' ? 'png' : 'jpg'
   const names = range(count, first).map(
     (number) => `${folder}/${hash('md5', `${number}`).slice(0, 16)}.${suffix}`,
   )
-  const method = mode === 'put' ? 'PUT' : 'GET'
+  const method = mode === 'put' ? 'PUT' : mode === 'delete' ? 'DELETE' : 'GET'
   /** @param {string} name */
   const objectTarget = (name) => {
     if (role === 'bare') return `/${name}`

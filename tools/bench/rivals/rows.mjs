@@ -8,7 +8,7 @@ import { interleave } from '../store/measure/interleave.mjs'
 import { syncDisks } from '../store/measure/memory.mjs'
 import { readCpu, readCpuByProgram, readCpuByThread } from '../store/measure/process-cpu.mjs'
 import { measureLoad } from '../store/measure/run-load.mjs'
-import { loadOf } from './loads.mjs'
+import { isWrite, loadOf } from './loads.mjs'
 /** @import { Contender, Kind } from './contenders.mjs' */
 /** @import { Objects, Plan } from './loads.mjs' */
 
@@ -34,6 +34,7 @@ const large = { folder: 'large', bytes: largeBytes, connections: 8 }
 export const rows = {
   put: { ...put, work: 'PUT 20 KB, 32 at once', connections: 32, count: 5_000 },
   'put-serial': { ...put, work: 'PUT 20 KB, one by one', connections: 1, count: 2_000 },
+  delete: { ...put, work: 'DELETE, 32 at once', mode: 'delete', connections: 32, count: 5_000 },
   get: { ...get, work: 'GET 20 KB, 32 at once', connections: 32 },
   'get-serial': { ...get, work: 'GET 20 KB, one by one', connections: 1 },
   miss: { ...get, work: 'a name that does not exist, 32 at once', mode: 'miss', connections: 32 },
@@ -73,7 +74,7 @@ function serverRows(group) {
 }
 
 /** Rows with the same value share their servers. Uploads are removed with them, which bounds the disk space. @param {Row} row */
-export const stageOf = (row) => `${row.group} ${row.mode === 'put' ? row.folder : 'reads'}`
+export const stageOf = (row) => `${row.group} ${isWrite(row) ? row.folder : 'reads'}`
 
 /** Each worker and each store compiles for itself, and gets only a part of the requests. @param {Row} row @param {Kind} kind */
 const warmUpOf = ({ warmUp, mode, bytes }, { parts = 1 }) =>
@@ -81,7 +82,7 @@ const warmUpOf = ({ warmUp, mode, bytes }, { parts = 1 }) =>
 
 /** @param {Row} row @param {Kind} kind @param {number} runs */
 export const bytesStoredMax = (row, kind, runs) =>
-  kind.copies * row.bytes * (row.mode === 'put' ? warmUpOf(row, kind) + runs * row.count : row.count)
+  kind.copies * row.bytes * (isWrite(row) ? warmUpOf(row, kind) + runs * row.count : row.count)
 
 /** The rivals are compiled ahead of time, and only need their caches and connections. */
 const warmUpSecondsMax = { ours: 30, bare: 15, rival: 1 }
@@ -102,15 +103,19 @@ export function rowMeter(context, all) {
   /** @type {Map<Contender, number>} */
   const uploads = new Map()
 
-  /** Uploads get new names. @param {Contender} contender @param {Objects} objects @param {Plan} plan */
-  function nextLoad(contender, objects, plan) {
-    if (plan.mode !== 'put') return loadOf(work, contender, objects, plan)
+  /** Writes get new names, which are uploaded first for a delete. @param {Contender} contender @param {Objects} objects @param {Plan} plan */
+  async function nextLoad(contender, objects, plan) {
+    if (!isWrite(plan)) return loadOf(work, contender, objects, plan)
     const first = uploads.get(contender) ?? 0
     uploads.set(contender, first + objects.count)
+    if (plan.mode === 'delete') {
+      await fill(contender, { ...objects, first })
+      await untilQuiet(contender, indexDelayMs)
+    }
     return loadOf(work, contender, { ...objects, first }, plan)
   }
 
-  /** @param {Contender} contender @param {Row} row */
+  /** @param {Contender} contender @param {Objects} row */
   async function fill(contender, row) {
     const plan = { connections: row.bytes === largeBytes ? 8 : 32, seconds: fillSecondsMax }
     const filled = await run(contender, loadOf(work, contender, row, { ...plan, mode: 'put' }))
@@ -128,8 +133,8 @@ export function rowMeter(context, all) {
       seconds: warmUpSecondsMax[contender.role],
       requestsMax,
     }
-    const objects = row.mode === 'put' ? { ...row, count: plan.requestsMax } : row
-    await run(contender, nextLoad(contender, objects, plan))
+    const objects = isWrite(row) ? { ...row, count: plan.requestsMax } : row
+    await run(contender, await nextLoad(contender, objects, plan))
     await untilQuiet(contender)
   }
 
@@ -149,9 +154,9 @@ export function rowMeter(context, all) {
     /** @type {Record<string, number>} */
     let threadsBefore = {}
     const prepare = async () => {
-      const { args } = nextLoad(contender, row, plan)
+      const { args } = await nextLoad(contender, row, plan)
       // What a rival has left unsynced would slow the syncs of the next contender.
-      if (mode === 'put') syncDisks()
+      if (isWrite(row)) syncDisks()
       before = readCpuByProgram(contender.pids)
       threadsBefore = readCpuByThread(contender.pids)
       return [...args]
@@ -183,7 +188,7 @@ export function rowMeter(context, all) {
     say(`\n• ${row.work}`)
     const entries = Object.entries(all).filter(([, contender]) => takesPart(contender, row))
     const contenders = entries.map(([, contender]) => contender)
-    if (row.mode !== 'put' && !filledFolders.has(row.folder)) {
+    if (!isWrite(row) && !filledFolders.has(row.folder)) {
       for (const contender of contenders) await fill(contender, row)
       syncDisks()
     }
@@ -196,7 +201,7 @@ export function rowMeter(context, all) {
     for (const [key, contender] of entries) {
       const objects =
         row.mode === 'put' ? sum(required(measured[key]).map(({ requests }) => requests)) : row.count
-      checkCopies(contender, objects * row.bytes)
+      if (row.mode !== 'delete') checkCopies(contender, objects * row.bytes)
     }
     return measured
   }

@@ -5,6 +5,7 @@
 -- mode "miss": as "get", and the status is 404.
 -- mode "put": each line once, in their order. No two bodies of different seeds or lines are equal, because some servers store
 -- equal blocks only once.
+-- mode "delete": each line once, in their order, and the status is 204.
 -- mode "download": as "get", for bodies so large that wrk would be the bottleneck if it copied them for this script. It counts
 -- only error statuses and all bytes, and leaves the last requests unanswered.
 dofile(debug.getinfo(1, "S").source:match("^@(.*/)") .. "wrk-shared.lua")
@@ -33,6 +34,7 @@ function init(args)
     method, length = "PUT", string.format("Content-Type: image/jpeg\r\nContent-Length: %d\r\n", bytes)
     middle = assert(io.open("/dev/urandom", "rb")):read(bytes - 2 * stamp_bytes)
   end
+  if mode == "delete" then method = "DELETE" end
   if mode == "download" then response = nil end
   for target in io.lines(args[3]) do
     heads[#heads + 1] = string.format("%s %s HTTP/1.1\r\nHost: %s\r\n%s\r\n", method, target, args[1], length)
@@ -49,6 +51,7 @@ function request()
   if sent == 0 then ends_at = now() + seconds end
   if sent > 0 and is_over() then return response and no_request or no_more_requests() end
   sent = sent + 1
+  if mode == "delete" then return heads[math.max(sent, 1)] end
   if mode ~= "put" then return heads[math.random(#heads)] end
   local stamp = string.format("%08x%08x", seed, sent)
   return heads[math.max(sent, 1)] .. stamp .. middle .. stamp
@@ -61,8 +64,8 @@ local function count_keys(body)
 end
 
 function response(status, _, body)
-  local is_whole = mode == "put" or mode == "miss" or (mode == "get" and #body == bytes) or (mode == "list" and count_keys(body) == keys)
-  if not is_whole or not (status == (mode == "miss" and 404 or 200) or (mode == "put" and status == 201)) then
+  local is_whole = mode == "put" or mode == "delete" or mode == "miss" or (mode == "get" and #body == bytes) or (mode == "list" and count_keys(body) == keys)
+  if not is_whole or not (status == (mode == "miss" and 404 or mode == "delete" and 204 or 200) or (mode == "put" and status == 201)) then
     if wrong == 0 then io.write(string.format("\nWRONG %d, %d bytes: %s\n", status, #body, body:match("^[ -~\n]*"):sub(1, 300):gsub("\n", ""))) end
     wrong = wrong + 1
   elseif status == 404 then
