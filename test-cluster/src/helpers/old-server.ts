@@ -1,7 +1,7 @@
 // Gives a new server the contents that years of use leave behind, for the growth test and its benchmark. It writes the volumes and index
 // logs directly, with the encoders of the store, because uploads would take hours and cannot be dated back.
 import { hash, randomBytes } from 'node:crypto'
-import { appendFileSync, readdirSync, readFileSync, utimesSync, writeFileSync } from 'node:fs'
+import { appendFileSync, readdirSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { crc32 } from 'node:zlib'
 import {
@@ -98,6 +98,7 @@ export function writeOldServer(
   const nowMs = Date.now()
   const namespace = backdateBucket(directory, nowMs - ageMs.move - dayMs)
   for (const disk of disks) {
+    for (const index of ['names', 'changes']) rmSync(join(disk, index), { recursive: true, force: true })
     let volume = new VolumeBuilder(disk, movedBlockRecords)
     let position = -movedCount(shape)
     for (const needle of needlesOf(shape, namespace, nowMs)) {
@@ -136,7 +137,7 @@ export function readStoreStats(directory: string): Promise<StoreStats[]> {
   )
 }
 
-/** Whether a running server has built its indexes, and has compared its disks since `startedAtMs`. */
+/** Whether a running server has built its indexes, and has compared its disks since `startedAtMs`. The first listing starts the indexes. */
 export async function hasFinishedStart(directory: string, startedAtMs: number): Promise<boolean> {
   const { nodes } = readTree(directory)
   const repair = JSON.parse(nodes['/repair-state/1']?.text ?? '{}') as { phase?: string; startedAtMs: number }

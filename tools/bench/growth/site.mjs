@@ -47,7 +47,10 @@ export async function openSite({ work, say, checkout, fixture }, shape) {
     run: (...args) => runProgram(process.execPath, [bin, ...args, '--json', '--file', directory], waitMsMax),
     /** @param {string} what @param {() => Promise<boolean>} holds */
     until: (what, holds) => waitUntilReady(server, what, () => delay(pollMs).then(holds), waitMsMax),
-    untilIndexed: () => site.until('the indexes', () => fixture.hasFinishedStart(directory, startedAtMs)),
+    untilIndexed: () =>
+      site.until('the indexes', () =>
+        site.request('/photos?max-keys=1').then(() => fixture.hasFinishedStart(directory, startedAtMs)),
+      ),
 
     async start() {
       startedAtMs = Date.now()

@@ -2,21 +2,7 @@
 
 /** They scan the stores to find what has changed. */
 const scansForChanges: string[] = [
-  'backpack undelete',
-  'backpack rewind',
-  'backpack trash list: a small trash among many photos',
-  'backpack trash list: the last hour among old deletes',
   'backpack retention: a shorter period that discards nothing',
-  'backpack backup: after an erasure',
-  'backpack-cluster undelete',
-  'console POST trash',
-  'console POST restore',
-  'console POST versions',
-  'console POST restore-version',
-  'console POST rewind-plan',
-  'console POST rewind',
-  'job mass-deletions',
-  'job compaction: with a candidate',
   'job variant-compaction',
   'job variant-erasure',
   'job multipart-maintenance',

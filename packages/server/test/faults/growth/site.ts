@@ -39,7 +39,7 @@ const pausedJobs = [
   'change-index-check',
 ]
 const quietMs = 20
-const startMsMax = 900_000
+const startMsMax = 600_000
 
 export class Site {
   readonly shape: OldServerShape
@@ -100,6 +100,7 @@ export class Site {
 
   /** Waits for the indexes and the comparison that follow a start. No further comparison begins by itself. */
   async finishStart(): Promise<void> {
+    await this.request('GET', '/photos?max-keys=1')
     const isFinished = () => hasFinishedStart(this.directory, this.#startedAtMs)
     await until(
       async () => (await isFinished()) || sleep(100).then(() => false),
