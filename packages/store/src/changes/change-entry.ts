@@ -62,8 +62,9 @@ export function overflowKey(name: string, place?: Place): string {
   return place === undefined ? start : `${start}:${place.volumeId}.${place.offsetBytes}`
 }
 
-/** For the keys of hasEntry(). */
+/** For the keys that have an entry as their value. */
 export function nameInKey(key: string): string {
+  if (key.startsWith(keySpaces.overflow)) return key.slice(overflowKey('').length, key.lastIndexOf(':'))
   return key.slice(key.startsWith(keySpaces.expiring) ? 1 + timeDigits : 1)
 }
 

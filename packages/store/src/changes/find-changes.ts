@@ -92,7 +92,8 @@ async function* changedByName(reader: ChangeReader, query: HistoryQuery, count: 
       const current = isTrashOnly ? undefined : currentBlobOf(entry)
       if (
         (current !== undefined && isInPeriod(timeOf(current))) ||
-        replacementTimesOf(entry).some(isInPeriod)
+        replacementTimesOf(entry).some(isInPeriod) ||
+        (entry.hasOverflow && query.untilMs !== undefined)
       )
         names.push(name)
     }
@@ -105,16 +106,19 @@ async function* changedByName(reader: ChangeReader, query: HistoryQuery, count: 
 /** Finds the same names as changedByName(). */
 async function* changedByTime(reader: ChangeReader, query: HistoryQuery, count: number): Search<string[]> {
   const { prefix, after = '', sample = 1, isTrashOnly = false } = query
-  const { replaced, sampled, written } = keySpaces
+  const { overflow, replaced, sampled, written } = keySpaces
   const spaces = isTrashOnly ? [replaced] : sample >= indexedSample ? [sampled] : [replaced, written]
   const scope = scopeOf(prefix)
   const firstOf = (some: string[]) => [...new Set(some)].sort(compareCodePoints).slice(0, count)
   let names: string[] = []
   let last: string | undefined
-  for (const space of spaces) {
-    for await (const keys of reader.keys(periodIn(space, query))) {
+  const ranges = spaces.map((space) => periodIn(space, query))
+  // Only the latest changes of a name have keys by time.
+  if (query.untilMs !== undefined) ranges.push(keysFrom(overflow))
+  for (const range of ranges) {
+    for await (const keys of reader.keys(range)) {
       for (const key of keys) {
-        const name = nameAfterTime(key, scope)
+        const name = key.startsWith(overflow) ? nameInKey(key) : nameAfterTime(key, scope)
         if (!name.startsWith(prefix) || !isInSample(name, sample) || compareCodePoints(name, after) <= 0)
           continue
         if (last === undefined || compareCodePoints(name, last) < 0) names.push(name)

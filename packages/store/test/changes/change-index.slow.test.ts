@@ -77,6 +77,9 @@ test('the searches by name and by time find the same pages among many names', as
   expect([keysIn(latest), latest.omittedUntilMs]).toEqual([deleted.slice(-7), 12_993])
   const inFolder = await historyOf(store, { isTrashOnly: true, latest: 59, prefix: `${scope}7/` })
   expect([inFolder.names.length, inFolder.omittedUntilMs]).toEqual([59, 10_057])
+  for (let ms = 20_000; ms < 20_040; ms++) await store.put(`${scope}hot`, photo, { version: versionAt(ms) })
+  for (const prefix of [scope, ''])
+    expect(keysIn(await historyOf(store, { prefix, sinceMs: 20_001, untilMs: 20_002 }))).toEqual(['hot'])
 })
 
 test('a store whose index cannot be built still lists its whole trash', async () => {

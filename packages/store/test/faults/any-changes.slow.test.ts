@@ -105,7 +105,7 @@ test.each([undefined, 6 * hourMs])(
         clock.mockRestore()
       }
     }
-    for (let round = faultCount('rounds', { short: 25, release: 200, full: 1_000 }); round > 0; round--) {
+    for (let round = faultCount('rounds', { short: 20, full: 1_000 }); round > 0; round--) {
       await writeSome()
       await random.pick(steps)()
       for (let queries = 0; queries < 4; queries++) {

@@ -2,7 +2,9 @@
 // @module-tag redis
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { until } from '@backpack/test-cluster/until'
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
+import { BlobFinder } from '../../src/engine/blob/blob-finder.js'
+import { openIndexed } from '../changes/indexed-store.js'
 import { backpack, startServe } from '../cli/backpack.js'
 import { openStore } from '../helpers/open-store.js'
 import { patientRedis, startRedis } from '../helpers/redis-server.js'
@@ -40,6 +42,19 @@ test.each(['table', 'redis'] as const)(
     expect(await served(await openStore({ path, keyMap }), sizes)).toEqual(['2.jpg', '3.jpg', 'large'])
   },
 )
+
+test('the first sweep after a start finds the originals in the change index, and reads none of them', async () => {
+  const path = temporaryDirectory()
+  const before = await openStore({ path, sizesBytesMax })
+  await addVariants(before, 20)
+  await before.put('1.jpg', Buffer.from('another photo'))
+  await before.close()
+  const store = await openIndexed({ path, sizesBytesMax })
+  const reads = vi.spyOn(BlobFinder.prototype, 'find')
+  onTestFinished(() => reads.mockRestore())
+  const { sizesBytes = 0 } = await store.compact({ dryRun: true, garbageRatioMin: 0 })
+  expect([Math.floor(sizesBytes / 5_000), reads.mock.calls.length]).toEqual([1, 0])
+})
 
 test('a store compacts them automatically, including those generated twice', async () => {
   const path = temporaryDirectory()

@@ -101,7 +101,7 @@ async function withStart(
   const marginMs = Math.ceil((missedSamplesMax * tally.sample) / ordinaryLossesPerMs(loss.objects))
   const before = { ...period, sinceMs: Math.max(period.sinceMs, loss.atMs - marginMs) }
   const isTrashOnly = !hasOrigin(scope)
-  const exact = await readSample(scope, before, { untilMs: Math.floor(loss.atMs), isTrashOnly }, find)
+  const exact = await readSample(scope, before, { untilMs: loss.atMs, isTrashOnly }, find)
   return { ...losses, loss: { ...loss, atMs: exact.tally.startOf(loss) } }
 }
 

@@ -86,7 +86,7 @@ async function describeLoss(
   const shortening = describeShortening(present, change)
   if (shortening === undefined) return undefined
   const { keepDeletedMs = 0 } = effectiveRetention(changeRetention(present, change, 0))
-  const untilMs = keepDeletedMs === 0 ? Infinity : Date.now() - keepDeletedMs
+  const untilMs = keepDeletedMs === 0 ? undefined : Date.now() - keepDeletedMs
   let versions = 0
   let sizeBytes = 0
   try {
@@ -95,8 +95,7 @@ async function describeLoss(
       async (server) => {
         const core = await server.core()
         for (const name of core.snapshot().buckets.keys()) {
-          for await (const entry of await core.bucket(name).listTrash({ signal })) {
-            if (entry.replacedAtMs > untilMs) continue
+          for await (const entry of await core.bucket(name).listTrash({ untilMs, signal })) {
             versions++
             sizeBytes += entry.sizeBytes
           }

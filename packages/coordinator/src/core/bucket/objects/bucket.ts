@@ -123,6 +123,8 @@ export interface TrashOptions {
   readonly after?: string | undefined
   /** Only what was deleted or overwritten after this time, in ms since 1970. */
   readonly sinceMs?: number | undefined
+  /** Only what was deleted or overwritten up to this time. */
+  readonly untilMs?: number | undefined
   readonly signal?: AbortSignal | undefined
 }
 

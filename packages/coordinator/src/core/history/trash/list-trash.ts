@@ -7,9 +7,9 @@ import { readHistory } from '../versions/read-history.js'
 /** See Bucket.listTrash(). */
 export async function listTrash(
   scope: BucketWriteScope,
-  { prefix, after, sinceMs = 0, signal }: TrashOptions = {},
+  { prefix, after, sinceMs = 0, untilMs, signal }: TrashOptions = {},
 ): Promise<TrashListing> {
-  const options = { prefix, after, sinceMs, signal }
+  const options = { prefix, after, sinceMs, untilMs, signal }
   // If one node has only the old version and another only the new one, neither has anything in its trash until they are repaired. Only
   // the new names show that overwrite, so they are read too if they are few.
   const whole = sinceMs === 0 ? undefined : await readHistory(scope, options)
@@ -20,7 +20,10 @@ export async function listTrash(
       return history.completeSinceMs
     },
     async *[Symbol.asyncIterator]() {
-      for await (const object of history) yield* trashOf(object, Date.now())
+      for await (const object of history)
+        yield* trashOf(object, Date.now()).filter(
+          ({ replacedAtMs }) => replacedAtMs <= (untilMs ?? replacedAtMs),
+        )
     },
   }
 }

@@ -57,8 +57,8 @@ interface ReportedName {
  * iteration NODES_AWAY if a shard is unreachable or has only stores of 1.2.0 or older, and like bucketOf().
  */
 export async function readHistory(scope: BucketWriteScope, options: HistoryOptions): Promise<History> {
-  const { prefix = '', after = '', sinceMs } = options
-  if (!(Math.abs(sinceMs) < 1e15))
+  const { prefix = '', after = '', sinceMs, untilMs } = options
+  if (![sinceMs, untilMs ?? 0].every((timeMs) => Math.abs(timeMs) < 1e15))
     throw new ClusterError('INVALID_OPTIONS', 'The time must be a number of milliseconds since 1970')
   if ([prefix, after].some((text) => !text.isWellFormed() || Buffer.byteLength(text) > prefixBytesMax))
     throw new ClusterError(
@@ -69,6 +69,7 @@ export async function readHistory(scope: BucketWriteScope, options: HistoryOptio
     const history = new MergedHistory(scope, shards, {
       ...options,
       sinceMs: Math.max(0, Math.floor(sinceMs)),
+      untilMs: untilMs && Math.max(0, Math.floor(untilMs)),
     })
     await history.readPages()
     return history
