@@ -5,8 +5,6 @@ const scansForChanges: string[] = [
   'backpack retention: a shorter period that discards nothing',
   'job variant-compaction',
   'job variant-erasure',
-  'job multipart-maintenance',
-  'job part-erasure',
 ]
 
 /** A start repeats its passes over the index logs, and reads every photo to build the name index. */

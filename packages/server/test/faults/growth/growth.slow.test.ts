@@ -12,4 +12,4 @@ const shape = {
   blockRecords: 1,
 }
 
-compareSizes(shape, ['serving', 'configuring', 'erasing'])
+compareSizes(shape, ['untouched', 'serving', 'configuring', 'erasing'])

@@ -228,11 +228,11 @@ export const table: Readonly<Record<string, Entry>> = {
   'job variant-compaction': changes(jobAfterDeletes('variant-compaction', 'resized')),
   'job variant-erasure': changes(jobAfterDeletes('variant-erasure', 'resized', 'erasing')),
   'job multipart-maintenance': changes({
-    ...jobAfterDeletes('multipart-maintenance', 'multipart'),
+    ...tasks.sweepOfParts('multipart-maintenance'),
     allow: sampleOfUploads,
   }),
   'job part-erasure': changes({
-    ...jobAfterDeletes('part-erasure', 'multipart', 'erasing'),
+    ...tasks.sweepOfParts('part-erasure'),
     allow: sampleOfUploads,
   }),
   'job backup': unmeasured('changes', 'It runs `backpack backup`'),

@@ -10,7 +10,7 @@ import { expect } from 'vitest'
 import { type Counts, credentials, type Site } from './site.js'
 
 /** Tasks run in the order of their stages, because each later stage changes the site for good. */
-export const stages = ['serving', 'configuring', 'restarting', 'erasing'] as const
+export const stages = ['untouched', 'serving', 'configuring', 'restarting', 'erasing'] as const
 
 export interface Task {
   /** Tells the tasks of one operation apart. */
@@ -77,6 +77,18 @@ export function jobAfterDeletes(
       await site.delete(3, kind)
       if (stage === 'erasing') await untilTime(Date.now() + erasureMs)
       return () => site.runJob(name)
+    },
+  }
+}
+
+/** A sweep of parts checks all uploads if the history of the last minute is incomplete, so this runs before anything is compacted or erased. */
+export function sweepOfParts(name: string): Task {
+  return {
+    stage: 'untouched',
+    async prepare(site) {
+      await site.run('backpack retention --erase-after 30d')
+      const work = await jobAfterDeletes(name, 'multipart').prepare(site)
+      return () => work().then(() => site.run('backpack retention --erase-after 0'))
     },
   }
 }
