@@ -1,11 +1,7 @@
 // The tasks that are known to grow more than the table allows. The test fails when one of them no longer does, so remove it with its cure.
 
 /** They scan the stores to find what has changed. */
-const scansForChanges: string[] = [
-  'backpack retention: a shorter period that discards nothing',
-  'job variant-compaction',
-  'job variant-erasure',
-]
+const scansForChanges: string[] = ['job variant-compaction', 'job variant-erasure']
 
 /** A start repeats its passes over the index logs, and reads every photo to build the name index. */
 const slowStarts: string[] = [
