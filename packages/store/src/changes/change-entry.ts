@@ -13,6 +13,7 @@ export const entryNeedlesMax = 16
 export const indexedSample = 64
 export const timeDigits = 12
 const checksumDigits = 8
+const hexBytes = Buffer.alloc(timeDigits / 2)
 const flags = { tombstone: 1, obsolete: 2 }
 const scopePattern = /^-\/[bup]\/[^/]+\//
 
@@ -53,7 +54,12 @@ export function scopeOf(name: string): string {
 }
 
 export function formatTime(timeMs: number): string {
-  return Math.min(timeMs, undatedMs).toString(16).padStart(timeDigits, '0')
+  return formatHex(Math.min(timeMs, undatedMs), timeDigits)
+}
+
+/** Several times as fast as toString(16), which treats large integers like fractions. */
+function formatHex(value: number, digits: number): string {
+  return hexBytes.toString('hex', 0, hexBytes.writeUIntBE(value, 0, digits / 2))
 }
 
 /** Without `place`, it returns what the keys of this name begin with. */
@@ -145,12 +151,7 @@ function decodeNeedle(fields: NeedleFields): KnownNeedle {
 }
 
 export function withChecksum(key: string, text: string): string {
-  return (
-    text +
-    crc32(key + text)
-      .toString(16)
-      .padStart(checksumDigits, '0')
-  )
+  return text + formatHex(crc32(key + text), checksumDigits)
 }
 
 /** Returns the value without its checksum. Throws IndexDamaged. */

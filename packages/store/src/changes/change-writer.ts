@@ -106,8 +106,14 @@ export class ChangeWriter implements TableWriter {
       const needle = needleAt(cursor)
       if (byName.get(name)?.push(needle) === undefined) byName.set(name, [needle])
     })
-    const entries = await this.#reader.entriesOf([...byName.keys()])
-    return [...byName].map(([name, given], at) => ({ name, given, before: entries[at] as ChangeEntry }))
+    // LevelDB finds and inserts keys faster if they come in order.
+    const names = [...byName.keys()].sort()
+    const entries = await this.#reader.entriesOf(names)
+    return names.map((name, at) => ({
+      name,
+      given: byName.get(name) ?? [],
+      before: entries[at] as ChangeEntry,
+    }))
   }
 
   async #keepsOverflow(name: string, leaving: readonly KnownNeedle[]): Promise<boolean> {
