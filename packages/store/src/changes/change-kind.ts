@@ -38,7 +38,10 @@ export type SentName = Omit<ChangedName, 'needles'> & { readonly needles: string
 
 /** By the kind of the query. */
 export interface ChangeResults {
-  readonly changes: Omit<Changes, 'names'> & { readonly names: readonly SentName[] }
+  readonly changes: Omit<Changes, 'names'> & {
+    readonly names: readonly SentName[]
+    readonly visitedKeys: number
+  }
   readonly needles: readonly string[]
   readonly replaced: { readonly names: readonly SentName[]; readonly next: string | undefined }
   readonly check: { readonly readBytes: number; readonly isDone: boolean }
@@ -86,7 +89,11 @@ async function read(
     if (query.kind === 'needles') return await readNeedles(reader, query.names)
     if (query.kind === 'replaced') return await readReplaced(reader, query.nowMs, query.from)
     const changes = await findChanges(reader, query.query, query.nowMs)
-    return { ...changes, names: changes.names.map((each) => ({ ...each, needles: encode(each.needles) })) }
+    return {
+      ...changes,
+      visitedKeys: reader.visitedKeys,
+      names: changes.names.map((each) => ({ ...each, needles: encode(each.needles) })),
+    }
   } finally {
     await snapshot.close()
   }

@@ -29,6 +29,8 @@ export function keysFrom(first: string, lastPrefix: string = first): KeyRange {
 }
 
 export class ChangeReader {
+  /** How many keys it has visited in ranges. The growth test compares this count. */
+  visitedKeys = 0
   readonly #database: ClassicLevel
   readonly #options: Pick<ReaderOptions, 'snapshot'>
   readonly #untilMs: number
@@ -85,6 +87,7 @@ export class ChangeReader {
     try {
       for (let items = await iterator.nextv(size); items.length > 0; items = await iterator.nextv(size)) {
         if (performance.now() > this.#untilMs) throw new Error('The query takes too long')
+        this.visitedKeys += items.length
         yield items
       }
     } finally {

@@ -20,6 +20,7 @@ const noise: Counts = {
   bytesRead: 200_000,
   bytesWritten: 100_000,
   bytesListed: 30_000,
+  changeKeys: 2_500,
   childReads: Infinity,
 }
 const openMsMax = 1_800_000
@@ -79,6 +80,7 @@ export function compareSizes(shape: OldServerShape, stages: readonly Task['stage
     const work = async (site: Site) => {
       await site.run('backpack volumes disk-1')
       await site.run('backpack list photos')
+      await site.run('backpack rewind photos/albums/ --to 1h')
       await site.run(`backpack backup ${site.directory} ${site.root}/backup --split`)
     }
     const [small, large] = await onBoth((site) => site.measure(() => work(site)))
@@ -88,6 +90,7 @@ export function compareSizes(shape: OldServerShape, stages: readonly Task['stage
       'bytesRead',
       'bytesWritten',
       'bytesListed',
+      'changeKeys',
     ])
   })
 

@@ -10,7 +10,7 @@ const countedPath = /\/(?:disk-\d|backup)\//
 /** Smaller messages of child processes are heartbeats and acknowledgements. */
 const messageBytesMin = 512
 
-const counts = { records: 0, reads: 0, bytesRead: 0, bytesWritten: 0, bytesListed: 0 }
+const counts = { records: 0, reads: 0, bytesRead: 0, bytesWritten: 0, bytesListed: 0, changeKeys: 0 }
 /** Whether a descriptor was last opened for a counted file. @type {Map<unknown, boolean>} */
 const isCounted = new Map()
 const { stdout } = process
@@ -23,6 +23,8 @@ subscribe('child_process', (event) => {
   child.on('message', (message) => {
     const { length } = serialize(message)
     if (length >= messageBytesMin) counts.bytesListed += length
+    for (const each of Array.isArray(message) ? message : [])
+      counts.changeKeys += each?.result?.visitedKeys ?? 0
   })
 })
 

@@ -26,6 +26,7 @@ export const countNames = [
   'bytesRead',
   'bytesWritten',
   'bytesListed',
+  'changeKeys',
   'childReads',
 ] as const
 export type Counts = Record<(typeof countNames)[number], number>

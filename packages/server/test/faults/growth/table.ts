@@ -225,8 +225,8 @@ export const table: Readonly<Record<string, Entry>> = {
     ...jobAfterDeletes('erasure', 'plain', 'erasing'),
     allow: () => ({ records: 4_000, bytesRead: 500_000, bytesWritten: 500_000 }),
   }),
-  'job variant-compaction': changes(jobAfterDeletes('variant-compaction', 'resized')),
-  'job variant-erasure': changes(jobAfterDeletes('variant-erasure', 'resized', 'erasing')),
+  'job variant-compaction': names(tasks.variantSweep('variant-compaction')),
+  'job variant-erasure': names(tasks.variantSweep('variant-erasure', 'erasing')),
   'job multipart-maintenance': changes({
     ...tasks.sweepOfParts('multipart-maintenance'),
     allow: sampleOfUploads,

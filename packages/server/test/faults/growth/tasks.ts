@@ -35,6 +35,7 @@ const unlimited = {
   bytesRead: Infinity,
   bytesWritten: Infinity,
   bytesListed: Infinity,
+  changeKeys: Infinity,
 }
 
 /** In the line, KEY stands for an old photo, FOLDER for a folder of 20, and STORE for the options that reach the first store. */
@@ -91,6 +92,11 @@ export function sweepOfParts(name: string): Task {
       return () => work().then(() => site.run('backpack retention --erase-after 0'))
     },
   }
+}
+
+/** A sweep may scan the index logs of the variants, whose cache has a limit. It reads neither each variant nor each original. */
+export function variantSweep(name: string, stage?: Task['stage']): Task {
+  return { ...jobAfterDeletes(name, 'resized', stage), allow: () => ({ records: 2_000 }) }
 }
 
 /** `work` gets the key of a photo that was just deleted. */
