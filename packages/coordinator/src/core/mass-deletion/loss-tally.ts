@@ -114,9 +114,12 @@ export class LossTally {
       const left = allowedOf(state.objects) - this.atMost(state.lost)
       objectsMax = Math.max(objectsMax, state.objects)
       headroom = Math.min(headroom, left)
-      if (state.objects < objectsMin * this.sample) continue
-      pastHeadroom = Math.min(pastHeadroom, left)
-      if (left < 0 && Number.isFinite(state.atMs)) candidates.push(state)
+      if (state.objects < objectsMin) continue
+      // The sample has few names from a time when the bucket was small. A loss of that time counts only if it is certain.
+      const isResolved = state.objects >= objectsMin * this.sample
+      const error = this.atMost(state.lost) - state.lost
+      if (isResolved) pastHeadroom = Math.min(pastHeadroom, left)
+      if (left + (isResolved ? 0 : 2 * error) < 0 && Number.isFinite(state.atMs)) candidates.push(state)
     }
     return { loss: this.#bestOf(candidates), headroom: Math.max(0, headroom), pastHeadroom, objectsMax }
   }

@@ -83,7 +83,7 @@ async function readSamples(scope: BucketWriteScope, period: Period, find: FindUn
       tally.atMost(tally.changed) / sampleSizes.changed,
       tally.atMost(objectsMax) / sampleSizes.objects,
     )
-    const isRuledOut = objectsMax >= 2 * massDeletionRule.objects * sample && losses.loss === undefined
+    const isRuledOut = objectsMax >= 2 * massDeletionRule.objects * sample && losses.headroom > 0
     if (sample === 1 || (finer >= 2 && (isRuledOut || finer > sample / 2))) return losses
     sample = Math.max(1, Math.floor(finer))
   }

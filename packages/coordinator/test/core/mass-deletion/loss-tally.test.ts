@@ -78,3 +78,13 @@ test('the same content, a rewind, lost trash, and one name that is written often
   const often = Array.from({ length: 900 }, (_, at): Change => [hourMs + at, `content ${at}`])
   expect(judge(600, [1, () => often])).not.toHaveProperty('lost')
 })
+
+test('a sample errs towards the alarm, unless it has few names from the time of the loss', () => {
+  const hasLoss = (unchanged: number, sampledLosses: number) => {
+    const tally = new LossTally({ sinceMs, nowMs }, 10)
+    for (let at = 0; at < sampledLosses; at++) tally.add(historyOf(deletedAt(hourMs)(at)))
+    return tally.judge(unchanged).loss !== undefined
+  }
+  expect([hasLoss(81_000, 1_900), hasLoss(83_000, 1_700)]).toEqual([true, false])
+  expect([hasLoss(1_500, 150), hasLoss(2_400, 60)]).toEqual([true, false])
+})
