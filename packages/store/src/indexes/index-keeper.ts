@@ -157,7 +157,7 @@ export class IndexKeeper<Query, Result> {
       for (const { ends } of this.#waiters) ends.delete(lostVolumeId)
     }
     this.#startsAgain = true
-    this.#failure = undefined
+    if (!this.#awaitsRoom) this.#failure = undefined
     this.#call()
   }
 
