@@ -125,6 +125,7 @@ export async function openCore(options: ResolvedOptions, closers: Closer[]): Pro
   const counters = { watch, uploads: new UploadCounters(limits), served: new ServedCounts() }
   const history = new TrafficHistory(counters)
   const retention = new RetentionDelivery({
+    log,
     tree,
     watch,
     nodes,

@@ -83,7 +83,11 @@ test('--min-garbage leaves a photo on the disk but unrestorable, and 1.5.0 refus
   const refused = await released()
   expect([refused.code, refused.stderr]).toEqual([1, expect.stringMatching(/retention|store.json/)])
   expect(onDisk(directory, 'emptied')).toEqual(['emptied'])
+  const [, namespace = ''] =
+    /trash of (\S+) was last emptied/.exec((await backpack('retention')).stdout) ?? []
   // This also shows that the rewind has not restored the photo.
-  expect([(await empty('--yes')).code, onDisk(directory, 'emptied')]).toEqual([0, []])
+  expect([(await backpack('trash', 'empty', namespace, '--yes')).code, onDisk(directory, 'emptied')]).toEqual(
+    [0, []],
+  )
   expect((await released()).code).toBe(0)
 })

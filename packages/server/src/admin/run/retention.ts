@@ -56,9 +56,16 @@ export async function runRetention(given: unknown, signal: AbortSignal): Promise
     const watch = await server.watch()
     if (change.keepDeletedMs === undefined && change.eraseAfterMs === undefined) {
       // The snapshot would show a setting that cannot be read as none.
-      const status = await queryRetention(watch, await readRetention(tree), signal)
-      if (args.json) printJson(status)
-      else for (const line of renderRetention(status, watch.snapshot)) printLine(showName(line))
+      const setting = await readRetention(tree)
+      const status = await queryRetention(watch, setting, signal)
+      const thresholds = setting?.thresholds
+      const emptied = Object.entries(thresholds ?? {}).map(
+        ([namespace, { percent }]) =>
+          `The trash of ${namespace} was last emptied with --min-garbage ${percent}`,
+      )
+      if (args.json) printJson({ ...status, ...(thresholds && { thresholds }) })
+      else
+        for (const line of [...renderRetention(status, watch.snapshot), ...emptied]) printLine(showName(line))
       return
     }
     const { dryRun } = args

@@ -10,7 +10,7 @@ import {
 } from '@backpack/cluster-model'
 import { detailOf, messageOf, type Retention, retentionTarget } from '@backpack/protocol'
 import type { NodeClient } from '@backpack/store-client'
-import { anySignal, type Jobs, type PeriodicJob, retentionSchema } from '@backpack/system'
+import { anySignal, type DaemonLog, type Jobs, type PeriodicJob, retentionSchema } from '@backpack/system'
 import pMap from 'p-map'
 import * as z from 'zod'
 import type { CoordinatorLimits } from '../../limits.js'
@@ -53,7 +53,7 @@ export async function deliverRetention(
 }
 
 export class RetentionDelivery {
-  readonly #context: DeliveryContext & { readonly signs: boolean }
+  readonly #context: DeliveryContext & { readonly signs: boolean; readonly log: Pick<DaemonLog, 'warn'> }
   readonly #job: PeriodicJob
   #responded: ReadonlyMap<string, NodeFigures> = new Map()
   /** When a poll last found no time in the future, on the clock of performance.now(). */
@@ -61,7 +61,13 @@ export class RetentionDelivery {
   #lowering: Parameters<typeof lowerEmptied>[1] | undefined
 
   /** `signs`: whether there is a cluster secret. */
-  constructor(context: DeliveryContext & { readonly jobs: Jobs; readonly signs: boolean }) {
+  constructor(
+    context: DeliveryContext & {
+      readonly jobs: Jobs
+      readonly signs: boolean
+      readonly log: Pick<DaemonLog, 'warn'>
+    },
+  ) {
     this.#context = context
     this.#job = context.jobs.start({
       name: 'retention-delivery',
@@ -105,7 +111,14 @@ export class RetentionDelivery {
   }
 
   async #run(signal: AbortSignal): Promise<void> {
-    if (this.#lowering !== undefined) await lowerEmptied(this.#context.tree, this.#lowering, { signal })
+    if (this.#lowering !== undefined) {
+      const emptiedUntil = new Date(this.#lowering.toMs).toISOString()
+      await lowerEmptied(this.#context.tree, this.#lowering, { signal })
+      this.#context.log.warn(
+        { emptiedUntil },
+        'a trash was emptied at a time that is in the future now, so versions that are still on a disk may be restorable again: check the clock, and empty that trash again',
+      )
+    }
     const deliver = (node: ServerNode) =>
       this.#deliver(node, signal).catch((error: unknown) => {
         if (!signal.aborted) this.#job.noteFailure(error, { server: node.id })
