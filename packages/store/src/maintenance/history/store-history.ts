@@ -14,8 +14,8 @@ import type { NeedleLocation } from '../../engine/volume/needle-location.js'
 import { isReadWhole } from '../../engine/volume/needle-reader.js'
 import { StoreError } from '../../errors.js'
 import type { VolumeSet } from '../../engine/volume/volume-set.js'
-import type { ChangedName } from '../../changes/name-records.js'
-import type { StoreChanges } from '../../changes/store-changes.js'
+import type { ChangedName, Changes } from '../../changes/name-records.js'
+import type { KnownNeedle } from '../../changes/known-needle.js'
 import { describeName, readInfo } from './describe-name.js'
 import { formatHint, type LocationHint } from './location-hint.js'
 
@@ -26,7 +26,12 @@ const needlesAtOnce = 128
 
 export interface StoreHistoryContext {
   readonly volumes: VolumeSet
-  readonly changes: StoreChanges
+  /** See StoreChanges. Naming that class here would add its dependencies to the published types. */
+  readonly changes: {
+    readonly index: { prepare(): void }
+    page(query: HistoryQuery, throwIfStopped: () => void): Promise<Changes>
+    needlesOf(name: string): Promise<readonly KnownNeedle[]>
+  }
   readonly finder: BlobFinder
   readonly retention: StoreRetention
   readonly clock: Pick<StoreClock, 'dueUntilMs'>
