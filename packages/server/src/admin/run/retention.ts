@@ -61,7 +61,7 @@ export async function runRetention(given: unknown, signal: AbortSignal): Promise
       const thresholds = setting?.thresholds
       const emptied = Object.entries(thresholds ?? {}).map(
         ([namespace, { percent }]) =>
-          `The trash of ${namespace} was last emptied with --min-garbage ${percent}`,
+          `The trash of ${namespace} was last emptied with a threshold of ${percent} % garbage`,
       )
       if (args.json) printJson({ ...status, ...(thresholds && { thresholds }) })
       else
