@@ -13,7 +13,6 @@ import { scanChanges } from './scan-changes.js'
 
 /** Between so many names, the event loop handles other work. */
 const namesAtOnce = 1_000
-/** Index logs of this size are scanned sooner than an index process starts. */
 const quickScanBytesMax = 1024 * 1024
 
 /** For each name its needles, the newest first. */
@@ -41,6 +40,12 @@ export class StoreChanges {
       // Where recovery has found damage, the log may have lost records that the index has.
       stateOf: ({ id }) => `/${damagedBytes.get(id) ?? 0}`,
     })
+  }
+
+  /** Whether a scan of the index logs takes less time than the start of an index process. */
+  get isQuickToScan(): boolean {
+    const logBytes = this.#context.volumes.all().reduce((sum, { index }) => sum + index.sizeBytes, 0)
+    return logBytes <= quickScanBytesMax
   }
 
   /** The names for one page of the history. Throws what `throwIfStopped` throws. */
@@ -114,9 +119,7 @@ export class StoreChanges {
     if (this.index.wasReady) return true
     // The next query then knows whether the index has become ready.
     this.index.noteIndexed()
-    return (
-      this.#context.volumes.all().reduce((sum, { index }) => sum + index.sizeBytes, 0) > quickScanBytesMax
-    )
+    return !this.isQuickToScan
   }
 
   #track<Result>(scan: Promise<Result>): Promise<Result> {

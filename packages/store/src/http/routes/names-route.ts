@@ -61,7 +61,7 @@ async function bodyOf({ leases, names, history }: Store, query: NamesQuery): Pro
   const pageQuery = { prefix, delimiter, after, limit, withHidden: query.hidden !== undefined }
   if (query.format === undefined) return names.page(pageQuery, { kind: 'lines' })
   // Only coordinators ask for this format. Their buckets will need the history.
-  history.prepare()
+  history.prepareIfLarge()
   const sum = query.sum === undefined ? undefined : leases.totalSum()
   if (sum === undefined || String(sum) !== query.sum) {
     const page = await names.page(pageQuery, { kind: 'packed', sum })

@@ -29,6 +29,7 @@ export interface StoreHistoryContext {
   /** See StoreChanges. Naming that class here would add its dependencies to the published types. */
   readonly changes: {
     readonly index: { prepare(): void }
+    readonly isQuickToScan: boolean
     page(query: HistoryQuery, throwIfStopped: () => void): Promise<Changes>
     needlesOf(name: string): Promise<readonly KnownNeedle[]>
   }
@@ -57,6 +58,11 @@ export class StoreHistory {
   /** Starts to build the change index, unless it exists. */
   prepare(): void {
     this.#context.changes.index.prepare()
+  }
+
+  /** Like prepare(), for a history that may be needed later. A small store saves the index process until then. */
+  prepareIfLarge(): void {
+    if (!this.#context.changes.isQuickToScan) this.prepare()
   }
 
   /** Yields the lines of a page. Throws STORE_CLOSED, the signal's reason, and the errors of the disk and the key map. */
