@@ -5,6 +5,7 @@ import { cpSync, existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs
 import { join } from 'node:path'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { IndexLog } from '../../src/engine/volume/index-log.js'
+import { namesBody } from '../../src/http/routes/names-route.js'
 import type { Store } from '../../src/index.js'
 import { filesWith } from '../helpers/old-bytes.js'
 import { openStore } from '../helpers/open-store.js'
@@ -90,6 +91,34 @@ test('a store whose index cannot be built still lists its whole trash', async ()
   expect(await trashOf(store)).toEqual(['cat'])
   await expect.poll(async () => (await store.stats()).changeIndex?.state).toBe('behind')
   expect(await trashOf(store)).toEqual(['cat'])
+})
+
+test('an index that cannot be built fails its job until the cause is gone', async () => {
+  const path = await withTrash()
+  rmSync(join(path, 'changes'), { recursive: true })
+  writeFileSync(join(path, 'changes'), 'in the way')
+  const skip = skippableTime('timers')
+  const store = await openStore({ path, log: silentLog })
+  const isFailing = async () => {
+    await skip(10_000)
+    return (await store.stats()).jobs.find(({ name }) => name === 'change-index-check')?.failing
+  }
+  await trashOf(store)
+  await expect.poll(isFailing).toBe(true)
+  rmSync(join(path, 'changes'))
+  await expect.poll(isFailing, { interval: 500 }).toBe(false)
+  expect((await store.stats()).changeIndex?.state).toBe('ready')
+})
+
+test('a listing starts the change index only in a large store', async () => {
+  const store = await openStore({ durability: 'os' })
+  const stateAfterListing = async () => {
+    await namesBody(store, { format: 'packed' })
+    return (await store.stats()).changeIndex?.state
+  }
+  expect(await stateAfterListing()).toBe('off')
+  await Promise.all(Array.from({ length: 1_100 }, (_, at) => store.put(`${at}`.padEnd(1_000, 'x'), photo)))
+  await expect.poll(stateAfterListing).toBe('ready')
 })
 
 test('building the change index leaves the name index as it is', async () => {

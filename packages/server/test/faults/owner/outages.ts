@@ -1,7 +1,7 @@
 // Faults that make requests or background work fail until the owner steps in. They befall a server or a machine of a cluster, and use
 // a bucket and a backup target of their own.
 import type { CommandResult } from '@backpack/test-cluster/run-command'
-import { mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { EventReceiver } from '../../admin/event-receiver.js'
 import { flipBitOf, holdsText } from './disk-contents.js'
@@ -92,6 +92,19 @@ export const outages = {
     await prepareBy(server, 'PUT', `/${bucket}/photo`, largeBody)
     const end = breakDisks(server, disks, 'unreadable')
     return { attempt: () => tryRequest(server, 'GET', `/${bucket}/photo`), end }
+  },
+
+  /** The trash is still listed, by scans. */
+  async changeIndexUnwritable(server, disks) {
+    const folder = join(disks[0]!, 'changes')
+    const hasIndex = () => existsSync(join(folder, 'index.json'))
+    await addBucket(server)
+    await prepare(server, 'trash', 'list', bucket)
+    await eventually(() => (hasIndex() ? undefined : 'Test: a request for the trash builds no change index'))
+    const end = block(folder)
+    await server.restart()
+    await prepare(server, 'trash', 'list', bucket)
+    return { attempt: () => (hasIndex() ? undefined : 'a disk has no change index'), end }
   },
 
   /** With a second copy, uploads succeed, and their repair fails. */

@@ -89,7 +89,7 @@ export function generate(seed: number): Sequence {
     steps.push(...drills.map((name) => ({ name, choice: random.between(0, 719) })))
   // The outages meet each group in turn. Most come first, because the alarm of an earlier accident would hide a missing one.
   const names = Object.keys(outages) as OutageName[]
-  const name = names[(seed + 7 * Math.floor(seed / groups.length)) % names.length]!
+  const name = names[(seed + 9 * Math.floor(seed / groups.length)) % names.length]!
   const afterSteps = name === 'erasureFails' || random.chance(0.6) ? 0 : random.between(1, steps.length - 1)
   return { copies, shards, steps, outage: { name, afterSteps }, hasHeartbeat: random.chance(0.5) }
 }
