@@ -3,6 +3,7 @@
 import { attributeHeaders, unknownAttributes } from '@backpack/protocol'
 import type { DiskFile } from '../engine/disk/disk-files.js'
 import { readAt } from '../engine/disk/whole-io.js'
+import { versionMs } from '../engine/volume/blob-version.js'
 import type { IndexRecord } from '../engine/volume/index-format.js'
 import {
   chunkCount,
@@ -20,6 +21,8 @@ const prefixBytes = 4
 const lineStarts = { etag: `\n${attributeHeaders.etag}: `, modified: `\n${attributeHeaders.modifiedAtMs}: ` }
 /** Needles that begin at most a page apart need no page from the disk that separate reads would skip. */
 const neighbourBytes = { apart: 4096, together: 32 * 1024 }
+/** A needle that is this young is still in the page cache. */
+const cachedMs = 10_000
 
 /** False for most needles that have none, so that these are never read. */
 export function mayHaveAttributes(record: IndexRecord): boolean {
@@ -46,10 +49,33 @@ export function inNeighbours(records: readonly IndexRecord[]): IndexRecord[][] {
 
 /** Returns them in the form of an entry, for a run of inNeighbours(). A needle may be damaged, or erased by now. Never rejects. */
 export async function readAttributes(volume: DiskFile, records: readonly IndexRecord[]): Promise<string[]> {
+  const { startBytes, lengthBytes } = spanOf(records)
+  return attributesOfRun(await readAt(volume, startBytes, lengthBytes).catch(() => Buffer.alloc(0)), records)
+}
+
+/** Like readAttributes(), but blocks the thread. Returns undefined unless the needles were written a moment ago, and could be read. */
+export function readCachedAttributes(
+  volume: DiskFile,
+  records: readonly IndexRecord[],
+): string[] | undefined {
+  if (records.some(({ version }) => Math.abs(Date.now() - versionMs(version)) > cachedMs)) return undefined
+  const { startBytes, lengthBytes } = spanOf(records)
+  const bytes = Buffer.allocUnsafe(lengthBytes)
+  try {
+    return volume.readSync(bytes, startBytes) === lengthBytes ? attributesOfRun(bytes, records) : undefined
+  } catch {
+    return undefined
+  }
+}
+
+function spanOf(records: readonly IndexRecord[]): { startBytes: number; lengthBytes: number } {
   const startBytes = metadataPlaceOf(records[0] as IndexRecord).offsetBytes
   const last = metadataPlaceOf(records.at(-1) as IndexRecord)
-  const lengthBytes = last.offsetBytes + last.paddedBytes - startBytes
-  const bytes = await readAt(volume, startBytes, lengthBytes).catch(() => Buffer.alloc(0))
+  return { startBytes, lengthBytes: last.offsetBytes + last.paddedBytes - startBytes }
+}
+
+function attributesOfRun(bytes: Buffer, records: readonly IndexRecord[]): string[] {
+  const startBytes = metadataPlaceOf(records[0] as IndexRecord).offsetBytes
   return records.map((record) => {
     const { offsetBytes, paddedBytes } = metadataPlaceOf(record)
     const at = offsetBytes - startBytes

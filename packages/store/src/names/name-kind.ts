@@ -6,7 +6,7 @@ import type { IndexRecord } from '../engine/volume/index-format.js'
 import { volumeFileName } from '../engine/volume/volume-file.js'
 import type { IndexKind } from '../indexes/index-kind.js'
 import { ExpirySweeper } from './expiry-sweeper.js'
-import { inNeighbours, readAttributes } from './listed-attributes.js'
+import { inNeighbours, readAttributes, readCachedAttributes } from './listed-attributes.js'
 import { namesFormat } from './name-entry.js'
 import type { PageQuery } from './name-page.js'
 import { NameTable } from './name-table.js'
@@ -17,6 +17,8 @@ const readsAtOnce = 4
 const readsPerStep = 32
 /** On a slow disk, the needles of one block are read in several steps, so that the worker keeps responding. */
 const readingMsMax = 5_000
+/** New needles are read without the thread pool, which would cost more than the reads. This bounds the harm if they are not cached after all. */
+const blockingMsMax = 50
 
 export interface Listing {
   readonly query: PageQuery
@@ -55,6 +57,13 @@ async function readSomeAttributes(
   const runs = inNeighbours(records)
   const found: string[] = []
   try {
+    const blockingUntilMs = performance.now() + blockingMsMax
+    while (runs[0] !== undefined && performance.now() < blockingUntilMs) {
+      const attributes = readCachedAttributes(file, runs[0])
+      if (attributes === undefined) break
+      found.push(...attributes)
+      runs.shift()
+    }
     do {
       const some = runs.splice(0, readsPerStep).map((run) => reads.run(() => readAttributes(file, run)))
       for (const attributes of await Promise.all(some)) found.push(...attributes)
