@@ -104,7 +104,11 @@ const remedies: Record<AlarmCode, Record<Setup, Remedy>> = {
       alarm.job === 'scrub'
         ? `Then restart \`${storeCommand}\`, or the alarm lasts until the next pass has ended.`
         : 'The alarm ends when the job next succeeds.'
-    return `Search the log for the name of the job, and fix the cause that it names. ${end}`
+    const hint =
+      alarm.job === 'change-index-check'
+        ? ' The folder "changes" of a store has no photos, and is rebuilt if you delete it.'
+        : ''
+    return `Search the log for the name of the job, and fix the cause that it names.${hint} ${end}`
   }),
   NODE_DOWN: {
     server: bringBackStore,
