@@ -39,6 +39,9 @@ test("it frees one bucket's trash with the parts of its objects, and later that 
 
   const plan = await backpack('trash', 'empty', 'photos')
   expect([plan.code, plan.stdout]).toEqual([0, expect.stringMatching(/would free 19\d(\.\d)? KB/)])
+  expect((await backpack('trash', 'empty', 'photos', '--min-garbage', '100')).stdout).toMatch(
+    /would free 0 B\nAnother 19\d(\.\d)? KB would stay/,
+  )
   expect((await backpack('trash', 'empty', 'photos/film', '--yes')).code).toBe(2)
   expect(onDisk(directory, ...texts)).toEqual(texts)
 

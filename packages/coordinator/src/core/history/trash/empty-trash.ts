@@ -93,10 +93,7 @@ export async function emptyTrash(
     bucket === undefined
       ? new Map<string, number>()
       : await releaseParts({ context, bucketName: name }, options)
-  measured = measured.map((each) => ({
-    ...each,
-    trashBytes: each.trashBytes + (partBytes?.get(each.node) ?? 0),
-  }))
+  measured = measured.map((each) => withParts(each, partBytes?.get(each.node) ?? 0, garbagePercentMin))
   const mayLeaveParts = partBytes === undefined
   if (dryRun) return { emptiedAtMs: undefined, nodes: measured, mayLeaveParts, warnings: [] }
 
@@ -116,6 +113,18 @@ export async function emptyTrash(
     return { ...left, trashBytes, freedBytes, plan, recommendedPlan }
   }
   return { emptiedAtMs, nodes: await Promise.all(nodes.map(reclaim)), mayLeaveParts, warnings }
+}
+
+/** The store took these parts for live blobs. A threshold may skip their volumes, so a plan with one does not promise their space. */
+function withParts(trash: NodeTrash, partBytes: number, garbagePercentMin: number): NodeTrash {
+  const skipping = (plan: NodeTrash['plan']) =>
+    plan && { ...plan, skippedBytes: plan.skippedBytes + partBytes }
+  return {
+    ...trash,
+    trashBytes: trash.trashBytes + partBytes,
+    plan: garbagePercentMin > 0 ? skipping(trash.plan) : trash.plan,
+    recommendedPlan: skipping(trash.recommendedPlan),
+  }
 }
 
 async function reportOf({ id }: ServerNode, response: Promise<unknown>): Promise<NodeTrash> {
