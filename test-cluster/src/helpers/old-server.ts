@@ -137,18 +137,16 @@ export function readStoreStats(directory: string): Promise<StoreStats[]> {
   )
 }
 
-/** Whether a running server has built its indexes, and has compared its disks since `startedAtMs`. The first listing starts the name indexes. */
+/** Whether a running server has built its indexes, and has compared its disks since `startedAtMs`. The first listing starts the indexes. */
 export async function hasFinishedStart(directory: string, startedAtMs: number): Promise<boolean> {
   const { nodes } = readTree(directory)
   const repair = JSON.parse(nodes['/repair-state/1']?.text ?? '{}') as { phase?: string; startedAtMs: number }
   if (repair.phase !== 'done' || repair.startedAtMs < startedAtMs) return false
-  // A small store starts its change index only when it is asked for earlier versions.
-  for (const url of storeUrls(directory)) await (await fetch(`${url}/-/undelete/any`)).arrayBuffer()
-  const indexes = (await readStoreStats(directory)).flatMap(({ nameIndex, changeIndex }) => [
-    nameIndex,
-    changeIndex,
-  ])
-  return indexes.every((index) => index === undefined || index.state === 'ready')
+  return (await readStoreStats(directory)).every(
+    // A small store has no change index until it is asked for earlier versions.
+    ({ nameIndex, changeIndex }) =>
+      nameIndex.state === 'ready' && ['ready', 'off'].includes(changeIndex?.state ?? 'off'),
+  )
 }
 
 interface StoreStats {

@@ -4,6 +4,7 @@ import { builtCommand } from '@backpack/test-cluster/built-command'
 import { LineProcess } from '@backpack/test-cluster/line-process'
 import {
   hasFinishedStart,
+  keyOf,
   keysOf,
   type OldServerShape,
   storeVariants,
@@ -73,6 +74,8 @@ export class Site {
     await this.stop()
     writeOldServer(this, this.shape)
     await this.start()
+    // This starts the change indexes, which a listing does only on a larger site.
+    await this.call('POST versions', { name: keyOf(this.shape, 0) })
     await this.finishStart()
     await storeVariants(this.shape, (path) => this.request('GET', path))
     // The host of the commands must have its signal handler before the first measurement.
