@@ -183,8 +183,9 @@ test('a start and a second command wait for the command that has the directory',
   await server.close()
   const { close } = await opened(directory)
   const start = startCommand('backpack', ['start', directory, '--port', '0'])
-  const second = startCommand('backpack', ['undelete', 'photos/gone', '--file', directory])
   await start.printed(new RegExp(`Waiting for a backpack command \\(process ${process.pid}\\)`))
+  // Not earlier, because the start could name this command while it tries to take the lock.
+  const second = startCommand('backpack', ['undelete', 'photos/gone', '--file', directory])
   await second.printed(new RegExp(`Waiting for process ${process.pid}`))
   await close()
   // Either may be first.
