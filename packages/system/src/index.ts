@@ -40,6 +40,7 @@ export {
   replacePrivateFile,
   syncDirectory,
 } from './private-files.js'
+export { ProgressDeadline } from './progress-deadline.js'
 export { limitOverridesSchema } from './limit-overrides.js'
 export { parseJson, parseOptions, problemsOf } from './parse-input.js'
 export {
