@@ -6,6 +6,9 @@ import {
   type DiskFiles,
   nodeDiskFiles,
 } from '../../../packages/store/src/engine/disk/disk-files.js'
+import { DiskHead, type DiskSpeed, spinningDisk } from './disk-head.mjs'
+
+export { DiskHead, spinningDisk }
 
 export class SimulatedDisk {
   /** Of volumes, with photos or with variants. */
@@ -14,8 +17,13 @@ export class SimulatedDisk {
   inFlightMax = 0
   /** The disk serves one read at a time, and each takes this long. */
   readMs = 0
+  /** Counts the seeks and the time that the reads would cost a spinning disk. */
+  readonly head = new DiskHead()
+  /** If it is set, the reads really take that time. */
+  speed: DiskSpeed | undefined
+  #files = 0
   #inFlight = 0
-  #head: Promise<unknown> = Promise.resolve()
+  #lastRead: Promise<unknown> = Promise.resolve()
   #hang: { readonly over: Promise<void>; readonly end: () => void; readonly hasReads: boolean } | undefined
 
   /** With 'writes', the disk is like a frozen file system. */
@@ -27,18 +35,24 @@ export class SimulatedDisk {
 
   recover(): void {
     this.readMs = 0
+    this.speed = undefined
     this.#hang?.end()
     this.#hang = undefined
   }
 
   wrap(file: DiskFile, isVolume: boolean): DiskFile {
+    const id = this.#files++
     return {
       read: (buffer, position) =>
         this.run('read', async () => {
-          if (this.readMs > 0) await (this.#head = this.#head.then(() => setTimeout(this.readMs)))
+          if (this.readMs > 0) await (this.#lastRead = this.#lastRead.then(() => setTimeout(this.readMs)))
           const readBytes = await file.read(buffer, position)
           // Lengths in memory are rounded up, so the last needle is followed by a call that finds the end of the file.
           if (isVolume && readBytes > 0) this.reads++
+          const read = { file: id, position, bytes: readBytes, nowMs: performance.now() }
+          const waitMs = this.head.charge(read, this.speed ?? spinningDisk)
+          if (this.speed === undefined) this.head.freeAtMs = 0
+          else await setTimeout(waitMs)
           return readBytes
         }),
       // The store then reads through the thread pool.
