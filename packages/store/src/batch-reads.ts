@@ -4,9 +4,11 @@ import { type MoveSource, readerOf, soundNeedle } from './maintenance/compact/fi
 import { encodeName } from './engine/volume/blob-name.js'
 import type { NeedleLocation } from './engine/volume/needle-location.js'
 import { isReadWhole, type NeedleRead } from './engine/volume/needle-reader.js'
-import { type ClientWaits, seekCostBytes } from './engine/disk/client-waits.js'
+import type { DiskTime } from './engine/disk/disk-time.js'
 
 const cachedMs = 10_000
+/** The most reads of a request while clients wait. */
+const seeksMax = 6
 
 /** A requested blob. */
 export interface BatchRead {
@@ -32,11 +34,11 @@ interface Located {
 
 export class BatchReads {
   readonly #source: MoveSource
-  readonly #clients: ClientWaits
+  readonly #time: DiskTime
 
-  constructor(source: MoveSource, clients: ClientWaits) {
+  constructor(source: MoveSource, time: DiskTime) {
     this.#source = source
-    this.#clients = clients
+    this.#time = time
   }
 
   /** Returns results for the names that have no blob, and as many blobs as fit into `bytesMax`, at least one. The rest is left out. */
@@ -51,10 +53,14 @@ export class BatchReads {
       else blobs.push(each)
     }
     located.sort(byPlaceOnDisk)
-    const wanted = await this.#yieldToClients(neighboursIn(located.slice(0, fitting(located, bytesMax))))
+    const reads = neighboursIn(located.slice(0, fitting(located, bytesMax)))
     const held: { release(): void }[] = []
-    for (const read of await Promise.all(wanted.map((neighbours) => this.#readAll(neighbours, held))))
-      for (const each of read) blobs.push(each)
+    const readAll = (wanted: Located[][]) =>
+      Promise.all(wanted.map((neighbours) => this.#readAll(neighbours, held)))
+    const results = this.#needsDisk(reads.flat())
+      ? this.#time.refill.run(() => readAll(this.#time.areClientsWaiting ? reads.slice(0, seeksMax) : reads))
+      : readAll(reads)
+    for (const read of await results) for (const each of read) blobs.push(each)
     return {
       blobs,
       release: () => {
@@ -63,18 +69,12 @@ export class BatchReads {
     }
   }
 
-  /**
-   * Batches are read for repairs. While clients wait, a request gets only one read, after a pause. Volumes that were written a moment ago
-   * are exempt: they are in the page cache, and the copies of new uploads must keep up.
-   */
-  async #yieldToClients(reads: Located[][]): Promise<Located[][]> {
-    const isOld = ({ entry }: Located) =>
-      Date.now() - (this.#source.volumes.get(entry.volumeId)?.file.changedAtMs ?? 0) > cachedMs
-    const [first] = reads
-    if (first === undefined || !this.#clients.areWaiting || !first.some(isOld)) return reads
-    const bytes = first.reduce((sum, { entry }) => sum + entry.lengthBytes, 0)
-    await this.#clients.yieldAfter(Math.min(Math.max(bytes, seekCostBytes), 2 * seekCostBytes))
-    return [first]
+  /** Volumes that were written a moment ago are in the page cache, and the copies of new uploads must keep up. */
+  #needsDisk(located: readonly Located[]): boolean {
+    return located.some(
+      ({ entry }) =>
+        Date.now() - (this.#source.volumes.get(entry.volumeId)?.file.changedAtMs ?? 0) > cachedMs,
+    )
   }
 
   #locate(text: string, place: number): Located | BatchRead | Promise<Located | BatchRead> {

@@ -74,7 +74,7 @@ export class StoreWriters {
   constructor(context: StoreWritersContext) {
     const { options, volumes, keyMap, tombstones, storeId, finder, space, clock, onFatal } = context
     const { files, path, durability, batchBlobsMax, flushIntervalMs, log } = options
-    const { clients } = context.disk
+    const { time } = context.disk
     const syncer = new VolumeSyncer({ volumes, log, onFatal })
     this.names = new NameIndex({ ...context, syncer })
     const changes = new StoreChanges({ ...context, syncer })
@@ -120,7 +120,7 @@ export class StoreWriters {
     this.blobs = blobs
     this.batches = {
       writes: new BatchWrites({ ...context, blobs }),
-      reads: new BatchReads({ finder, keyMap, volumes }, clients),
+      reads: new BatchReads({ finder, keyMap, volumes }, time),
     }
     const holding: MaintenanceContext['holding'] = (name, work) => blobs.holding(name, work)
     const { retention, history, requireWritable } = context
@@ -173,12 +173,9 @@ export class StoreWriters {
       writer: moved,
       writers: this.all,
       holding,
-      yieldAfter: async (bytes, signal) => {
-        if (space.availableBytes < options.volumeBytesMax) return
-        await clients.yieldAfter(bytes, signal)
-        // A move would end the scan, and without its sums every read costs a sibling's disk a read too.
-        await this.leases.scan
-      },
+      time,
+      isSpaceShort: () => space.availableBytes < options.volumeBytesMax,
+      untilSummed: async () => this.leases.scan,
       evictVariants: (bytes) => context.sizes.free(bytes),
       space: () => files.space(path),
       log,

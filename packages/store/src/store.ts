@@ -120,7 +120,7 @@ export class Store implements AsyncDisposable {
       keyMap,
       damaged: volumes.damaged,
       clock,
-      clients: disk.clients,
+      share: disk.time.maintenance,
     })
     this.hotReader = keyMap instanceof TableKeyMap ? new HotReader(keyMap, volumes, disk) : undefined
     const onFatal = (error: Error) => {

@@ -35,11 +35,13 @@ export function startChangeIndexCheck({
   }
   const check = async (signal: AbortSignal) => {
     while (true) {
-      const startedAtMs = performance.now()
-      const step = await changes.ask({ kind: 'check' })
+      let startedAtMs = 0
+      const step = await disk.time.maintenance.run(() => {
+        startedAtMs = performance.now()
+        return changes.ask({ kind: 'check' })
+      }, signal)
       if (step === undefined || step.isDone) return step !== undefined
       await sleep(restFactor * (performance.now() - startedAtMs), { signal, ref: false })
-      await disk.clients.yieldAfter(step.readBytes, signal)
     }
   }
   return jobs.start({

@@ -4,7 +4,14 @@ import { isErased } from '../volume/index-format.js'
 import type { KeyMap } from '../key-map/key-map.js'
 import { hasExpired } from '../volume/blob-metadata.js'
 import { compareRank, type NeedleRank } from '../volume/blob-version.js'
-import { type NeedleRead, rankOf, type ReadFault, readNeedle, readChunk } from '../volume/needle-reader.js'
+import {
+  type ChunkOrder,
+  type NeedleRead,
+  rankOf,
+  type ReadFault,
+  readNeedle,
+  readChunk,
+} from '../volume/needle-reader.js'
 import type { Volume } from '../volume/volume.js'
 import type { VolumeSet } from '../volume/volume-set.js'
 import { isSamePlace, type NeedleLocation } from '../volume/needle-location.js'
@@ -186,13 +193,14 @@ async function readOrThrow(
 export async function chunksVerify(
   { volume, entry, needle }: FoundNeedle,
   onChunk?: (bytes: number) => Promise<void>,
+  read?: ChunkOrder['read'],
 ): Promise<boolean> {
   const end = needle.header.dataLength - 1
   for (let start = 0; start <= end; ) {
     if (!volume.file.acquire()) throw new StoreError('STORE_CLOSED', 'The store is closed')
     let chunk: Buffer | 'data'
     try {
-      chunk = await readChunk(volume.file, { entry, needle, range: { start, end } })
+      chunk = await readChunk(volume.file, { entry, needle, range: { start, end }, read })
     } finally {
       volume.file.release()
     }

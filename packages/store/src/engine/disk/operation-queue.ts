@@ -18,6 +18,7 @@ export type AbandonmentCheck = (() => boolean) | undefined
 interface WaitingOperation {
   readonly start: () => void
   readonly reject: (error: Error) => void
+  readonly isUrgent: boolean
   readonly isAbandoned: AbandonmentCheck
 }
 
@@ -57,15 +58,16 @@ export class OperationQueue {
     return false
   }
 
-  /** With `isUrgent`, the operation gets the next free slot. */
+  /** With `isUrgent`, the operation waits only for other urgent ones. */
   run<Result>(
     operation: () => Promise<Result>,
     { isUrgent = false, isAbandoned }: { isUrgent?: boolean; isAbandoned?: AbandonmentCheck } = {},
   ): Promise<Result> {
     if (this.hasFreeSlot) return this.#start(operation)
     return new Promise((resolve, reject) => {
-      const waiting = { start: () => resolve(this.#start(operation)), reject, isAbandoned }
-      if (isUrgent) this.#waiting.unshift(waiting)
+      const waiting = { start: () => resolve(this.#start(operation)), reject, isUrgent, isAbandoned }
+      const at = isUrgent ? this.#waiting.findIndex((other) => !other.isUrgent) : -1
+      if (at >= 0) this.#waiting.splice(at, 0, waiting)
       else this.#waiting.push(waiting)
     })
   }

@@ -5,8 +5,8 @@
 import type { DiskReport } from '@backpack/protocol'
 import { type DaemonLog, sleep } from '@backpack/system'
 import { StoreError } from '../../errors.js'
-import { ClientWaits } from './client-waits.js'
 import type { DiskFile, DiskFiles } from './disk-files.js'
+import { DiskTime } from './disk-time.js'
 import { type AbandonmentCheck, OperationQueue } from './operation-queue.js'
 import { claimThreads, slotsPerStore } from './thread-share.js'
 import { quickBytesMax } from './whole-io.js'
@@ -35,7 +35,7 @@ export interface StoreDiskOptions {
 export class StoreDisk {
   /** The given ones, with the bounds. */
   readonly files: DiskFiles
-  readonly clients: ClientWaits
+  readonly time: DiskTime
   /** Reads a random part of the store's data into `testBuffer`. It is set when the volumes are open. */
   testRead: () => Promise<void> = () => Promise.resolve()
   readonly #log: DaemonLog
@@ -61,7 +61,7 @@ export class StoreDisk {
   constructor(options: StoreDiskOptions) {
     this.#log = options.log
     this.files = this.#bounded(options.files)
-    this.clients = new ClientWaits(options)
+    this.time = new DiskTime({ ...options, readsInFlight: () => this.#reads.size - this.#reads.waiting })
   }
 
   get isSlow(): boolean {
@@ -90,11 +90,11 @@ export class StoreDisk {
   async forClient<Result>(read: () => Promise<Result>, isAbandoned?: AbandonmentCheck): Promise<Result> {
     if (this.isSlow && this.#reads.waiting + this.#largeReads.waiting >= waitingReadsMax)
       throw new StoreError('DISK_SLOW', 'The disk is slow, and too many reads wait for it')
-    const startedAtMs = performance.now()
+    const startedAtMs = this.time.beginClientRead()
     try {
       return await this.#begin(read, isAbandoned)
     } finally {
-      this.clients.noteWait(performance.now() - startedAtMs)
+      this.time.endClientRead(startedAtMs)
     }
   }
 
@@ -113,7 +113,7 @@ export class StoreDisk {
     this.#isClosed = true
     this.#stopTimer()
     this.#releaseThreads()
-    await this.clients.close()
+    await this.time.close()
   }
 
   #dueOfRead(running: number): number {
@@ -184,7 +184,8 @@ export class StoreDisk {
     return {
       read: (buffer, position) => {
         const read = () => file.read(buffer, position)
-        const options = { isUrgent: buffer === testBuffer, isAbandoned: this.#isAbandoned }
+        const isUrgent = buffer === testBuffer || this.time.isBeginningTurn
+        const options = { isUrgent, isAbandoned: this.#isAbandoned }
         if (buffer.length > quickBytesMax)
           return this.#largeReads.run(() => reads.run(read, options), options)
         return reads.run(read, options)

@@ -5,7 +5,7 @@ import type { KeyMap } from '../key-map/key-map.js'
 import type { DamagedNeedles } from '../volume/damaged-needles.js'
 import type { NeedleLocation } from '../volume/needle-location.js'
 import type { Volume } from '../volume/volume.js'
-import type { ClientWaits } from '../disk/client-waits.js'
+import type { DiskShare } from '../disk/disk-share.js'
 
 const recordsAtOnce = 256
 /** After this long the event loop handles other work. */
@@ -17,7 +17,7 @@ export interface CurrentNeedlesContext {
   /** Throws if the rest is not needed any more. */
   readonly throwIfStopped: () => void
   /** For a scan that yields to clients. */
-  readonly clients?: Pick<ClientWaits, 'areWaiting' | 'yieldAfter'> | undefined
+  readonly share?: DiskShare | undefined
 }
 
 /**
@@ -75,14 +75,14 @@ export async function* replacedNeedles(
 
 /** The wanted records, each with the key map entry for its name. */
 export async function* indexedNeedles(
-  { keyMap, throwIfStopped, clients }: CurrentNeedlesContext,
+  { keyMap, throwIfStopped, share }: CurrentNeedlesContext,
   volume: Volume,
   wanted: (cursor: IndexCursor) => boolean,
 ): AsyncGenerator<IndexedNeedles, void, undefined> {
   const cursor = new IndexCursor()
   cursor.volumeId = volume.id
   let sliceStartMs = performance.now()
-  for await (const { format, bytes, start, count } of volume.index.pieces()) {
+  for await (const { format, bytes, start, count } of volume.index.pieces(undefined, share)) {
     let next = start
     for (let done = 0; done < count; done += recordsAtOnce) {
       throwIfStopped()
@@ -92,7 +92,6 @@ export async function* indexedNeedles(
         if (!cursor.damage && wanted(cursor)) places.push(cursor.at)
       })
       if (places.length > 0) yield { cursor, places, present: await lookUp(places, { cursor, keyMap }) }
-      if (clients?.areWaiting === true) await clients.yieldAfter(next - slice.start)
       if (performance.now() - sliceStartMs < sliceMsMax) continue
       await new Promise(setImmediate)
       sliceStartMs = performance.now()

@@ -2,6 +2,7 @@
 import { randomBytes } from 'node:crypto'
 import { dirname } from 'node:path'
 import type { DiskFile, DiskFiles } from '../disk/disk-files.js'
+import { type DiskShare, inTurns } from '../disk/disk-share.js'
 import { writeFully, readFully } from '../disk/whole-io.js'
 import type { Superblock, VolumeFormat } from './superblock.js'
 import {
@@ -203,12 +204,12 @@ export class IndexLog {
   }
 
   /** Yields the records in pieces, for readers that pause in between. The bytes are valid until the next piece. */
-  async *pieces(isWanted?: WantedRange): AsyncGenerator<IndexPiece, void, undefined> {
+  async *pieces(isWanted?: WantedRange, share?: DiskShare): AsyncGenerator<IndexPiece, void, undefined> {
     // Nothing in a removed volume is needed.
     if (this.#isLeft && this.#closed !== undefined) return
     this.#readers++
     try {
-      yield* this.#pieces(isWanted)
+      yield* this.#pieces(isWanted, share)
     } finally {
       this.#readers--
       this.#closeReplaced()
@@ -216,12 +217,15 @@ export class IndexLog {
     }
   }
 
-  async *#pieces(isWanted: WantedRange = () => true): AsyncGenerator<IndexPiece, void, undefined> {
+  async *#pieces(
+    isWanted: WantedRange = () => true,
+    share?: DiskShare,
+  ): AsyncGenerator<IndexPiece, void, undefined> {
     await this.#flushing
     const pending = this.#pending.map(({ bytes }) => bytes)
     const sizeBytes = this.#sizeBytes
     if (this.#file !== undefined) {
-      const reader = await IndexLogReader.open(this.#file)
+      const reader = await IndexLogReader.open(inTurns(this.#file, share))
       while (true) {
         await reader.skip(isWanted)
         const piece = await reader.next()

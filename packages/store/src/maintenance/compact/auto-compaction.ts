@@ -6,8 +6,6 @@ import type { StoreRetention } from '../../engine/store-retention.js'
 import { StoreError } from '../../errors.js'
 import type { CompactedVolume, Compactor } from './compactor.js'
 
-/** So that reads and writes keep most of the disk. */
-export const bytesPerSecondMax = 32 * 1024 * 1024
 /**
  * When the disk is nearly full, and when uploads are being refused, garbage of this fraction of a full volume is compacted without
  * waiting for the interval.
@@ -131,7 +129,6 @@ export class AutoCompaction {
     }
     const { volumes, regainedBytes } = await compactor.run({
       garbageRatioMin,
-      bytesPerSecondMax,
       shortage,
       ...selection,
     })

@@ -8,8 +8,8 @@ import type { Volume } from '../../engine/volume/volume.js'
 
 /** Requests can run between two reads. */
 const readBytesMax = 512 * 1024
-/** Gaps up to this size are read rather than skipped. */
-const gapBytesMax = 64 * 1024
+/** Gaps up to this fraction of the largest read are read rather than skipped. */
+const gapRatioMax = 1 / 8
 /** Enough for three batch requests, even if the photos are scattered. */
 const poolLimits = { freeBytesMax: 16 * 1024 * 1024, freeMax: 300 }
 
@@ -99,7 +99,10 @@ function endOf({ entry }: Located): number {
 }
 
 /** Returns groups that are close enough to each other to be read with one call. Callers that want many request them in order. */
-export function neighboursIn<Each extends Located>(wanted: readonly Each[]): Each[][] {
+export function neighboursIn<Each extends Located>(
+  wanted: readonly Each[],
+  bytesMax = readBytesMax,
+): Each[][] {
   const groups: Each[][] = []
   let group: Each[] = []
   let last: Each | undefined
@@ -110,8 +113,8 @@ export function neighboursIn<Each extends Located>(wanted: readonly Each[]): Eac
       last !== undefined &&
       one.entry.volumeId === first.entry.volumeId &&
       one.entry.offsetBytes >= last.entry.offsetBytes &&
-      one.entry.offsetBytes - endOf(last) <= gapBytesMax &&
-      endOf(one) - first.entry.offsetBytes <= readBytesMax
+      one.entry.offsetBytes - endOf(last) <= gapRatioMax * bytesMax &&
+      endOf(one) - first.entry.offsetBytes <= bytesMax
     if (isNear) group.push(one)
     else groups.push((group = [one]))
     last = one

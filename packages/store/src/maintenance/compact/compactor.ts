@@ -18,6 +18,7 @@ import type { StoreChanges } from '../../changes/store-changes.js'
 import { chooseVolumes } from './choose-volumes.js'
 import { type DeletedSpace, sumDeletedSpace } from './deleted-space.js'
 import { type VolumeUse, garbageOf, isWorthMoving } from './measure-volume.js'
+import { allSettled, batchesOf } from './move-batches.js'
 import { type MoveEnd, moveNeedle, type NeedleMover } from './move-needle.js'
 import type { RetiredVolumes } from './retired-volumes.js'
 import { ReplacementTimes } from './replacement-times.js'
@@ -26,12 +27,11 @@ import type { TrashHolds } from './trash-holds.js'
 import { dueUntilMs, type TrashPreview, TrashRules } from './trash-rules.js'
 import type { LivenessScan } from './liveness-scan.js'
 import { currentContext, type VolumeRemover } from './volume-remover.js'
-import { seekCostBytes } from '../../engine/disk/client-waits.js'
+import type { DiskShare } from '../../engine/disk/disk-share.js'
+import type { DiskTime } from '../../engine/disk/disk-time.js'
 
-/** This many needles are moved at once, so that they share syncs. */
-const movesAtOnce = 32
-/** Of tiny needles and tombstones, more are moved at once, up to this size together. */
-const tinyMovesBytesMax = 256 * 1024
+/** A compaction that takes no turns moves this much while clients wait, unless it was given a rate. That leaves them half of the disk. */
+export const urgentBytesPerSecond = 32 * 1024 * 1024
 /** A large index is slower than compaction, and refuses queries if it is far behind. So it catches up after this many moves. */
 const movesAheadOfIndexesMax = 4_096
 /** Room for index logs and for what others write meanwhile. It fits in the reserve of a disk of any size, beside a whole volume. */
@@ -112,8 +112,10 @@ export interface CompactorContext extends Omit<NeedleMover, 'writer'>, StateFile
   readonly deletionTimes: DeletionTimes
   readonly history: Pick<HistoryBounds, 'noteDropped'>
   readonly indexes: readonly { catchUp(): Promise<void> }[]
-  /** Waits while clients need the disk or a scan computes the sums, unless space is short. */
-  readonly yieldAfter: (bytes: number, signal: AbortSignal) => Promise<void>
+  readonly time: Pick<DiskTime, 'maintenance' | 'areClientsWaiting'>
+  readonly isSpaceShort: () => boolean
+  /** Waits while a scan computes the sums. A move would end the scan, and without its sums every read costs a sibling's disk a read too. */
+  readonly untilSummed: () => Promise<unknown>
   readonly evictVariants: (bytes: number) => Promise<void>
   readonly space: () => Promise<{ freeBytes: number; totalBytes: number }>
 }
@@ -226,7 +228,22 @@ export class Compactor {
   }
 
   get #yieldsToClients(): boolean {
-    return !this.#isUrgent && !this.#needsRoom
+    return !this.#isUrgent && !this.#needsRoom && !this.#context.isSpaceShort()
+  }
+
+  /** The running compaction takes turns as long as it yields. */
+  #share(signal: AbortSignal | undefined): DiskShare {
+    return {
+      run: (work) => (this.#yieldsToClients ? this.#context.time.maintenance.run(work, signal) : work()),
+    }
+  }
+
+  #inTurn<Result>(moves: () => Promise<Result>[], signal: AbortSignal): Promise<Result[]> {
+    return this.#share(signal).run(async () => {
+      // A scan may have begun during the wait for the turn.
+      if (this.#yieldsToClients) await this.#context.untilSummed()
+      return allSettled(moves())
+    })
   }
 
   /** The space that becomes free when the grace periods end. */
@@ -239,22 +256,24 @@ export class Compactor {
     const signals = given.signal === undefined ? [] : [given.signal]
     const options = { ...given, signal: anySignal([this.#closing.signal, ...signals]) }
     const { dryRun = false, isErasure = false, wantedBytes = 0, shortage, signal } = options
-    const { volumes: all, trashHolds, yieldAfter } = this.#context
+    const { volumes: all, trashHolds, time, untilSummed } = this.#context
     this.#isUrgent = isErasure
     this.#needsRoom = wantedBytes > 0
     const retiredBytes = this.#retiredBytes
     const rules = new TrashRules(this.#context, new ReplacementTimes(this.#context))
-    const plan = await this.#plan(rules, options)
+    const plan = await this.#plan(rules, options, this.#share(signal))
     const totalBytes = plan.reduce((sum, { liveBytes, keptBytes }) => sum + liveBytes + keptBytes, 0)
     // The limit applies to the average since the start.
     const throttle = new Throttle(options.bytesPerSecondMax, { burstMs: Number.POSITIVE_INFINITY })
+    const urgentThrottle = new Throttle(urgentBytesPerSecond, { burstMs: 1_000 })
     const figures = { movedBytes: 0, regainedBytes: 0, removedVolumes: 0 }
     const onMoved: Run['onMoved'] = async (volumeId, bytes) => {
       figures.movedBytes += bytes
       options.onProgress?.({ volumeId, movedBytes: figures.movedBytes, totalBytes })
       await throttle.take(bytes, signal)
-      // The needles were read and written, and synced.
-      if (bytes > 0 && this.#yieldsToClients) await yieldAfter(2 * bytes + seekCostBytes, signal)
+      if (this.#yieldsToClients) await untilSummed()
+      else if (options.bytesPerSecondMax === undefined && time.areClientsWaiting)
+        await urgentThrottle.take(bytes, signal)
     }
     const run = {
       rules,
@@ -298,9 +317,10 @@ export class Compactor {
   async #plan(
     rules: TrashRules,
     { garbageRatioMin = 0.25, dryRun, mayBeWorthIt, wantedBytes = 0, signal }: CompactOptions & Selection,
+    share?: DiskShare,
   ): Promise<VolumeUse[]> {
     const { volumes, retired, liveness, keyMap, changes, retention, deletionTimes } = this.#context
-    const context = currentContext(keyMap, signal)
+    const context = { ...currentContext(keyMap, signal), share }
     if (dryRun !== true && mayBeWorthIt === undefined) await liveness.run(context)
     const selected = volumes
       .all()
@@ -338,7 +358,7 @@ export class Compactor {
     volume.file.retired = true
     if (volume.file.isTaken && !volume.file.sealed) return undefined
     for (const writer of writers) await writer.leave(volume)
-    if (this.#yieldsToClients) await this.#context.yieldAfter(0, signal)
+    if (this.#yieldsToClients) await this.#context.untilSummed()
     const moved = await this.#moveAll(volume, run)
     const { trashedBytes, dueAtMs, lostAtMs, proofs } = await this.#moveToTrash(volume, run)
     const result = { ...use, ...moved, movedBytes: moved.movedBytes + trashedBytes, lackingBytes: 0 }
@@ -382,8 +402,9 @@ export class Compactor {
         return { offsetBytes, lengthBytes, name: Buffer.from(cursor.bytes.subarray(nameStart, nameEnd)) }
       })
       for (const some of batchesOf(needles)) {
-        const outcomes = await allSettled(
-          some.map(({ name, ...place }) => this.#move(name, { volumeId: volume.id, ...place })),
+        const outcomes = await this.#inTurn(
+          () => some.map(({ name, ...place }) => this.#move(name, { volumeId: volume.id, ...place })),
+          signal,
         )
         for (const outcome of outcomes) counts[outcome]++
         let bytes = 0
@@ -419,7 +440,7 @@ export class Compactor {
       return Number.isFinite(atMs) ? atMs : clock.latestMs
     }
     const add = async (records: readonly IndexRecord[]) => {
-      const sizes = await allSettled(records.map((record) => trash.add(volume.id, record)))
+      const sizes = await this.#inTurn(() => records.map((record) => trash.add(volume.id, record)), signal)
       let bytes = 0
       for (const [at, size] of sizes.entries()) {
         const record = records[at] as IndexRecord
@@ -459,27 +480,6 @@ export class Compactor {
   }
 }
 
-function batchesOf<Needle extends { readonly lengthBytes: number }>(needles: readonly Needle[]): Needle[][] {
-  const batches: Needle[][] = []
-  let bytes = 0
-  for (const needle of needles) {
-    const batch = batches.at(-1)
-    bytes += needle.lengthBytes
-    if (batch !== undefined && (batch.length < movesAtOnce || bytes <= tinyMovesBytesMax)) batch.push(needle)
-    else {
-      batches.push([needle])
-      bytes = needle.lengthBytes
-    }
-  }
-  return batches
-}
-
 function unmoved(use: VolumeUse, outcome: CompactedVolume['outcome']): CompactedVolume {
   return { ...use, outcome, movedNeedles: 0, movedBytes: 0, damagedNeedles: 0, lackingBytes: 0 }
-}
-
-/** Like Promise.all(), but nothing is still in flight when it throws. */
-async function allSettled<T>(promises: readonly Promise<T>[]): Promise<T[]> {
-  await Promise.allSettled(promises)
-  return Promise.all(promises)
 }

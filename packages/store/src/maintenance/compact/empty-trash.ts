@@ -2,8 +2,7 @@
 // follows it. This only runs one at once, and reports the result.
 import { recommendedGarbagePercent } from '@backpack/protocol'
 import { sleep } from '@backpack/system'
-import { bytesPerSecondMax } from './auto-compaction.js'
-import type { Compactor } from './compactor.js'
+import { type Compactor, urgentBytesPerSecond } from './compactor.js'
 import { isHeld } from './hold.js'
 import type { VolumeUse } from './measure-volume.js'
 import type { RetiredVolumes } from './retired-volumes.js'
@@ -70,7 +69,12 @@ export class TrashEmptier {
    */
   async reclaim(signal: AbortSignal, namespace = ''): Promise<TrashReport> {
     const { compactor, retired } = this.#context
-    const options = { garbageRatioMin, mayBeWorthIt: () => true, bytesPerSecondMax, signal }
+    const options = {
+      garbageRatioMin,
+      mayBeWorthIt: () => true,
+      bytesPerSecondMax: urgentBytesPerSecond,
+      signal,
+    }
     const hasEmptied = ({ emptiedBytes }: VolumeUse) => emptiedBytes !== undefined
     const isPlanned = (use: VolumeUse) => compactor.wouldMove(use, garbageRatioMin)
     const compact = async () => {
@@ -113,7 +117,7 @@ export class TrashEmptier {
     return {
       volumes: planned.length,
       rewrittenBytes,
-      durationMsMin: Math.ceil((1000 * rewrittenBytes) / bytesPerSecondMax),
+      durationMsMin: Math.ceil((1000 * rewrittenBytes) / urgentBytesPerSecond),
       skippedBytes: previewedBytesOf(uses) - previewedBytesOf(planned),
     }
   }

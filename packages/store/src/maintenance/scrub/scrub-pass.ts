@@ -1,4 +1,4 @@
-// The progress of the scrub, and how fast it may read so that a pass takes its allotted time and nobody else waits for the disk. The
+// The progress of the scrub, and how fast it may read so that a pass takes its allotted time. The
 // progress is persisted across restarts. The file is optional: without it, a new pass begins.
 import * as z from 'zod'
 import { StateFile } from '../../engine/disk/state-file.js'
@@ -6,8 +6,8 @@ import type { ResolvedOptions } from '../../engine/options.js'
 import { superblockBytes } from '../../engine/volume/superblock.js'
 import type { Volume } from '../../engine/volume/volume.js'
 
-/** The maximum read rate, regardless of the configured days per pass. */
-const bytesPerSecondMax = 32 * 1024 * 1024
+/** The limit of a late pass. It is more than a spinning disk delivers, and leaves most of the main thread to clients. */
+const bytesPerSecondMax = 256 * 1024 * 1024
 /** What a read costs at least. Many small blobs cost time rather than bytes. */
 const readCostBytes = 16 * 1024
 /** After this cost, the scrub yields to other work. */

@@ -1,6 +1,8 @@
 // Reads the needles of one volume that are still needed, and notes which of them are damaged.
 import type { DaemonLog } from '@backpack/system'
 import { type BlobFinder, chunksVerify } from '../../engine/blob/blob-finder.js'
+import { type DiskShare, turnBytes } from '../../engine/disk/disk-share.js'
+import { readAt, type readFully } from '../../engine/disk/whole-io.js'
 import { currentNeedles, type CurrentNeedlesContext } from '../../engine/index-scan/current-needles.js'
 import { superblockBytes } from '../../engine/volume/superblock.js'
 import type { Volume } from '../../engine/volume/volume.js'
@@ -13,7 +15,11 @@ import { isReadWhole, readNeedle } from '../../engine/volume/needle-reader.js'
 import { type BatchReader, neighboursIn } from '../compact/batch-reader.js'
 import { soundNeedle } from '../compact/find-to-move.js'
 
+/** So many needles are divided into reads at a time. Verifying more tiny ones at once would delay requests. */
+const neighboursMax = 512
+
 export interface ScrubContext extends CurrentNeedlesContext {
+  readonly share: DiskShare
   readonly finder: BlobFinder
   readonly reader: Pick<BatchReader, 'readNeighbours'>
   readonly log: DaemonLog
@@ -41,41 +47,57 @@ export async function scrubVolume(context: ScrubContext, volume: Volume, pass: S
       'the first bytes of a volume are damaged: it needs its index log to open',
     )
   }
-  for await (const { cursor, places } of currentNeedles(
-    context,
-    volume,
-    (one) => one.offsetBytes >= fromBytes,
-  )) {
-    const needles = places.map((place) => {
-      cursor.at = place
-      return needleUnder(cursor)
-    })
-    for (const neighbours of neighboursIn(needles)) {
-      const sound = await soundAmong(context, volume, neighbours)
-      for (const needle of neighbours) {
-        const { offsetBytes, lengthBytes } = needle.entry
-        if (sound.has(needle) || (await needleVerifies(volume, needle, context.onRead)))
-          context.finder.noteSound(needle.entry)
-        else if (await isCurrent(context, needle)) {
-          context.finder.noteDamage(needle.entry)
-          context.log.warn({ volumeId: volume.id, offsetBytes }, 'the scrub found a damaged blob')
-          pass.damagedNeedles++
-        }
-        pass.offsetBytes = offsetBytes + lengthBytes
-        if (sound.has(needle)) await context.onRead(lengthBytes)
+  for await (const neighbours of neighboursFrom(context, volume, fromBytes)) {
+    const sound = await soundAmong(context, volume, neighbours)
+    for (const needle of neighbours) {
+      const { offsetBytes, lengthBytes } = needle.entry
+      if (sound.has(needle) || (await needleVerifies(context, volume, needle)))
+        context.finder.noteSound(needle.entry)
+      else if (await isCurrent(context, needle)) {
+        context.finder.noteDamage(needle.entry)
+        context.log.warn({ volumeId: volume.id, offsetBytes }, 'the scrub found a damaged blob')
+        pass.damagedNeedles++
       }
+      pass.offsetBytes = offsetBytes + lengthBytes
+      if (sound.has(needle)) await context.onRead(lengthBytes)
     }
   }
   pass.offsetBytes = endBytes
 }
 
-/** Verifies small needles with one read, because on a busy disk each read waits for its turn. The caller reads the others separately. */
+/** Yields the needles of one turn at a time, even if each block of the index log has only one. */
+async function* neighboursFrom(
+  context: ScrubContext,
+  volume: Volume,
+  fromBytes: number,
+): AsyncGenerator<ListedNeedle[], void, undefined> {
+  let rest: ListedNeedle[] = []
+  for await (const { cursor, places } of currentNeedles(
+    context,
+    volume,
+    (one) => one.offsetBytes >= fromBytes,
+  )) {
+    for (const place of places) {
+      cursor.at = place
+      rest.push(needleUnder(cursor))
+    }
+    if (rest.length < neighboursMax) continue
+    yield* neighboursIn(rest, turnBytes.maintenance)
+    rest = []
+  }
+  yield* neighboursIn(rest, turnBytes.maintenance)
+}
+
+/** Verifies the needles with one read, because on a busy disk each read costs a seek. The caller reads the others separately. */
 async function soundAmong(
-  { reader }: ScrubContext,
+  { reader, share }: ScrubContext,
   volume: Volume,
   neighbours: readonly ListedNeedle[],
 ): Promise<ReadonlySet<ListedNeedle>> {
-  const read = neighbours.length > 1 && (await orFalse(reader.readNeighbours(volume, neighbours)))
+  const fits = neighbours.some(
+    ({ entry, withData }) => withData && entry.lengthBytes <= turnBytes.maintenance,
+  )
+  const read = fits && (await share.run(() => orFalse(reader.readNeighbours(volume, neighbours))))
   if (read === false) return new Set()
   const sound = neighbours.filter(({ name, entry: { offsetBytes, lengthBytes } }) => {
     const at = offsetBytes - read.startBytes
@@ -109,15 +131,30 @@ async function hasSuperblock(volume: Volume): Promise<boolean> {
  * closed or was removed, and the errors of `onRead`, which must be StoreErrors.
  */
 async function needleVerifies(
+  { share, onRead }: ScrubContext,
   volume: Volume,
   { name, entry, withData }: ListedNeedle,
-  onRead: (bytes: number) => Promise<void>,
 ): Promise<boolean> {
-  const needle = await orFalse(readOpen(volume, () => readNeedle(volume.file, entry, { name, withData })))
+  const needle = await share.run(() =>
+    orFalse(readOpen(volume, () => readNeedle(volume.file, entry, { name, withData }))),
+  )
   // The data of a large blob is read later.
   await onRead(isReadWhole(entry.lengthBytes) ? entry.lengthBytes : 0)
   if (typeof needle !== 'object') return false
-  return needle.dataVerified || !withData || orFalse(chunksVerify({ entry, volume, needle }, onRead))
+  if (needle.dataVerified || !withData) return true
+  return orFalse(chunksVerify({ entry, volume, needle }, onRead, readingAhead(share, entry)))
+}
+
+/** For the chunks of one needle, in order. Each turn reads many of them. */
+function readingAhead(share: DiskShare, { offsetBytes, lengthBytes }: NeedleLocation): typeof readFully {
+  let ahead: Buffer = Buffer.alloc(0)
+  return async (file, chunk, position) => {
+    const wantedBytes = Math.min(turnBytes.maintenance, offsetBytes + lengthBytes - position)
+    if (ahead.length < chunk.length) ahead = await share.run(() => readAt(file, position, wantedBytes))
+    const readBytes = ahead.copy(chunk)
+    ahead = ahead.subarray(readBytes)
+    return readBytes
+  }
 }
 
 async function readOpen<T>({ file }: Volume, read: () => Promise<T>): Promise<T> {

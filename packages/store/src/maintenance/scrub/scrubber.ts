@@ -57,7 +57,7 @@ export class Scrubber {
       finder,
       log: options.log,
       reader: readerOf(context.volumes),
-      clients: context.disk.clients,
+      share: context.disk.time.maintenance,
       // Needles known to be damaged are read too, because they may be readable again.
       damaged: new DamagedNeedles(),
       throwIfStopped: () => this.#job.signal.throwIfAborted(),
@@ -172,7 +172,6 @@ export class Scrubber {
   async #noteRead(bytes: number): Promise<void> {
     this.#job.signal.throwIfAborted()
     this.#pass.readBytes += bytes
-    await this.#context.disk.clients.yieldAfter(bytes, this.#job.signal)
     if (!addRead(this.#slice, bytes)) return
     let waitMs = pauseMs(this.#slice, performance.now(), this.#left)
     while (waitMs > 0) {

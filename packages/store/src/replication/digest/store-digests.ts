@@ -59,7 +59,7 @@ export interface DigestEntry {
 }
 
 export interface StoreDigestsContext {
-  readonly clients?: CurrentNeedlesContext['clients']
+  readonly share?: CurrentNeedlesContext['share']
   readonly volumes: VolumeSet
   readonly keyMap: KeyMap
   readonly damaged: DamagedNeedles

@@ -2,10 +2,7 @@ import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { SimulatedDisks } from '@backpack/test-cluster/simulated-disks'
 import { until } from '@backpack/test-cluster/until'
 import { silentLog } from '@backpack/system'
-import { mkdirSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
-import { ClientWaits, yieldingToClients } from '../../../src/engine/disk/client-waits.js'
 import { type DiskFile, nodeDiskFiles } from '../../../src/engine/disk/disk-files.js'
 import { slotsFor, slotsPerStore } from '../../../src/engine/disk/thread-share.js'
 import { Store } from '../../../src/index.js'
@@ -64,27 +61,4 @@ test('a small read does not wait for large ones that began before it, of which o
   release()
   await Promise.all(reads)
   expect(started).toBe(reads.length)
-})
-
-test('background work yields only while clients wait, and so does a reader in another process', async () => {
-  const path = temporaryDirectory()
-  mkdirSync(join(path, 'incoming'))
-  writeFileSync(join(path, 'volume'), Buffer.alloc(4 * 2 ** 20))
-  const clients = new ClientWaits({ path, readOnly: false })
-  onTestFinished(() => clients.close())
-  const firstReadBytes = async () => {
-    const file = await yieldingToClients(nodeDiskFiles, path).open(join(path, 'volume'), 'r')
-    onTestFinished(() => file.close())
-    return file.read(Buffer.alloc(4 * 2 ** 20), 0)
-  }
-  for (let read = 0; read < 1_000; read++) clients.noteWait(1)
-  clients.noteWait(60_000)
-  expect(clients.areWaiting).toBe(false)
-  expect(await firstReadBytes()).toBe(4 * 2 ** 20)
-
-  for (let read = 0; read < 1_000; read++) clients.noteWait(100)
-  const startedAtMs = performance.now()
-  await clients.yieldAfter(512 * 1024)
-  expect(performance.now() - startedAtMs).toBeGreaterThan(200)
-  await until(async () => (await firstReadBytes()) === 2 ** 20, 'the reader yields')
 })

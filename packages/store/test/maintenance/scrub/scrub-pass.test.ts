@@ -20,9 +20,9 @@ test('a pass is spread over the time available', () => {
   expect(pauseMs(read, dayMs / 2, { bytes: 19 * mebibyte, ms: 9.5 * dayMs })).toBeCloseTo(0)
 })
 
-test('the scrub never reads more than 32 MiB in a second, however far behind it is', () => {
+test('the scrub never reads more than 256 MiB in a second, however far behind it is', () => {
   const { read } = slice(1, mebibyte)
-  expect(pauseMs(read, 0, { bytes: 1e15, ms: 0 })).toBeCloseTo(1000 / 32)
+  expect(pauseMs(read, 0, { bytes: 1e15, ms: 0 })).toBeCloseTo(1000 / 256)
   expect(pauseMs(read, 100, { bytes: 1e15, ms: 0 })).toBeLessThan(0)
 })
 
