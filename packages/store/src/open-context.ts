@@ -14,9 +14,8 @@ import { Tombstones } from './replication/digest/tombstones.js'
 import { ballastOf, withBallast } from './engine/disk/ballast-files.js'
 import { DirectoryLock } from './engine/disk/directory-lock.js'
 import { warnOfSmallDisk } from './engine/disk/space-guard.js'
-import { createKeyMap } from './engine/key-map/create-key-map.js'
-import type { KeyMap } from './engine/key-map/key-map.js'
-import { LocationIndex } from './engine/key-map/location-index.js'
+import { hasSchedule, type LoadedVolumes, loadVolumes } from './opening/load-volumes.js'
+import { readCleanStop } from './opening/clean-stop.js'
 import { StoreClock } from './engine/store-clock.js'
 import { StoreRetention } from './engine/store-retention.js'
 import { Lineage } from './replication/epochs/lineage.js'
@@ -27,17 +26,15 @@ import { type ResolvedOptions, resolveOptions, type StoreOptions } from './engin
 import {
   prepareFolders,
   readIdentity,
-  recoverVolumes,
   volumesDirectory,
   writeRetention,
 } from './engine/recovery/open-directory.js'
-import type { RecoveryReport } from './engine/recovery/recover-volume.js'
 import { DamagedNeedles } from './engine/volume/damaged-needles.js'
 import { startErasureLog } from './engine/volume/erasure-log.js'
 import { VolumeSet } from './engine/volume/volume-set.js'
 import { StoreDisk, testBuffer } from './engine/disk/store-disk.js'
 
-export interface StoreContext {
+export interface StoreContext extends LoadedVolumes {
   readonly options: ResolvedOptions
   readonly storeId: number
   readonly uuid: string | undefined
@@ -45,14 +42,12 @@ export interface StoreContext {
   readonly ballast: Ballast
   readonly disk: StoreDisk
   readonly volumes: VolumeSet
-  readonly keyMap: KeyMap
   readonly tombstones: Tombstones
   readonly lineage: Lineage
   readonly history: HistoryBounds
   readonly clock: StoreClock
   readonly retention: StoreRetention
   readonly jobs: Jobs
-  readonly reports: readonly RecoveryReport[]
 }
 
 /** Throws the errors of Store.open(). After an error, everything that was opened is closed again. */
@@ -88,6 +83,7 @@ async function openComponents(
     const volumeFiles = await statVolumeFiles(directory)
     const isNew = !existsSync(join(path, 'store.json'))
     const identity = await readIdentity(path, { files, writable, log })
+    const cleanStop = hasSchedule(options) ? readCleanStop(options) : undefined
     if (writable) {
       await prepareFolders(path, files)
       await warnOfSmallDisk(files, path, options)
@@ -97,16 +93,11 @@ async function openComponents(
     const { volumeBytesMax, standalone } = options
     const tombstones = new Tombstones({ files, path, standalone, log })
     const volumes = new VolumeSet({ files, directory, storeId, volumeBytesMax, damaged })
-    const recovered = await recoverVolumes(path, { files, writable, log })
-    volumes.adopt(recovered.volumes)
-    disk.testRead = () => volumes.readAnywhere(testBuffer)
+    let loaded: LoadedVolumes | undefined
     try {
+      loaded = await loadVolumes({ options, hashKey: identity.hashKey, volumes, volumeFiles, cleanStop })
+      disk.testRead = () => volumes.readAnywhere(testBuffer)
       const lineage = await Lineage.open({ files, path, log, volumes, volumeFiles, standalone, writable })
-      const keyMap = await createKeyMap({
-        options,
-        hashKey: identity.hashKey,
-        source: new LocationIndex(volumes),
-      })
       const jobs = new Jobs(log)
       const retention = new StoreRetention({
         own: options,
@@ -127,7 +118,7 @@ async function openComponents(
       })
       const bounded = { files, path, log, volumes, volumeFiles, clock, writable, isNew }
       const history = await HistoryBounds.open(bounded).catch(async (error: unknown) => {
-        await Promise.all([clock.close(), keyMap.close()])
+        await clock.close()
         throw error
       })
       if (writable) await startErasureLog({ files, directory, log })
@@ -139,16 +130,16 @@ async function openComponents(
         ballast,
         disk,
         volumes,
-        keyMap,
         tombstones,
         lineage,
         history,
         clock,
         retention,
         jobs,
-        reports: recovered.reports,
+        ...loaded,
       }
     } catch (error) {
+      await loaded?.keyMap.close()
       await volumes.close()
       throw error
     }

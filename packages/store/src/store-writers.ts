@@ -83,7 +83,7 @@ export class StoreWriters {
     const onIndexed = () => {
       for (const index of indexes) index.noteIndexed()
     }
-    this.leases = new LeaseGrants({ keyMap, volumes, clock, log })
+    this.leases = new LeaseGrants({ keyMap, volumes, clock, log, sums: context.sums })
     const writer = {
       volumes,
       keyMap: this.leases.watch(keyMap),

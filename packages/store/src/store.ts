@@ -24,6 +24,8 @@ import type { Lineage } from './replication/epochs/lineage.js'
 import type { HistoryBounds } from './replication/history-bounds.js'
 import { encodeName } from './engine/volume/blob-name.js'
 import type { ListEntry, ListOptions, NameLists } from './names/list-options.js'
+import { hasSchedule } from './opening/load-volumes.js'
+import { writeCleanStop } from './opening/clean-stop.js'
 import { openContext, type StoreContext } from './open-context.js'
 import type { StoreOptions } from './engine/options.js'
 import {
@@ -388,6 +390,13 @@ export class Store implements AsyncDisposable {
     return this.#context.uuid
   }
 
+  /**
+   * @internal Set if the store has opened as a clean stop had left it. Stores with the same text then had the same version of every name.
+   */
+  get resumedSum(): string | undefined {
+    return this.#context.resumedSum
+  }
+
   /** Whether a request would be served now; false while the key map is unreachable. */
   ready(): boolean {
     return this.#state.isOpen && this.#context.keyMap.ready()
@@ -419,6 +428,8 @@ export class Store implements AsyncDisposable {
   }
 
   async #close(): Promise<void> {
+    const { options, volumes } = this.#context
+    const isClean = this.#state.isOpen
     this.#state.set('closing')
     this.digests.close()
     this.history.close()
@@ -434,7 +445,9 @@ export class Store implements AsyncDisposable {
       // Compaction raises the bounds until it has ended.
       await this.historyBounds.close()
       await this.#context.keyMap.close()
-      await this.#context.volumes.close(this.#context.options.stalledMsMax)
+      await volumes.close(options.stalledMsMax)
+      if (isClean && hasSchedule(options))
+        await writeCleanStop(options, { volumes, fullScan: this.#writers.maintenance.fullScan })
     } finally {
       await this.disk.close()
       this.#context.lock?.release()

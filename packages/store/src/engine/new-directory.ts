@@ -10,7 +10,7 @@ const identityFile = 'store.json'
 const ownFolders: Readonly<Record<string, RegExp>> = {
   volumes: /^\d{8}\.(volume|index|sealed)(\.|$)/,
   sizes: /^\d{8}\.(volume|index)$/,
-  incoming: /^\d+\.part$/,
+  incoming: /^(\d+\.part|clean-stop\.json(\.tmp)?)$/,
   names: /^(level|runs|index\.json(\.tmp)?)$/,
   changes: /^(level|unchecked|(index|checked)\.json(\.tmp)?)$/,
 }

@@ -116,6 +116,8 @@ export interface StoreOptions {
   log?: DaemonLog | undefined
   /** For tests: replaces the file system. */
   files?: DiskFiles | undefined
+  /** @internal Called often while the store opens. `totalBytes` is the size of the index logs. The figures rest while a volume is scanned. */
+  onOpening?: ((progress: { doneBytes: number; totalBytes: number }) => void) | undefined
   /** Called if the store cannot continue: it lost its lock, or cannot record that a volume is bad. The process should then exit. */
   onFatal?: ((error: Error) => void) | undefined
 }
@@ -189,6 +191,11 @@ const optionsSchema = z
     hashBits: z.int().min(1).max(64).default(64),
     log: z.custom<DaemonLog>((value) => typeof value === 'object' && value !== null).default(silentLog),
     files: z.custom<DiskFiles>((value) => typeof value === 'object' && value !== null).default(nodeDiskFiles),
+    onOpening: z
+      .custom<(progress: { doneBytes: number; totalBytes: number }) => void>(
+        (value) => typeof value === 'function',
+      )
+      .optional(),
     onFatal: z.custom<(error: Error) => void>((value) => typeof value === 'function').optional(),
   } satisfies ShapeOf<StoreOptions>)
   .refine(isErasable, {

@@ -1,6 +1,6 @@
 // The time by which a store deletes: expired blobs, the trash, and what it erases. It is the system's time, unless that is ahead of
 // the cluster's time, which coordinators send, or has jumped ahead in a store that never got one.
-import { type Jobs, type PeriodicJob, SteadyClock, within } from '@backpack/system'
+import { type Jobs, type PeriodicJob, silentLog, SteadyClock, within } from '@backpack/system'
 import * as z from 'zod'
 import { ClockHistory } from './clock-history.js'
 import { StateFile, type StateFileContext } from './disk/state-file.js'
@@ -61,6 +61,12 @@ export class StoreClock {
       waitMs: () => checkEveryMs,
       run: () => this.#check(),
     })
+  }
+
+  /** What `passedMs` will be at least, for a store that is opening. */
+  static passedAtStartMs({ files, path }: StateFileContext): number {
+    const saved = new StateFile({ files, path, log: silentLog }, 'clock.json', fileSchema).read()
+    return Math.min(Date.now(), saved?.passedMs ?? Number.POSITIVE_INFINITY)
   }
 
   /** A time that has certainly passed, in ms since 1970. Deletions are due by this time. */

@@ -1,6 +1,7 @@
 // The background maintenance of a running store: compaction, erasure and the scrub.
 import type { PeriodicJob } from '@backpack/system'
 import { startChangeIndexCheck } from './check-change-index.js'
+import type { FullScanSchedule } from '../opening/clean-stop.js'
 import { AutoCompaction } from './compact/auto-compaction.js'
 import type { DeletedSpace } from './compact/deleted-space.js'
 import { isHeld } from './compact/hold.js'
@@ -54,8 +55,14 @@ export class Maintenance {
         isTrashHeld: () => context.trashHolds.isHeld,
         volumeBytesMax: options.volumeBytesMax,
         retention: context.retention,
+        fullScan: context.fullScan,
       })
     }
+  }
+
+  /** For the next start. */
+  get fullScan(): FullScanSchedule | undefined {
+    return this.#compaction?.fullScan
   }
 
   /** `hasHold` is the result of isHeld(). */

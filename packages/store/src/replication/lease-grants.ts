@@ -8,7 +8,7 @@ import { crc32, type LeaseGrant, leaseGroupCount, readLeaseMs } from '@backpack/
 import type { DaemonLog } from '@backpack/system'
 import { randomInt } from 'node:crypto'
 import type { KeyMap, Publication } from '../engine/key-map/key-map.js'
-import { dayMs, hyphen, type SumsContext, VersionSums } from './version-sums.js'
+import { hyphen, type SumsContext, sumsFromMs, VersionSums } from './version-sums.js'
 
 const changesMax = 8_192
 const restMsMin = 60_000
@@ -18,6 +18,8 @@ const restFactor = 20
 export interface LeaseGrantsContext extends SumsContext {
   readonly clock: { readonly passedMs: number }
   readonly log: DaemonLog
+  /** From the opening of a store in which no needle was known to be damaged. */
+  readonly sums?: VersionSums | undefined
 }
 
 export class LeaseGrants {
@@ -29,13 +31,13 @@ export class LeaseGrants {
   readonly #origin = this.#first
   /** By group of names: the cursor after its last write. */
   readonly #groupCursors = new Float64Array(leaseGroupCount)
-  /** A ring of checksums of names. Undefined until the first grant or sum. */
+  /** A ring of checksums of names. Undefined until there is a grant or a sum. */
   #changes: Uint32Array | undefined
   /** The lowest 48 bits of the versions of those writes. */
   readonly #versions = new Float64Array(changesMax)
   /** On the clock of performance.now(). A lease from before a restart may still be valid. */
   #grantedAtMs = performance.now()
-  /** Undefined until the first grant or sum, and with a key map in Redis. */
+  /** Undefined while they wait for a scan, and with a key map in Redis. */
   #sums: VersionSums | undefined
   /** The count of damaged needles when the sums were begun. A write may not find out which version such a needle had. */
   #damagesNoted = 0
@@ -44,6 +46,8 @@ export class LeaseGrants {
 
   constructor(context: LeaseGrantsContext) {
     this.#context = context
+    this.#sums = context.sums
+    if (context.sums !== undefined) this.#changes = new Uint32Array(changesMax)
   }
 
   /** How long a lease that was granted before now can still be valid. */
@@ -116,7 +120,7 @@ export class LeaseGrants {
     // so a reader asks only B. A delayed write of x as v5 now arrives: A rejects it, but B stores it, and the reader returns a deleted
     // object. That takes a write that is older than the tombstone and still in flight. Every tombstone counts for at least a day, and
     // no write is delayed for so long.
-    const fromMs = (Math.floor(clock.passedMs / dayMs) - 1) * dayMs
+    const fromMs = sumsFromMs(clock.passedMs)
     if (this.#sums !== undefined && this.#damagesNoted === volumes.damaged.notedCount) {
       if (this.#sums.fromMs === fromMs) return
       if (this.#sums.advanceTo(fromMs)) return this.#resendSums()

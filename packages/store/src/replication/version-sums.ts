@@ -1,7 +1,7 @@
 // Sums a hash of the name and version of the current needles in buckets, for each group of names. Nodes with the same sum have the
-// same versions of those names. One scan of the index logs computes the sums, and every write updates them.
+// same versions of those names. The opening of the store or a scan computes the sums, and every write updates them.
 // See docs/design/formats/leases.md.
-import { crc32, leaseGroupCount } from '@backpack/protocol'
+import { leaseGroupCount } from '@backpack/protocol'
 import type { KeyMap, Publication } from '../engine/key-map/key-map.js'
 import type { IndexCursor } from '../engine/volume/index-format.js'
 import type { NeedleLocation, Place } from '../engine/volume/needle-location.js'
@@ -25,9 +25,14 @@ interface Needle {
 export const hyphen = 0x2d
 const modulus = 2 ** 48
 const writesDuringScanMax = 500_000
-export const dayMs = 86_400_000
+const dayMs = 86_400_000
 /** For so many days, the sums can follow the date without another scan. Each takes 32 KiB if a needle ends on it. */
 const daysMax = 32
+
+/** The beginning of yesterday. See LeaseGrants for the reason. */
+export function sumsFromMs(passedMs: number): number {
+  return (Math.floor(passedMs / dayMs) - 1) * dayMs
+}
 
 export class VersionSums {
   /** Needles that were deleted or had expired before this time do not count, because nodes drop them at different times. */
@@ -41,12 +46,13 @@ export class VersionSums {
    * The scan counts the needles that were current when it began. By place: whether a needle that was replaced or written since is one
    * of them. Undefined after the scan.
    */
-  #wasCurrent: Map<number, boolean> | undefined = new Map()
+  #wasCurrent: Map<number, boolean> | undefined
   #isAbandoned = false
   #total = 0
 
-  /** `fromMs` is the beginning of a day. */
-  constructor(fromMs: number) {
+  /** `fromMs` is the beginning of a day. With `isScanned`, the caller adds the present needles before any write, instead of calling scan(). */
+  constructor(fromMs: number, { isScanned = false } = {}) {
+    this.#wasCurrent = isScanned ? undefined : new Map()
     this.#fromMs = fromMs
     this.#untilMs = fromMs + daysMax * dayMs
   }
@@ -83,13 +89,9 @@ export class VersionSums {
 
   /** Call it for every write to a bucket from the creation of this object on. `checksum` is that of the name. */
   note({ entry, version, expirySeconds = 0, replaces, replaced }: Publication, checksum: number): void {
-    this.#add(checksum, needleOf(version, entry.tombstone, expirySeconds), 1)
+    this.add(checksum, needleOf(version, entry.tombstone, expirySeconds), 1)
     if (replaced !== undefined)
-      this.#add(
-        checksum,
-        needleOf(replaced.rank.version, replaced.rank.tombstone, replaced.expirySeconds),
-        -1,
-      )
+      this.add(checksum, needleOf(replaced.rank.version, replaced.rank.tombstone, replaced.expirySeconds), -1)
     const wasCurrent = this.#wasCurrent
     if (wasCurrent === undefined || this.#isAbandoned) return
     wasCurrent.set(keyOf(entry), false)
@@ -113,7 +115,7 @@ export class VersionSums {
       const name = cursor.bytes.subarray(cursor.nameStart, cursor.nameEnd)
       const entry = keyMap.find(name) as NeedleLocation | undefined
       const known = wasCurrent.size === 0 ? undefined : wasCurrent.get(keyOf(cursor))
-      if (known ?? (entry !== undefined && standsAt(cursor, entry))) this.#add(crc32(name), cursor, 1)
+      if (known ?? (entry !== undefined && standsAt(cursor, entry))) this.add(cursor.nameChecksum, cursor, 1)
       return false
     }
     // `count` wants no record, so the first step runs to the end.
@@ -123,7 +125,8 @@ export class VersionSums {
     this.#wasCurrent = undefined
   }
 
-  #add(checksum: number, { versionHigh, versionLow, tombstone, expirySeconds }: Needle, sign: 1 | -1): void {
+  /** Adds a needle, or subtracts it. `checksum` is that of its name. */
+  add(checksum: number, { versionHigh, versionLow, tombstone, expirySeconds }: Needle, sign: 1 | -1): void {
     const isMortal = tombstone || expirySeconds !== 0
     const versionMs = versionHigh * 2 ** 16 + (versionLow >>> 16)
     const endMs = isMortal ? Math.max(versionMs, expirySeconds * 1000) : Number.POSITIVE_INFINITY
@@ -145,7 +148,8 @@ export class VersionSums {
 }
 
 function added(sum: number, change: number): number {
-  return (sum + change + modulus) % modulus
+  // The operator % is several times as slow for numbers of this size.
+  return sum + change - Math.floor((sum + change) / modulus) * modulus
 }
 
 function needleOf(version: bigint, tombstone: boolean, expirySeconds: number): Needle {

@@ -25,12 +25,16 @@ export async function createKeyMap({
   }
 }
 
+export function nameHashOf({ hashBits }: Pick<ResolvedOptions, 'hashBits'>, hashKey: string): NameHash {
+  return new NameHash(Buffer.from(hashKey, 'hex'), hashBits)
+}
+
 /** The Redis client is loaded only if it is used. */
 async function makeKeyMap(
   { keyMap, readOnly, log, hashBits }: ResolvedOptions,
   hashKey: string,
 ): Promise<KeyMap> {
-  if (keyMap.kind === 'table') return new TableKeyMap(new NameHash(Buffer.from(hashKey, 'hex'), hashBits))
+  if (keyMap.kind === 'table') return new TableKeyMap(nameHashOf({ hashBits }, hashKey))
   const options = { ...keyMap.redis, storeId: hashKey, log }
   if (readOnly) return new (await import('./redis-reader.js')).RedisReader(options)
   return new (await import('./redis-key-map.js')).RedisKeyMap(options)

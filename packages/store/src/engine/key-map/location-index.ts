@@ -1,5 +1,6 @@
 // Gives a key map access to the index logs and volumes, so that it can fill itself.
 import { StoreError } from '../../errors.js'
+import type { OpeningProgress } from '../opening-progress.js'
 import type { IndexCursor, IndexRecord } from '../volume/index-format.js'
 import { nameOf, rankOf, readNeedle } from '../volume/needle-reader.js'
 import type { SomePlaces, VolumeSet } from '../volume/volume-set.js'
@@ -8,8 +9,10 @@ import type { NeedleLocation, Place } from '../volume/needle-location.js'
 
 export class LocationIndex implements LocationSource {
   readonly #volumes: VolumeSet
+  readonly #progress: OpeningProgress | undefined
 
-  constructor(volumes: VolumeSet) {
+  constructor(volumes: VolumeSet, progress?: OpeningProgress) {
+    this.#progress = progress
     this.#volumes = volumes
   }
 
@@ -22,7 +25,7 @@ export class LocationIndex implements LocationSource {
   }
 
   forEach(visit: (cursor: IndexCursor) => void, places?: SomePlaces): Promise<void> {
-    return this.#volumes.forEachRecord(visit, places)
+    return this.#volumes.forEachRecord(visit, places, (bytes) => this.#progress?.noteLoaded(bytes))
   }
 
   async *pages(
@@ -38,9 +41,11 @@ export class LocationIndex implements LocationSource {
       page.push(record)
       if (page.length < recordsMax) continue
       yield page
+      this.#progress?.report()
       page = []
     }
     if (page.length > 0) yield page
+    this.#progress?.noteLoaded(volume.index.sizeBytes)
   }
 
   ends(): ReadonlyMap<number, number> {

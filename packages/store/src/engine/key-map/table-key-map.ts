@@ -5,7 +5,7 @@
 // is such a name.
 import type { KeyMap, KeyMapStats, LocationSource, Publication } from './key-map.js'
 import type { NameHash } from './name-hash.js'
-import { type OverflowEntry, TableLoad } from './table-load.js'
+import { type LoadPlan, type OverflowEntry, TableLoad } from './table-load.js'
 import {
   flagContested,
   flagRecent,
@@ -135,8 +135,19 @@ export class TableKeyMap implements KeyMap {
   }
 
   async load(source: LocationSource): Promise<void> {
-    const load = new TableLoad(this.#hash, this.#segments, source)
-    await load.run()
+    const { recordCount } = source
+    const load = this.beginLoad({ recordsMax: recordCount, expectedRecords: () => recordCount })
+    await source.forEach((cursor) => load.gather(cursor))
+    await this.finishLoad(load, source)
+  }
+
+  /** Instead of load(), for a caller that reads the records anyway. It passes each to gather(), and then calls finishLoad(). */
+  beginLoad(plan: LoadPlan): TableLoad {
+    return new TableLoad(this.#hash, this.#segments, plan)
+  }
+
+  async finishLoad(load: TableLoad, source: LocationSource): Promise<void> {
+    await load.finish(source)
     this.#overflow = load.overflow
     this.#names = load.names
     this.#tombstones = load.tombstones

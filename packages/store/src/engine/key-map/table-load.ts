@@ -2,6 +2,7 @@
 // overwrite or, rarely, another name. A second pass compares the needles of these fingerprints and decides by rank.
 import { randomBytes } from 'node:crypto'
 import type { IndexCursor } from '../volume/index-format.js'
+import { ContestedPlaces } from './contested-places.js'
 import type { LocationSource } from './key-map.js'
 import { hashKeyBytes, NameHash } from './name-hash.js'
 import { type PlacedNeedle, replacesNeedle } from './newest-needle.js'
@@ -19,8 +20,6 @@ import {
   toWhere,
   wordsPerSlot,
 } from './table-segments.js'
-import type { Place } from '../volume/needle-location.js'
-import type { SomePlaces } from '../volume/volume-set.js'
 
 /** This many records are collected for a segment, and then placed together. One by one, each would miss the CPU caches. */
 const batchRecordsMax = 4_096
@@ -29,25 +28,46 @@ const batchRecordsMax = 4_096
  * several passes, but at most about eight, however large it is.
  */
 const competing = { namesMin: 2 ** 20, share: 1 / 16 }
-/** For the name that has a contested slot: a second hash of it, and the version and checksums of its newest needle so far. */
-const leader = { hashHigh: 0, hashLow: 1, versionHigh: 2, versionLow: 3, data: 4, details: 5, words: 6 }
+/** For the name that has a contested slot: a second hash of it, and the fields of its newest needle so far. */
+const leader = {
+  hashHigh: 0,
+  hashLow: 1,
+  versionHigh: 2,
+  versionLow: 3,
+  data: 4,
+  details: 5,
+  length: 6,
+  expiry: 7,
+  words: 8,
+}
 
-/** Above this, it is faster to visit all records than to search for a location in each range of a volume. */
-const searchedMax = 1_000
-/** A store with many overwrites has more. Then all names are hashed again, which takes no memory. */
-const placesMax = 2 ** 17
+export type LoadedNeedle = Readonly<
+  Pick<IndexCursor, 'volumeId' | 'lengthBytes' | 'tombstone' | 'versionHigh' | 'versionLow' | 'expirySeconds'>
+>
+
+/** Wrong numbers cost only time and memory. */
+export interface LoadPlan {
+  readonly recordsMax: number
+  /** How many records there are in all, as far as that can be told by now. */
+  readonly expectedRecords: () => number
+  /** Gets each needle once that is not the newest of its name. `name` stands at a record with that name. */
+  readonly onReplaced?: (needle: LoadedNeedle, name: IndexCursor) => void
+}
 
 export interface OverflowEntry {
   place: number
   where: number
 }
 
+type Leader = LoadedNeedle & Omit<PlacedNeedle, 'version'>
+
 interface Winner extends OverflowEntry {
-  readonly needle: PlacedNeedle
+  readonly needle: PlacedNeedle & LoadedNeedle
 }
 
 /** One pass over the logs for some segments. */
 interface Pass {
+  readonly source: LocationSource
   /** By segment, and there by the slot of the fingerprint among the contested ones. Undefined for segments of other passes. */
   readonly leaders: (Uint32Array | undefined)[]
   /** The newest needles of names whose fingerprint belongs to another name. */
@@ -57,7 +77,7 @@ interface Pass {
 export class TableLoad {
   readonly #hash: NameHash
   readonly #segments: TableSegments
-  readonly #source: LocationSource
+  readonly #plan: LoadPlan
   /** How many records can be buffered for one segment. */
   readonly #room: number
   /** The buffered records, segment by segment. Three words for each, as in a slot of the table. */
@@ -76,21 +96,20 @@ export class TableLoad {
   /** The number of deleted names among them. */
   tombstones = 0
 
-  constructor(hash: NameHash, segments: TableSegments, source: LocationSource) {
+  constructor(hash: NameHash, segments: TableSegments, plan: LoadPlan) {
     this.#hash = hash
     this.#segments = segments
-    this.#source = source
-    this.#room = Math.min(batchRecordsMax, Math.ceil((source.recordCount + 1) / segmentCount))
+    this.#plan = plan
+    this.#room = Math.min(batchRecordsMax, Math.ceil((plan.recordsMax + 1) / segmentCount))
     this.#words = new Uint32Array(segmentCount * this.#room * 3)
   }
 
-  /** Tests lower `namesMin` to get several passes. */
-  async run(namesMin = competing.namesMin): Promise<void> {
-    const source = this.#source
+  /** Call it when gather() has got every record of the source. Tests lower `namesMin` to get several passes. */
+  async finish(source: LocationSource, namesMin = competing.namesMin): Promise<void> {
     this.#segments.expect(source.recordCount)
-    await source.forEach((cursor) => this.#gather(cursor))
     for (const [index, count] of this.#batchCounts.entries()) if (count > 0) this.#place(index)
     this.#segments.endExpecting()
+    this.#contestedPlaces.sort()
     const namesMax = Math.max(namesMin, source.recordCount * competing.share)
     for (let from = 0; from < segmentCount; ) {
       const to = this.#competingUntil(from, namesMax)
@@ -98,7 +117,7 @@ export class TableLoad {
         const contested = index >= from && index < to ? this.#contested.get(index) : undefined
         return contested && new Uint32Array(contested.slots * leader.words)
       })
-      const pass: Pass = { leaders, winners: new Map() }
+      const pass: Pass = { source, leaders, winners: new Map() }
       if (leaders.some((words) => words !== undefined))
         await source.forEach((cursor) => this.#compete(cursor, pass), this.#contestedPlaces)
       this.#placeWinners(pass.winners)
@@ -118,7 +137,8 @@ export class TableLoad {
     return to
   }
 
-  #gather(cursor: IndexCursor): void {
+  /** The first pass. */
+  gather(cursor: IndexCursor): void {
     const { nameStart } = cursor
     this.#hash.hash(cursor.bytes, nameStart, cursor.nameEnd)
     const index = this.#hash.high >>> segmentShift
@@ -127,7 +147,9 @@ export class TableLoad {
     this.#words[at] = this.#hash.low
     this.#words[at + 1] = toPlace(cursor)
     this.#words[at + 2] = toWhere(cursor)
-    if (count + 1 === this.#room) this.#place(index)
+    if (count + 1 < this.#room) return
+    this.#segments.expect(this.#plan.expectedRecords())
+    this.#place(index)
   }
 
   /** Places the buffered records of a segment, in the order in which they arrived. */
@@ -141,8 +163,7 @@ export class TableLoad {
       const fingerprint = this.#words[record * 3] as number
       const at = slotOf(segment, fingerprint)
       if ((words[at + 2] as number) !== 0) {
-        this.#contest(index, fingerprint)
-        this.#contestedPlaces.add(entryAt(words, at))
+        if (this.#contest(index, fingerprint)) this.#contestedPlaces.add(entryAt(words, at))
         this.#contestedPlaces.add(entryAt(this.#words, record * 3))
         continue
       }
@@ -155,22 +176,25 @@ export class TableLoad {
     }
   }
 
-  #contest(index: number, fingerprint: number): void {
+  /** Returns false if the fingerprint was contested before. */
+  #contest(index: number, fingerprint: number): boolean {
     const contested = this.#contested.withRoom(index, 1)
     const at = slotOf(contested, fingerprint)
-    if (contested.words[at + 2] !== 0) return
+    if (contested.words[at + 2] !== 0) return false
     contested.words[at] = fingerprint
     contested.words[at + 2] = 1
     contested.used++
+    return true
   }
 
   /** The first name of a contested fingerprint keeps its slot. */
-  #compete(cursor: IndexCursor, { leaders, winners }: Pass): void {
-    if (!this.#contestedPlaces.mayHave(cursor)) return
+  #compete(cursor: IndexCursor, pass: Pass): void {
+    const { volumeId, offsetBytes } = cursor
+    if (!this.#contestedPlaces.mayBeIn(volumeId, offsetBytes, offsetBytes + 1)) return
     const { bytes, nameStart, nameEnd } = cursor
     this.#hash.hash(bytes, nameStart, nameEnd)
     const index = this.#hash.high >>> segmentShift
-    const ranks = leaders[index]
+    const ranks = pass.leaders[index]
     if (ranks === undefined) return
     const contested = this.#contested.get(index) as Segment
     const contestedAt = slotOf(contested, this.#hash.low)
@@ -183,11 +207,16 @@ export class TableLoad {
       hasLeader &&
       (ranks[at + leader.hashHigh] !== second.high || ranks[at + leader.hashLow] !== second.low)
     )
-      return this.#competeByName(cursor, winners)
+      return this.#competeByName(cursor, pass)
     const segment = this.#segments.get(index) as Segment
     const { words } = segment
     const slotAt = slotOf(segment, this.#hash.low)
-    if (hasLeader && !this.#beats(cursor, ranks, at, entryAt(words, slotAt))) return
+    if (hasLeader) {
+      const present = leaderAt(ranks, at, entryAt(words, slotAt))
+      const isNewer = beats(pass.source, cursor, present)
+      this.#plan.onReplaced?.(isNewer ? present : cursor, cursor)
+      if (!isNewer) return
+    }
     contested.words[contestedAt + 1] = 1
     ranks[at + leader.hashHigh] = second.high
     ranks[at + leader.hashLow] = second.low
@@ -195,36 +224,21 @@ export class TableLoad {
     ranks[at + leader.versionLow] = cursor.versionLow
     ranks[at + leader.data] = cursor.dataChecksum
     ranks[at + leader.details] = cursor.detailsChecksum
+    ranks[at + leader.length] = cursor.lengthBytes
+    ranks[at + leader.expiry] = cursor.expirySeconds
     this.tombstones += Number(cursor.tombstone) - Number(isTombstone(words[slotAt + 1] as number))
     words[slotAt + 1] = toPlace(cursor)
     words[slotAt + 2] = toWhere(cursor)
   }
 
-  /** Whether the needle under the cursor replaces the leader whose words begin at `at`. */
-  #beats(cursor: IndexCursor, ranks: Uint32Array, at: number, present: TableEntry): boolean {
-    const order =
-      cursor.versionHigh - (ranks[at + leader.versionHigh] as number) ||
-      cursor.versionLow - (ranks[at + leader.versionLow] as number)
-    if (order !== 0) return order > 0
-    // The versions are equal, as after an interrupted compaction.
-    const { volumeId, offsetBytes, tombstone, dataChecksum, detailsChecksum } = cursor
-    const needle = { volumeId, offsetBytes, tombstone, version: 0n, dataChecksum, detailsChecksum }
-    return replacesNeedle(this.#source, needle, {
-      volumeId: present.volumeId,
-      offsetBytes: present.offsetBytes,
-      tombstone: present.tombstone,
-      version: 0n,
-      dataChecksum: ranks[at + leader.data] as number,
-      detailsChecksum: ranks[at + leader.details] as number,
-    })
-  }
-
-  #competeByName(cursor: IndexCursor, winners: Map<string, Winner>): void {
-    const needle = { ...cursor.record(), volumeId: cursor.volumeId }
+  #competeByName(cursor: IndexCursor, { source, winners }: Pass): void {
+    const { volumeId, versionHigh, versionLow } = cursor
+    const needle = { ...cursor.record(), volumeId, versionHigh, versionLow }
     const name = needle.name.toString('latin1')
-    const present = winners.get(name)
-    if (present !== undefined && !replacesNeedle(this.#source, needle, present.needle)) return
-    winners.set(name, { needle, place: toPlace(needle), where: toWhere(needle) })
+    const present = winners.get(name)?.needle
+    const isNewer = present === undefined || replacesNeedle(source, needle, present)
+    if (present !== undefined) this.#plan.onReplaced?.(isNewer ? present : cursor, cursor)
+    if (isNewer) winners.set(name, { needle, place: toPlace(needle), where: toWhere(needle) })
   }
 
   #placeWinners(winners: Map<string, Winner>): void {
@@ -241,31 +255,27 @@ export class TableLoad {
   }
 }
 
-/**
- * The locations of needles whose names share a fingerprint. With this, a second pass over the index logs need not hash each name
- * again.
- */
-class ContestedPlaces implements SomePlaces {
-  readonly #offsetsByVolume = new Map<number, Set<number>>()
-  #count = 0
-
-  add({ volumeId, offsetBytes }: Place): void {
-    if (this.#count > placesMax) return
-    const offsets = this.#offsetsByVolume.get(volumeId)
-    if (offsets === undefined) this.#offsetsByVolume.set(volumeId, new Set([offsetBytes]))
-    else offsets.add(offsetBytes)
-    if (++this.#count > placesMax) this.#offsetsByVolume.clear()
+/** The needle whose words begin at `at`, and to which the entry points. */
+function leaderAt(ranks: Uint32Array, at: number, { volumeId, offsetBytes, tombstone }: TableEntry): Leader {
+  return {
+    volumeId,
+    offsetBytes,
+    tombstone,
+    versionHigh: ranks[at + leader.versionHigh] as number,
+    versionLow: ranks[at + leader.versionLow] as number,
+    dataChecksum: ranks[at + leader.data] as number,
+    detailsChecksum: ranks[at + leader.details] as number,
+    lengthBytes: ranks[at + leader.length] as number,
+    expirySeconds: ranks[at + leader.expiry] as number,
   }
+}
 
-  /** False only if no other needle has the fingerprint of the one at this location. */
-  mayHave(place: Place): boolean {
-    if (this.#count > placesMax) return true
-    return this.#offsetsByVolume.get(place.volumeId)?.has(place.offsetBytes) === true
-  }
-
-  mayBeIn(volumeId: number, fromBytes: number, toBytes: number): boolean {
-    if (this.#count > searchedMax) return true
-    const offsets = [...(this.#offsetsByVolume.get(volumeId) ?? [])]
-    return offsets.some((offset) => offset >= fromBytes && offset < toBytes)
-  }
+/** Whether the needle under the cursor replaces the leader. */
+function beats(source: LocationSource, cursor: IndexCursor, present: Leader): boolean {
+  const order = cursor.versionHigh - present.versionHigh || cursor.versionLow - present.versionLow
+  if (order !== 0) return order > 0
+  // The versions are equal, as after an interrupted compaction.
+  const { volumeId, offsetBytes, tombstone, dataChecksum, detailsChecksum } = cursor
+  const needle = { volumeId, offsetBytes, tombstone, version: 0n, dataChecksum, detailsChecksum }
+  return replacesNeedle(source, needle, { ...present, version: 0n })
 }

@@ -6,13 +6,14 @@ import * as z from 'zod'
 import { StoreError } from '../../errors.js'
 import type { DiskFile, DiskFiles } from '../disk/disk-files.js'
 import { writeAgain } from '../disk/whole-io.js'
-import { type IndexRecord, recordsOf } from '../volume/index-format.js'
+import { IndexCursor, type IndexRecord } from '../volume/index-format.js'
 import { IndexLog } from '../volume/index-log.js'
 import { IndexLogReader } from '../volume/index-log-reader.js'
 import { type ScannedRegion, scanVolume } from '../volume/scan-volume.js'
 import { type Superblock, superblockBytes } from '../volume/superblock.js'
 import { Volume } from '../volume/volume.js'
 import { indexFileName, sealFileName, VolumeFile } from '../volume/volume-file.js'
+import type { OpeningProgress } from '../opening-progress.js'
 import { planRecovery, type RecoveryPlan } from './plan-recovery.js'
 import { type DaemonLog, ifMissing, isDiskFull, parseJson } from '@backpack/system'
 
@@ -38,6 +39,9 @@ export interface RecoverOptions {
   readonly files: DiskFiles
   readonly writable: boolean
   readonly log: DaemonLog
+  readonly progress?: OpeningProgress | undefined
+  /** Gets each record of the volume once, in order. If the report says `indexRewritten`, it has got those of the old log instead. */
+  readonly visit?: ((cursor: IndexCursor) => void) | undefined
   /** For tests. */
   readonly keptRecordsMax?: number
 }
@@ -69,7 +73,7 @@ export async function recoverVolume(
     dirname(path),
     indexFileName(Number.parseInt(path.slice(-'00000000.volume'.length), 10)),
   )
-  const index = await openIndex(files, indexPath, writable)
+  const index = await openIndex(indexPath, options)
   const opened: { close(): Promise<void> }[] = index === undefined ? [] : [index.file]
   try {
     const fallback = index?.contents.superblock
@@ -87,7 +91,7 @@ async function recoverOpened(
   file: VolumeFile,
   { index, indexPath, options, opened }: OpenedVolume,
 ): Promise<{ volume: Volume; report: RecoveryReport }> {
-  const { files, writable, log } = options
+  const { files, writable, log, visit } = options
   const directory = dirname(indexPath)
   const volumeBytes = await file.file.size()
   const sealedAtBytes = await readSeal(join(directory, sealFileName(file.id)))
@@ -102,7 +106,7 @@ async function recoverOpened(
   file.sealed = sealedAtBytes !== undefined
   // A log that is only read has all records in memory anyway.
   const keptMax = writable ? (options.keptRecordsMax ?? keptRecordsMax) : Number.POSITIVE_INFINITY
-  const scanned = await scanTail(file, plan, keptMax)
+  const scanned = await scanTail(file, plan, keptMax, options)
   const known = { adopted: scanned.count, tornBytes: scanned.tornBytes }
   if (known.tornBytes > 0 || known.adopted > 0 || plan.index !== 'keep') {
     log.info({ volumeId: file.id, ...known, index: plan.index }, 'volume recovered')
@@ -125,7 +129,13 @@ async function recoverOpened(
   opened.splice(0, opened.length, file, indexLog)
   const volume = new Volume(file, indexLog)
   for (const record of scanned.records) indexLog.append(record)
-  if (writable) await completeIndex(volume, scanned)
+  if (writable) await completeIndex(volume, scanned, options)
+  if (visit !== undefined && known.adopted > 0 && plan.index !== 'rewrite') {
+    let visited = index?.contents.records ?? 0
+    await indexLog.forEach((cursor) => {
+      if (visited-- <= 0) visit(cursor)
+    }, file.id)
+  }
   const damage = [...(plan.index === 'rewrite' ? [] : (index?.damage ?? [])), ...scanned.damage]
   volume.damagedRegions = damage.length
   volume.damagedBytes = damage.reduce((sum, { lengthBytes }) => sum + lengthBytes, 0)
@@ -144,6 +154,7 @@ async function scanTail(
   file: VolumeFile,
   { limitBytes, scanFromBytes }: RecoveryPlan,
   keptMax: number,
+  { progress }: RecoverOptions,
 ): Promise<Scanned> {
   const endBytes = Math.max(scanFromBytes, superblockBytes)
   const scanned: Scanned = { records: [], damage: [], count: 0, endBytes, tornBytes: 0 }
@@ -153,12 +164,17 @@ async function scanTail(
     if (scanned.count++ < keptMax) scanned.records.push(record)
     if (record.damage) scanned.damage.push(record)
     scanned.endBytes = endOf(record)
+    progress?.report()
   }
   return scanned
 }
 
 /** Writes the log, with the records that the scan has not kept. After a kill, the next start continues where the log ends. */
-async function completeIndex({ file, index }: Volume, { records, endBytes }: Scanned): Promise<void> {
+async function completeIndex(
+  { file, index }: Volume,
+  { records, endBytes }: Scanned,
+  { progress }: RecoverOptions,
+): Promise<void> {
   const last = records.at(-1)
   let atBytes = last === undefined ? endBytes : endOf(last)
   if (atBytes < endBytes) {
@@ -167,6 +183,7 @@ async function completeIndex({ file, index }: Volume, { records, endBytes }: Sca
       const record = recordOf(region)
       index.append(record)
       atBytes = endOf(record)
+      progress?.report()
       if (index.pendingBytes >= flushPendingBytes) await index.flush(endBytes)
     }
   }
@@ -233,17 +250,24 @@ interface OpenedIndex {
 }
 
 async function openIndex(
-  files: DiskFiles,
   path: string,
-  writable: boolean,
+  { files, writable, progress, visit }: RecoverOptions,
 ): Promise<OpenedIndex | undefined> {
   const file = await files.open(path, writable ? 'r+' : 'r').catch(ifMissing)
   if (file === undefined) return undefined
   try {
     const contents = await IndexLogReader.open(file, superblockBytes)
     const damage: IndexRecord[] = []
-    for (let piece = await contents.next(); piece !== undefined; piece = await contents.next()) {
-      for (const record of recordsOf(piece, (cursor) => cursor.damage)) damage.push(record)
+    const cursor = new IndexCursor()
+    cursor.volumeId = contents.superblock?.volumeId ?? 0
+    let readBytes = 0
+    for (let piece = await contents.nextBlocks(); piece !== undefined; piece = await contents.nextBlocks()) {
+      progress?.noteRecovered(contents.validBytes - readBytes)
+      readBytes = contents.validBytes
+      cursor.visitAll(piece, () => {
+        if (cursor.damage) damage.push(cursor.record())
+        visit?.(cursor)
+      })
     }
     return { file, sizeBytes: await file.size(), contents, damage }
   } catch (error) {

@@ -22,6 +22,9 @@ export function invalidAsOurs<Result>(read: () => Result): Result {
 }
 
 /** Whether a blob with this expiry has expired. 0 means never. */
-export function hasExpired(expirySeconds: number): boolean {
-  return expirySeconds !== 0 && expirySeconds * 1000 <= Date.now()
+export function hasExpired(expirySeconds: number, nowMs?: number): boolean {
+  return expirySeconds !== 0 && expirySeconds * 1000 <= (nowMs ?? Date.now())
 }
+
+/** Of an expired blob, compaction keeps only a tombstone. */
+export const tombstoneBytesMax = 64

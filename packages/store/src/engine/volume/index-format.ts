@@ -11,12 +11,14 @@
 import { namespaceInName, crc32 } from '@backpack/protocol'
 import { channel } from 'node:diagnostics_channel'
 import { kindShift, needleAlignBytes, needleKinds, needleLength1 } from './needle-format.js'
+import { rangeCrc32 } from './range-crc32.js'
 import type { Superblock, VolumeFormat } from './superblock.js'
 
 export const indexHeaderBytes = 40
 export const blockHeaderBytes = 24
 const recordBytes1 = 24
 const recordBytes2 = 36
+export const recordBytesMin = recordBytes1
 const magics = { 1: 'BPINDEX1', 2: 'BPINDEX2' } as const
 const blockMagic = 0x4b42_5049 // "IPBK"
 const flagTombstone = 1
@@ -129,25 +131,38 @@ export interface IndexBlock {
  * block.
  */
 export function readBlockHeader(
-  bytes: Buffer,
+  view: DataView,
   at: number,
-): Pick<IndexBlock, 'end' | 'records' | 'coversToBytes'> | 'incomplete' | undefined {
-  if (bytes.length - at < blockHeaderBytes) return 'incomplete'
-  if (bytes.readUInt32LE(at) !== blockMagic) return undefined
+  endBytes: number,
+): IndexBlock | 'incomplete' | undefined {
+  const start = at + blockHeaderBytes
+  if (start > endBytes) return 'incomplete'
+  if (view.getUint32(at, true) !== blockMagic) return undefined
   return {
-    end: at + blockHeaderBytes + bytes.readUInt32LE(at + 8),
-    records: bytes.readUInt32LE(at + 12),
-    coversToBytes: Number(bytes.readBigUInt64LE(at + 16)),
+    start,
+    end: start + view.getUint32(at + 8, true),
+    records: view.getUint32(at + 12, true),
+    coversToBytes: view.getUint32(at + 20, true) * 2 ** 32 + view.getUint32(at + 16, true),
   }
+}
+
+/** Whether the checksum of a block is right. The view must have all of the block. */
+export function blockVerifies(view: DataView, { start, end }: IndexBlock): boolean {
+  const at = start - blockHeaderBytes
+  return rangeCrc32(view, at + 8, end) === view.getUint32(at + 4, true)
 }
 
 /** Returns the block at `at`, 'incomplete' if it would reach past the bytes, or undefined if it is not a valid block. */
 export function readBlock(bytes: Buffer, at: number): IndexBlock | 'incomplete' | undefined {
-  const header = readBlockHeader(bytes, at)
-  if (typeof header !== 'object') return header
-  if (header.end > bytes.length) return 'incomplete'
-  if (crc32(bytes.subarray(at + 8, header.end)) !== bytes.readUInt32LE(at + 4)) return undefined
-  return { start: at + blockHeaderBytes, ...header }
+  const view = viewOf(bytes)
+  const block = readBlockHeader(view, at, bytes.length)
+  if (typeof block !== 'object') return block
+  if (block.end > bytes.length) return 'incomplete'
+  return blockVerifies(view, block) ? block : undefined
+}
+
+export function viewOf(bytes: Buffer): DataView {
+  return new DataView(bytes.buffer, bytes.byteOffset, bytes.length)
 }
 
 /** Records one after another, and where the first one begins. */
@@ -174,7 +189,7 @@ export class IndexCursor {
   visitAll({ format, bytes, start, count }: IndexPiece, visit: (cursor: IndexCursor) => void): number {
     visits.publish(count)
     this.bytes = bytes
-    this.#view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length)
+    this.#view = viewOf(bytes)
     this.#headerBytes = format === 1 ? recordBytes1 : recordBytes2
     let next = start
     for (let record = 0; record < count; record++) {
@@ -191,6 +206,11 @@ export class IndexCursor {
 
   get nameEnd(): number {
     return this.at + this.#headerBytes + this.#view.getUint16(this.at + 20, true)
+  }
+
+  /** The CRC-32 of the name. */
+  get nameChecksum(): number {
+    return rangeCrc32(this.#view, this.nameStart, this.nameEnd)
   }
 
   get offsetBytes(): number {

@@ -3,6 +3,7 @@ import type { DiskFile } from '../disk/disk-files.js'
 import { readAt, readFully } from '../disk/whole-io.js'
 import {
   blockHeaderBytes,
+  blockVerifies,
   decodeIndexHeader,
   type IndexBlock,
   indexHeaderBytes,
@@ -11,17 +12,28 @@ import {
   readBlockHeader,
   type IndexRecord,
   recordsOf,
+  viewOf,
 } from './index-format.js'
 import { type Superblock, superblockBytes } from './superblock.js'
 
 const blockBytesMax = 8 * 1024 * 1024
 const readWindowBytes = 4 * 1024 * 1024
+const joinedRecordsMin = 1_000
 
 const searchBytesMax = 64 * 1024 * 1024
 const blockMagic = Buffer.from('IPBK', 'latin1')
 
 /** Whether anything in this part of the volume is wanted. */
 export type WantedRange = (fromBytes: number, toBytes: number) => boolean
+
+export interface BlockSelection {
+  /** Only blocks that begin before this offset of the log are read. */
+  readonly endBytes?: number | undefined
+  /** No further block is added to this many records. */
+  readonly recordsMin?: number | undefined
+  /** Other blocks are left out, and are not verified. */
+  readonly isWanted?: WantedRange | undefined
+}
 
 export interface IndexSurvey {
   /** From the header of the log; undefined if the header is damaged. */
@@ -40,14 +52,18 @@ export interface IndexSurvey {
 export class IndexLogReader {
   readonly #file: DiskFile
   #window: Buffer
-  #bytes: Buffer = Buffer.alloc(0)
+  #view: DataView
+  /** How much of the window was read. */
+  #filledBytes = 0
+  /** Where `validBytes` is in the window. After a skipped block, that can be beyond its end. */
   #at = 0
-  #nextBytes = indexHeaderBytes
   readonly superblock: Superblock | undefined
   validBytes: number
   coversToBytes: number
   /** How many were read so far. */
   records = 0
+  /** The offset in the log of the last block so far. */
+  lastBlockAtBytes: number | undefined
 
   private constructor(
     file: DiskFile,
@@ -56,6 +72,7 @@ export class IndexLogReader {
   ) {
     this.#file = file
     this.#window = Buffer.allocUnsafe(windowBytes)
+    this.#view = viewOf(this.#window)
     this.superblock = superblock
     this.validBytes = superblock === undefined ? 0 : indexHeaderBytes
     this.coversToBytes = coversFromBytes
@@ -68,69 +85,97 @@ export class IndexLogReader {
     fromBytes = indexHeaderBytes,
   ): Promise<IndexLogReader> {
     const superblock = decodeIndexHeader(await readAt(file, 0, indexHeaderBytes))
-    const leftBytes = (await file.size()) - (fromBytes === indexHeaderBytes ? 0 : fromBytes)
+    const leftBytes = (await file.size()) - fromBytes
     const windowBytes = Math.min(readWindowBytes, Math.max(blockHeaderBytes, leftBytes))
     const reader = new IndexLogReader(file, superblock, { coversFromBytes, windowBytes })
     if (superblock !== undefined) reader.validBytes = fromBytes
-    reader.#nextBytes = fromBytes
     return reader
   }
 
   /** Returns the records of the next block, or undefined at the end of the valid part. They may be used until the next call. */
-  async next(): Promise<IndexPiece | undefined> {
+  next(): Promise<IndexPiece | undefined> {
+    return this.nextBlocks({ recordsMin: 1 })
+  }
+
+  /** Like next(), but joins the records of small blocks. A store that has grown slowly has one record in each block. */
+  async nextBlocks(selection: BlockSelection = {}): Promise<IndexPiece | undefined> {
     if (this.superblock === undefined) return undefined
-    const block = await this.#complete(readBlock)
-    if (block === undefined) return undefined
-    this.#pass(block)
-    return { format: this.superblock.format, bytes: this.#bytes, start: block.start, count: block.records }
+    while (true) {
+      const piece = this.#join(this.superblock, selection)
+      if (piece !== 'incomplete') return piece
+      if (!(await this.#readMore())) return undefined
+    }
   }
 
   /** Skips blocks as long as they have only needles for which `isWanted` returns false. They are not verified. */
   async skip(isWanted: WantedRange): Promise<void> {
     if (this.superblock === undefined) return
     while (true) {
-      const header = await this.#complete(readBlockHeader)
-      if (header === undefined || isWanted(this.coversToBytes, header.coversToBytes)) return
-      this.#pass(header)
-      const beyondBytes = this.#at - this.#bytes.length
-      if (beyondBytes <= 0) continue
-      this.#nextBytes += beyondBytes
-      this.#bytes = this.#bytes.subarray(0, 0)
-      this.#at = 0
+      const block = readBlockHeader(this.#view, this.#at, this.#filledBytes)
+      if (block === 'incomplete' && (await this.#readMore())) continue
+      if (typeof block !== 'object' || isWanted(this.coversToBytes, block.coversToBytes)) return
+      this.#pass(block)
     }
   }
 
-  #pass({ end, coversToBytes, records }: Pick<IndexBlock, 'end' | 'coversToBytes' | 'records'>): void {
+  /** Takes blocks from the window, and moves their records together there. */
+  #join(
+    { format }: Superblock,
+    { endBytes = Number.POSITIVE_INFINITY, recordsMin = joinedRecordsMin, isWanted }: BlockSelection,
+  ): IndexPiece | 'incomplete' | undefined {
+    const bytes = this.#window
+    let start = 0
+    let end = 0
+    let count = 0
+    let isIncomplete = false
+    while (this.validBytes < endBytes) {
+      const block = readBlockHeader(this.#view, this.#at, this.#filledBytes)
+      if (typeof block !== 'object') {
+        isIncomplete = block === 'incomplete'
+        break
+      }
+      if (isWanted?.(this.coversToBytes, block.coversToBytes) === false) {
+        this.#pass(block)
+        continue
+      }
+      isIncomplete = block.end > this.#filledBytes
+      if (isIncomplete || !blockVerifies(this.#view, block)) break
+      if (start === 0) start = end = block.start
+      else bytes.copyWithin(end, block.start, block.end)
+      end += block.end - block.start
+      count += block.records
+      this.#pass(block)
+      if (count >= recordsMin || block.records === 0) break
+    }
+    if (start > 0) return { format, bytes: bytes.subarray(0, end), start, count }
+    return isIncomplete ? 'incomplete' : undefined
+  }
+
+  #pass({ end, coversToBytes, records }: IndexBlock): void {
+    this.lastBlockAtBytes = this.validBytes
     this.validBytes += end - this.#at
     this.#at = end
     this.coversToBytes = coversToBytes
     this.records += records
   }
 
-  async #complete<Block>(
-    read: (bytes: Buffer, at: number) => Block | 'incomplete' | undefined,
-  ): Promise<Block | undefined> {
-    let block = read(this.#bytes, this.#at)
-    while (block === 'incomplete') {
-      if (!(await this.#readMore())) return undefined
-      block = read(this.#bytes, this.#at)
-    }
-    return block
-  }
-
   /** Moves the window to the block that is being read. Returns false if no more of it can be read. */
   async #readMore(): Promise<boolean> {
-    const left = this.#bytes.length - this.#at
-    if (left === this.#window.length) {
-      if (left > blockBytesMax) return false
+    const left = this.#window.subarray(this.#at, this.#filledBytes)
+    if (left.length === this.#window.length) {
+      if (left.length > blockBytesMax) return false
       this.#window = Buffer.allocUnsafe(this.#window.length * 2)
+      this.#view = viewOf(this.#window)
     }
-    const filled = await readFully(this.#file, this.#window, this.#nextBytes - left)
-    if (filled <= left) return false
-    this.#nextBytes += filled - left
-    this.#bytes = this.#window.subarray(0, filled)
+    this.#filledBytes = left.copy(this.#window)
     this.#at = 0
-    return true
+    const readBytes = await readFully(
+      this.#file,
+      this.#window.subarray(left.length),
+      this.validBytes + left.length,
+    )
+    this.#filledBytes += readBytes
+    return readBytes > 0
   }
 }
 
@@ -143,11 +188,9 @@ export class IndexLogReader {
 export async function surveyIndex(file: DiskFile, fromBytes?: number): Promise<IndexSurvey> {
   const endBytes = await file.size()
   const reader = await IndexLogReader.open(file, superblockBytes, fromBytes)
-  let lastBlockAtBytes: number | undefined
-  for (let atBytes = reader.validBytes; (await reader.next()) !== undefined; atBytes = reader.validBytes)
-    lastBlockAtBytes = atBytes
+  while ((await reader.nextBlocks()) !== undefined);
+  const { superblock, validBytes, coversToBytes, lastBlockAtBytes } = reader
   if (lastBlockAtBytes === undefined && fromBytes !== undefined) return surveyIndex(file)
-  const { superblock, validBytes, coversToBytes } = reader
   const tornBytes = Math.max(0, endBytes - validBytes)
   const rest = await readAt(file, validBytes, Math.min(tornBytes, searchBytesMax))
   return { superblock, coversToBytes, lastBlockAtBytes, tornBytes, brokenInside: holdsBlock(rest) }
@@ -166,7 +209,7 @@ export async function* readRecords(
   endBytes: number,
 ): AsyncGenerator<IndexRecord, void, undefined> {
   const reader = await IndexLogReader.open(file, superblockBytes)
-  for (let piece = await reader.next(); piece !== undefined; piece = await reader.next()) {
+  for (let piece = await reader.nextBlocks(); piece !== undefined; piece = await reader.nextBlocks()) {
     yield* recordsOf(piece, ({ offsetBytes }) => offsetBytes < endBytes)
     if (reader.coversToBytes > endBytes) return
   }

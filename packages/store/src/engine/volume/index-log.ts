@@ -18,6 +18,8 @@ import {
 import { IndexLogReader, type WantedRange } from './index-log-reader.js'
 
 const blockPayloadBytesMax = 1024 * 1024
+/** Small blocks of a copied log share a write of this size. */
+const copiedBytesMin = 64 * 1024
 /** The limit for records that wait for their flush. If a full disk stops the log, writers accept no more blobs above this limit. */
 export const pendingIndexBytesMax = 32 * 1024 * 1024
 
@@ -217,24 +219,19 @@ export class IndexLog {
     }
   }
 
-  async *#pieces(
-    isWanted: WantedRange = () => true,
-    share?: DiskShare,
-  ): AsyncGenerator<IndexPiece, void, undefined> {
+  async *#pieces(isWanted?: WantedRange, share?: DiskShare): AsyncGenerator<IndexPiece, void, undefined> {
     await this.#flushing
     const pending = this.#pending.map(({ bytes }) => bytes)
     const sizeBytes = this.#sizeBytes
     if (this.#file !== undefined) {
       const reader = await IndexLogReader.open(inTurns(this.#file, share))
       while (true) {
-        await reader.skip(isWanted)
-        const piece = await reader.next()
+        // Later blocks were written after the call began. Their records are among the pending ones.
+        const piece = await reader.nextBlocks({ endBytes: sizeBytes, isWanted })
         if (piece === undefined) break
-        // This block was written after the call began. Its records are among the pending ones.
-        if (reader.validBytes > sizeBytes) break
         yield piece
       }
-      if (reader.validBytes < sizeBytes) this.isDamaged = true
+      if (reader.validBytes !== sizeBytes) this.isDamaged = true
     }
     if (pending.length === 0) return
     yield { format: this.#format, bytes: Buffer.concat(pending), start: 0, count: pending.length }
@@ -276,12 +273,16 @@ async function copyIndex(from: DiskFile, to: DiskFile, change: RecordChange): Pr
   await readFully(from, header, 0)
   await writeFully(to, [header], 0)
   const reader = await IndexLogReader.open(from)
-  let { validBytes } = reader
+  let writtenBytes = reader.validBytes
+  const blocks: Buffer[] = []
   for (let piece = await reader.next(); piece !== undefined; piece = await reader.next()) {
-    await writeFully(to, [encodeBlock(changedRecords(piece, change), reader.coversToBytes)], validBytes)
-    validBytes = reader.validBytes
+    blocks.push(encodeBlock(changedRecords(piece, change), reader.coversToBytes))
+    if (reader.validBytes - writtenBytes < copiedBytesMin) continue
+    await writeFully(to, blocks.splice(0), writtenBytes)
+    writtenBytes = reader.validBytes
   }
-  return validBytes
+  await writeFully(to, blocks, writtenBytes)
+  return reader.validBytes
 }
 
 /**

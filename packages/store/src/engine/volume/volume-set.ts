@@ -167,7 +167,11 @@ export class VolumeSet {
   }
 
   /** Calls `visit` for every needle that the index logs list, except those that were erased, in order of volume and offset. */
-  async forEachRecord(visit: (cursor: IndexCursor) => void, places?: SomePlaces): Promise<void> {
+  async forEachRecord(
+    visit: (cursor: IndexCursor) => void,
+    places?: SomePlaces,
+    onLog?: (sizeBytes: number) => void,
+  ): Promise<void> {
     const visitNeedle = (cursor: IndexCursor) => {
       if (cursor.damage || isErased(cursor)) return
       this.highestVersionMs = Math.max(this.highestVersionMs, cursor.versionMs)
@@ -175,7 +179,8 @@ export class VolumeSet {
     }
     for (const { id, index } of this.all()) {
       const isWanted = places && ((from: number, to: number) => places.mayBeIn(id, from, to))
-      await index.forEach(visitNeedle, id, isWanted)
+      if (isWanted?.(0, Number.POSITIVE_INFINITY) !== false) await index.forEach(visitNeedle, id, isWanted)
+      onLog?.(index.sizeBytes)
     }
   }
 

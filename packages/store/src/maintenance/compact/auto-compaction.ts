@@ -4,6 +4,7 @@ import type { Jobs, PeriodicJob } from '@backpack/system'
 import type { Volume } from '../../engine/volume/volume.js'
 import type { StoreRetention } from '../../engine/store-retention.js'
 import { StoreError } from '../../errors.js'
+import type { FullScanSchedule } from '../../opening/clean-stop.js'
 import type { CompactedVolume, Compactor } from './compactor.js'
 
 /**
@@ -45,6 +46,8 @@ export interface AutoCompactionContext {
   readonly isHeld: () => Promise<boolean>
   readonly isTrashHeld: () => boolean
   readonly jobs: Jobs
+  /** From a clean stop. Default: the first run is a full scan. */
+  readonly fullScan?: FullScanSchedule | undefined
 }
 
 interface Worth {
@@ -62,7 +65,9 @@ export class AutoCompaction {
   #dueAtMs: number
   #fullScanAtMs = 0
   /** What the last full scan was based on. */
-  #scannedSetting: StoreRetention['setting']
+  #scannedSettings = ''
+  /** Whether there was a full scan since the start. */
+  #hasScanned = false
   /** Undefined unless the disk is nearly full. */
   #yieldAtMs: number | undefined
   /** Until then, the free space may not show that the last compaction has made enough room. */
@@ -71,6 +76,10 @@ export class AutoCompaction {
   constructor(context: AutoCompactionContext) {
     this.#context = context
     this.#dueAtMs = performance.now() + Math.min(context.everyMs, firstRunMs)
+    if (context.fullScan !== undefined) {
+      this.#fullScanAtMs = performance.now() + Math.min(context.fullScan.waitMs, fullScanMsMax)
+      this.#scannedSettings = context.fullScan.settings
+    }
     this.#job = context.jobs.start({
       name: 'compaction',
       failure: 'compaction ended early, and will be retried',
@@ -82,6 +91,12 @@ export class AutoCompaction {
   /** Close the compactor too, because this waits for the compaction that is running. */
   close(): Promise<void> {
     return this.#job.close()
+  }
+
+  /** Undefined if the next start should begin with a full scan. */
+  get fullScan(): FullScanSchedule | undefined {
+    const waitMs = this.#fullScanAtMs - performance.now()
+    return waitMs > 0 && this.#blocked.size === 0 ? { waitMs, settings: this.#scannedSettings } : undefined
   }
 
   /** The least free space that would let compaction continue. Undefined if no volume is waiting for space. */
@@ -97,9 +112,12 @@ export class AutoCompaction {
     const wantedBytes = this.#wantedBytes(availableBytes)
     if (compactor.isRunning || retention.isAwaited || isTrashHeld()) return 'skipped'
     const { keepDeletedMs = fullScanMsMax, setting } = retention
+    const settings = `${setting?.revision ?? 0} ${retention.keepDeletedMs ?? 0} ${this.#context.garbageRatioMin}`
     // A shorter retention or an emptied trash makes garbage without any write.
-    if (this.#fullScanAtMs > 0 && setting !== this.#scannedSetting) this.#fullScanAtMs = this.#dueAtMs = 0
+    if (this.#fullScanAtMs > 0 && settings !== this.#scannedSettings) this.#fullScanAtMs = this.#dueAtMs = 0
     const isShort = availableBytes < volumeBytesMax
+    // Only a full scan finds the tombstones that may be dropped, and a restart forgets them.
+    if (isShort && !this.#hasScanned) this.#fullScanAtMs = 0
     const nowMs = performance.now()
     const isDue = nowMs >= this.#dueAtMs || (isShort && this.#fullScanAtMs === 0) || wantedBytes > 0
     // During a hold, moving needles would use up the remaining space and free none.
@@ -136,7 +154,8 @@ export class AutoCompaction {
     // A hold may have cut it short.
     if (isFullScan && !isTrashHeld()) {
       this.#fullScanAtMs = nowMs + Math.min(keepDeletedMs, fullScanMsMax)
-      this.#scannedSetting = setting
+      this.#scannedSettings = settings
+      this.#hasScanned = true
     }
     // Uploads may use up the reclaimed space before the next check has seen it.
     if (wantedBytes > 0 && volumes.some(({ outcome }) => outcome === 'removed')) this.#yieldAtMs = undefined

@@ -1,13 +1,10 @@
 // Finds out how much of a volume is still needed, and from that which volumes are worth moving.
 import { type CurrentNeedlesContext, indexedNeedles } from '../../engine/index-scan/current-needles.js'
-import { hasExpired } from '../../engine/volume/blob-metadata.js'
+import { hasExpired, tombstoneBytesMax } from '../../engine/volume/blob-metadata.js'
 import { isSamePlace, type NeedleLocation } from '../../engine/volume/needle-location.js'
 import type { Volume } from '../../engine/volume/volume.js'
 import type { JudgedNeedle } from './replacement-times.js'
 import type { TrashRules } from './trash-rules.js'
-
-/** Of an expired blob, compaction keeps only a tombstone. */
-const tombstoneBytesMax = 64
 
 export interface VolumeUse {
   readonly volumeId: number

@@ -62,9 +62,13 @@ test.each([
   }
   const source = { isDamaged, forEach, recordCount: logs.length * recordsPerLog } as LocationSource
   const segments = new TableSegments()
-  const load = new TableLoad(hash, segments, source)
-  await load.run(1)
+  let replaced = 0
+  const plan = { recordsMax: 1_000, expectedRecords: () => 1_000, onReplaced: () => void replaced++ }
+  const load = new TableLoad(hash, segments, plan)
+  await forEach((cursor) => load.gather(cursor))
+  await load.finish(source, 1)
 
+  expect(replaced).toBe(source.recordCount - newest.size)
   expect(passes).toBeGreaterThan(3)
   expect(passes).toBeLessThanOrEqual(10)
   expect(load.overflow.size > 0).toBe(kind === 'shared')

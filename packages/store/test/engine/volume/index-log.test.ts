@@ -1,9 +1,14 @@
-import { appendFileSync, readFileSync, truncateSync } from 'node:fs'
+import { appendFileSync, readFileSync, truncateSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { nodeDiskFiles } from '../../../src/engine/disk/disk-files.js'
-import { encodeBlock, encodeRecord, type IndexRecord } from '../../../src/engine/volume/index-format.js'
+import {
+  encodeBlock,
+  encodeRecord,
+  type IndexRecord,
+  recordsOf,
+} from '../../../src/engine/volume/index-format.js'
 import { IndexLog } from '../../../src/engine/volume/index-log.js'
 import { IndexLogReader } from '../../../src/engine/volume/index-log-reader.js'
 import { indexRecord } from '../../helpers/needles.js'
@@ -210,4 +215,26 @@ test('a reader that wants only a few offsets skips the other blocks', async () =
     asText([...records.slice(0, 500), ...records.slice(1_500, 2_000), ...records.slice(2_500)]),
   )
   expect(log.isDamaged).toBe(false)
+})
+
+test('small blocks are joined, up to the one in which a bit has flipped', async () => {
+  const { log, path } = await createLog()
+  const records = makeRecords(4)
+  const ends: number[] = []
+  for (const record of records) {
+    log.append(record)
+    await log.flush(Number.POSITIVE_INFINITY)
+    ends.push(log.sizeBytes)
+  }
+  const sound = readFileSync(path)
+  for (let at = sound.length; at >= ends[0]!; at--) {
+    writeFileSync(
+      path,
+      sound.map((byte, position) => (position === at ? byte ^ (1 << (at % 8)) : byte)),
+    )
+    const pieces: string[][] = []
+    for await (const piece of log.pieces()) pieces.push(asText(recordsOf(piece)))
+    expect(pieces).toEqual([asText(records.slice(0, ends.filter((end) => end <= at).length))])
+    expect(log.isDamaged).toBe(at < sound.length)
+  }
 })

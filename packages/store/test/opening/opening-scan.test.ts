@@ -1,0 +1,93 @@
+// What a store computes while it opens equals what separate scans find.
+import { printedRandom } from '@backpack/test-cluster/seeded-random'
+import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
+import { copyFileSync, readdirSync, statSync, truncateSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, test } from 'vitest'
+import { type DiskFiles, nodeDiskFiles } from '../../src/engine/disk/disk-files.js'
+import type { Store } from '../../src/index.js'
+import { openStore } from '../helpers/open-store.js'
+
+const dayMs = 86_400_000
+
+/** Returns the directory of a store with several volumes, and with overwritten, deleted and expired blobs. */
+async function filled(): Promise<string> {
+  const random = printedRandom('opening scan')
+  const below = (count: number) => random.bytes(4).readUInt32LE() % count
+  const path = temporaryDirectory()
+  await using store = await openStore({ path, volumeBytesMax: 20_000 })
+  for (let step = 0; step < 150; step++) {
+    const name = `${below(4) === 0 ? 'plain' : '-/b/photos'}/${below(30)}`
+    const version = BigInt(Date.now() - (150 - step) * 2_400_000) << 16n
+    const expiry = below(4) === 0 && { expiresAtMs: Date.now() + (2 * below(4) - 3) * dayMs }
+    if (below(4) === 0) await store.delete(name, { version })
+    else await store.put(name, random.bytes(1 + below(1_500)), { version, ...expiry })
+  }
+  return path
+}
+
+async function figuresOf(store: Store, measured: boolean) {
+  const { volumes, blobs, highestVersionMs } = await store.stats({ measured })
+  const uses = volumes.map(({ garbageBytes, tombstones }) => [garbageBytes, tombstones])
+  return { uses, blobs, highestVersionMs, sums: store.leases.report(undefined).sums }
+}
+
+const accidents: Record<string, (folder: string) => void> = {
+  'intact logs': () => undefined,
+  'a torn log': (folder) =>
+    truncateSync(join(folder, '00000002.index'), statSync(join(folder, '00000002.index')).size - 1),
+  'the log of another volume': (folder) =>
+    copyFileSync(join(folder, '00000001.index'), join(folder, '00000002.index')),
+  'a truncated volume': (folder) => truncateSync(join(folder, '00000003.volume'), 9_000),
+}
+
+test.each(Object.keys(accidents).flatMap((accident) => [64, 5].map((bits) => [accident, bits] as const)))(
+  'a store with %s and a hash of %d bits opens with its sums and its garbage',
+  async (accident, hashBits) => {
+    const path = await filled()
+    accidents[accident]?.(join(path, 'volumes'))
+    const store = await openStore({ path, hashBits, compactGarbageRatio: 1 })
+    const opened = await figuresOf(store, false)
+    expect(opened.sums).toBeDefined()
+    const scanning = await openStore({ path, readOnly: true })
+    await expect.poll(() => scanning.leases.totalSum()).toBeDefined()
+    expect(opened).toEqual(await figuresOf(scanning, true))
+  },
+)
+
+test('the sums include the writes before the first lease', async () => {
+  const path = await filled()
+  const store = await openStore({ path })
+  for (const key of ['1', '2', 'new']) await store.put(`-/b/photos/${key}`, Buffer.from('photo'))
+  const sum = store.leases.totalSum()
+  await store.close()
+  expect((await openStore({ path })).leases.totalSum()).toBe(sum ?? 'a sum')
+})
+
+test('opening reads the logs twice, and reports its progress', async () => {
+  const path = await filled()
+  const logs = readdirSync(join(path, 'volumes')).filter((name) => name.endsWith('.index'))
+  const totalBytes = logs.reduce((sum, name) => sum + statSync(join(path, 'volumes', name)).size, 0)
+  let readBytes = 0
+  const open: DiskFiles['open'] = async (name, flags) => {
+    const file = await nodeDiskFiles.open(name, flags)
+    const read = file.read.bind(file)
+    if (name.endsWith('.index'))
+      file.read = async (buffer, position) => {
+        const bytes = await read(buffer, position)
+        readBytes += bytes
+        return bytes
+      }
+    return file
+  }
+  const reports: { doneBytes: number }[] = []
+  await openStore({
+    path,
+    files: { ...nodeDiskFiles, open },
+    onOpening: (report) => void reports.push(report),
+  })
+  expect(readBytes).toBe(2 * totalBytes)
+  expect(reports).toEqual(reports.toSorted((one, other) => one.doneBytes - other.doneBytes))
+  expect(new Set(reports.map(({ doneBytes }) => doneBytes)).size).toBeGreaterThan(logs.length)
+  expect(reports.at(-1)).toEqual({ doneBytes: totalBytes, totalBytes })
+})
