@@ -90,6 +90,11 @@ export class Replicator implements AsyncDisposable {
     return (await this.#context.openMetrics({ withProcess: false })).render(await this.stats())
   }
 
+  /** @internal For a server that stops. The exit of its coordinator would begin a comparison, which the next start would repeat. */
+  async stopRepairs(): Promise<void> {
+    await this.#context.repairs?.close()
+  }
+
   /** Never throws. */
   stats(): Promise<ReplicatorStats> {
     return statsOf(this.#context)

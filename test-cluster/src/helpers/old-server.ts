@@ -123,6 +123,14 @@ export async function storeVariants(
   for (const key of keysOf(shape, 'resized')) await get(`/photos/${key}?w=4`)
 }
 
+/** How many records writeOldServer() gives each disk. */
+export function recordCount(shape: OldServerShape): number {
+  const records = { moved: 1, plain: 1, resized: 1, deleted: 2, multipart: 4 }
+  let count = 0
+  for (let photo = 0; photo < shape.photos; photo++) count += records[kindOf(shape, photo)]
+  return count
+}
+
 export function storeUrls(directory: string): string[] {
   const stores = JSON.parse(readTree(directory).nodes['/servers-map'].text) as Record<
     string,
@@ -137,11 +145,12 @@ export function readStoreStats(directory: string): Promise<StoreStats[]> {
   )
 }
 
-/** Whether a running server has built its indexes, and has compared its disks since `startedAtMs`. The first listing starts the indexes. */
-export async function hasFinishedStart(directory: string, startedAtMs: number): Promise<boolean> {
+/** Whether a running server has built its indexes, and has no comparison of its disks to do. The first listing starts the indexes. */
+export async function hasFinishedStart(directory: string): Promise<boolean> {
   const { nodes } = readTree(directory)
-  const repair = JSON.parse(nodes['/repair-state/1']?.text ?? '{}') as { phase?: string; startedAtMs: number }
-  if (repair.phase !== 'done' || repair.startedAtMs < startedAtMs) return false
+  const repair = JSON.parse(nodes['/repair-state/1']?.text ?? '{}') as { phase?: string }
+  const exits = JSON.parse(nodes['/shard-coordinators/1']?.text ?? '{}') as { ended?: number }
+  if (repair.phase !== 'done' || (exits.ended ?? 0) > 0) return false
   return (await readStoreStats(directory)).every(
     // A small store has no change index until it is asked for earlier versions.
     ({ nameIndex, changeIndex }) =>
@@ -164,6 +173,7 @@ interface StoreStats {
 
 interface TreeFile {
   readonly nodes: Record<'/buckets-map' | '/servers-map', { text: string }> & {
+    '/shard-coordinators/1'?: { text: string }
     '/repair-state/1'?: { text: string }
   }
 }

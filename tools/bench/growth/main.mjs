@@ -5,6 +5,7 @@ import { workspaceRoot } from '../../setup/commands.mjs'
 import { repeat, required } from '../lists.mjs'
 import { rowOptions, runBench, wholeNumber } from '../run-bench.mjs'
 import { buildEngineParts, loadEngineParts } from '../store/engine/build-parts.mjs'
+import { medianOf } from '../store/measure/interleave.mjs'
 import { compare, single } from '../store/report/row.mjs'
 import { openSite } from './site.mjs'
 /** @import { Site } from './site.mjs' */
@@ -58,13 +59,14 @@ const tasks = {
   },
 }
 
-const rows = { memory: true, ...tasks, wipe: true, alarm: true }
+const rows = { restart: true, memory: true, ...tasks, wipe: true, alarm: true }
 const flags = {
   only: Object.keys(rows).join(','),
   small: '300000',
   large: '3000000',
   wiped: '10000',
   runs: '3',
+  after: '600',
   'block-records': '1000',
   directory: undefined,
   checkout: workspaceRoot,
@@ -77,7 +79,8 @@ await runBench({
   --large N         photos of the larger server (${flags.large})
   --wiped N         the row wipe undoes the deletion of N and of 10 N photos on the larger server (${flags.wiped})
   --runs N          runs of each small task; a figure is their median (${flags.runs})
-  --block-records N records in an index block; a site that grew slowly has 1 (${flags['block-records']})
+  --after S         the row restart counts the reads until S seconds after the larger server is ready (${flags.after})
+  --block-records N records in an index block; a site that grew slowly has 1, which the row restart also measures (${flags['block-records']})
   --directory DIR   keep the filled servers here, and reuse them; after the row alarm they are filled again
   --checkout DIR    measure this built checkout instead`,
   footnote: `Each server has two disks. A tenth of its photos was deleted two days ago.
@@ -90,11 +93,15 @@ Bytes read include the page cache and sockets, but not the files that LevelDB ma
     large: wholeNumber(values, 'large', Number(values['small']) + 1, 1e8),
     wiped: wholeNumber(values, 'wiped', 1, 1e6),
     runs: wholeNumber(values, 'runs', 1, 100),
+    afterMs: 1_000 * wholeNumber(values, 'after', 0, 86_400),
     blockRecords: wholeNumber(values, 'block-records', 1, 10_000),
     checkout: resolve(String(values['checkout'])),
   }),
   programs: () => [],
-  needs: ({ small, large }) => ({ memoryBytes: 1e9 + 500 * large, diskBytes: 1_500 * (small + large) }),
+  needs: ({ only, small, large }) => ({
+    memoryBytes: 1e9 + 500 * large,
+    diskBytes: 1_500 * (small + (only.includes('restart') ? 2 : 1) * large),
+  }),
   async measure(context) {
     const { only, small, large, wiped, runs, blockRecords, say } = context
     const fixture = loadEngineParts(await buildEngineParts(context.work)).oldServer
@@ -102,24 +109,21 @@ Bytes read include the page cache and sockets, but not the files that LevelDB ma
     const lines = []
     /** @type {Map<string, Cost[]>} */
     const ofSmall = new Map()
-    for (const photos of [small, large]) {
+    for (const each of new Set(only.includes('restart') ? [blockRecords, 1] : [])) {
+      say(`\n• ${large} photos in index blocks of ${each}`)
+      lines.push(
+        ...(await measureRestarts(await openSite({ ...context, fixture }, shapeOf(large, each)), context)),
+      )
+    }
+    for (const photos of only.some((key) => key !== 'restart') ? [small, large] : []) {
       say(`\n• ${photos} photos`)
-      const shape = {
-        photos,
-        photoBytes: 0,
-        movedRatio: 0.1,
-        deletedRatio: 0.1,
-        specialEvery: 2_000,
-        volumeNeedles: 10_000,
-        blockRecords,
-      }
-      const site = await openSite({ ...context, fixture }, shape)
+      const site = await openSite({ ...context, fixture }, shapeOf(photos, blockRecords))
       /** @param {import('../types.js').Heading} heading @param {number} value */
       const report = (heading, value) => {
         say(`  ${heading.work}: ${Math.round(value)} ${heading.unit}`)
         lines.push(single(heading, value, [`${photos} photos`]))
       }
-      if (only.some((key) => key !== 'alarm')) {
+      if (only.some((key) => key !== 'alarm' && key !== 'restart')) {
         await site.start()
         await site.finishStart()
         if (only.includes('memory'))
@@ -155,6 +159,47 @@ Bytes read include the page cache and sockets, but not the files that LevelDB ma
     return { lines }
   },
 })
+
+/** @param {number} photos @param {number} blockRecords */
+function shapeOf(photos, blockRecords) {
+  return {
+    photos,
+    photoBytes: 0,
+    movedRatio: 0.1,
+    deletedRatio: 0.1,
+    specialEvery: 2_000,
+    volumeNeedles: 10_000,
+    blockRecords,
+  }
+}
+
+/** The figures include what an empty server costs, so the goals are for millions of photos. @param {Site} site @param {{ runs: number, afterMs: number }} options */
+async function measureRestarts(site, { runs, afterMs }) {
+  await site.start()
+  await site.finishStart()
+  const logs = await site.logs()
+  const first = await site.restart(afterMs)
+  const cpuMs = medianOf([first, ...(await repeat(runs - 1, () => site.restart(0)))], 'readyCpuMs')
+  await site.stop()
+  const kind = site.shape.blockRecords === 1 ? 'grown slowly' : 'filled at once'
+  return [
+    single(
+      { key: 'restart', work: `until ready, for each record, ${kind}`, unit: 'µs CPU', goal: { most: 1 } },
+      (1e3 * cpuMs) / logs.records,
+      [`${(cpuMs / 1e3).toFixed(2)} s for ${logs.records} records`],
+    ),
+    single(
+      {
+        key: 'restart',
+        work: `read until ${afterMs / 1e3} s later, ${kind}`,
+        unit: '× the logs',
+        goal: { most: 5 },
+      },
+      first.bytes / logs.bytes,
+      [`${Math.round(first.bytes / 1e6)} MB with logs of ${Math.round(logs.bytes / 1e6)} MB`],
+    ),
+  ]
+}
 
 /** @param {Omit<import('../types.js').Heading, 'unit'>} heading @param {{ ours: Cost[], theirs: Cost[] }} runs @param {string} against */
 function linesOf(heading, runs, against) {

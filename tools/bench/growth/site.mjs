@@ -14,6 +14,7 @@ import { freePort, runProgram, startServer, waitUntilReady } from '../store/serv
 
 const waitMsMax = 3_600_000
 const pollMs = 1_000
+const readyPollMs = 100
 const quietCpuMsMax = 50
 const deletedAtOnce = 1_000
 
@@ -49,7 +50,7 @@ export async function openSite({ work, say, checkout, fixture }, shape) {
     until: (what, holds) => waitUntilReady(server, what, () => delay(pollMs).then(holds), waitMsMax),
     untilIndexed: () =>
       site.until('the indexes', () =>
-        site.request('/photos?max-keys=1').then(() => fixture.hasFinishedStart(directory, startedAtMs)),
+        site.request('/photos?max-keys=1').then(() => fixture.hasFinishedStart(directory)),
       ),
 
     async start() {
@@ -62,7 +63,27 @@ export async function openSite({ work, say, checkout, fixture }, shape) {
         `${port}`,
         ...disks.flatMap((disk) => ['--disk', disk]),
       ])
-      await site.until('backpack start', () => site.request('/-/ready').then(() => true))
+      const isReady = () => delay(readyPollMs).then(() => site.request('/-/ready').then(() => true))
+      await waitUntilReady(server, 'backpack start', isReady, waitMsMax)
+    },
+
+    /** Returns the CPU time until the server is ready, and what it reads until `afterMs` later. @param {number} afterMs */
+    async restart(afterMs) {
+      await site.stop()
+      const before = usedByChildren()
+      await site.start()
+      const ready = usedByChildren()
+      await delay(afterMs)
+      return { readyCpuMs: ready.cpuMs - before.cpuMs, bytes: usedByChildren().bytes - before.bytes }
+    },
+
+    /** The index logs of all disks together. */
+    async logs() {
+      const volumes = (await fixture.readStoreStats(directory)).flatMap((stats) => stats.volumes)
+      return {
+        bytes: sum(volumes.map(({ indexBytes }) => indexBytes)),
+        records: disks.length * fixture.recordCount(shape),
+      }
     },
 
     /** The work after a start ends with the first compaction, which is due after a minute. */

@@ -95,6 +95,11 @@ export class LocalStores {
     return this.#running.get(id)?.store.lineage.report()
   }
 
+  /** See Store.resumedSum. Undefined also if the store does not run. */
+  resumedSumOf(id: string): string | undefined {
+    return this.#running.get(id)?.store.resumedSum
+  }
+
   /** The stores that run. The map changes as they start and stop. */
   get direct(): DirectStores {
     return this.#direct

@@ -31,6 +31,7 @@ import type { ServerOptions } from './server-options.js'
 import { openMember } from './open-member.js'
 import { openOwnConfiguration } from './open-own-configuration.js'
 import { waitForSiblings } from '../member/wait-for-siblings.js'
+import { planComparisons } from './plan-comparisons.js'
 import { checkCopyRecord } from './check-copy-record.js'
 
 const catchUpMsMax = 10_000
@@ -85,6 +86,7 @@ export async function openServer(options: ServerOptions): Promise<OpenServer> {
     const version = await readIdentity(tree)
     const { retention, ...applied } = await setUp(stores)
     await checkCopyRecord(tree, stores)
+    if (member === undefined && !isCommand) await planComparisons(tree, stores, log)
     const warnings = [...applied.warnings]
     if (!isCommand)
       warnings.push(...(await compareWithLastStart(tree, { directory, current: options.startOptions })))
@@ -125,6 +127,7 @@ export async function openServer(options: ServerOptions): Promise<OpenServer> {
       options: { ...serving, clusterSecret: daemon.clusterSecret },
     }
     closers.push(() => coordinator.close())
+    if (member === undefined && !isCommand) closers.push(() => replicator.stopRepairs())
     coordinator.exportMetrics(async () => [...(await stores.metrics()), await replicator.metrics()])
     // The watch may not have seen the stores that were added a moment ago, and they would be stopped.
     if (member !== undefined) await untilCurrent(tree, watch)

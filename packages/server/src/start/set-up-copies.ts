@@ -120,7 +120,7 @@ async function setUpFirstShard(
     port: 0,
     storeUuid: undefined,
   }))
-  for (const store of known) await startOrSkip(stores, store, options)
+  await startTogether(stores, known, options)
   refuseWithoutCopy(snapshot, stores)
   for (const store of newStores) await stores.start(store)
 
@@ -144,16 +144,15 @@ async function setUpFirstShard(
 /** Starts only the stores that exist, and records their ports. Throws START_REFUSED if no copy of any shard is left. */
 export async function startKnownCopies(tree: ClusterTree, stores: LocalStores): Promise<void> {
   const snapshot = await readCluster(tree)
-  for (const store of localStoresIn({ snapshot }))
-    if (store.storeUuid !== undefined) await startOrSkip(stores, store, { isDevelopment: false })
+  const existing = localStoresIn({ snapshot }).filter(({ storeUuid }) => storeUuid !== undefined)
+  await startTogether(stores, existing, { isDevelopment: false })
   refuseWithoutCopy(snapshot, stores)
   await setLocalStores(tree, stores.running)
 }
 
 /** For a member, which serves from the other machines while its own disks are missing. */
 export async function startOwnStores(tree: ClusterTree, stores: LocalStores): Promise<void> {
-  for (const store of localStoresIn({ snapshot: await readCluster(tree) }))
-    await startOrSkip(stores, store, { isDevelopment: false })
+  await startTogether(stores, localStoresIn({ snapshot: await readCluster(tree) }), { isDevelopment: false })
   await setLocalStores(tree, stores.running)
 }
 
@@ -166,6 +165,16 @@ async function adoptEarlierStores(tree: ClusterTree, { directory, storePort }: C
     storeUuid: (await readStoreIdentity(join(directory, `store-${id}`)))?.uuid,
   }))
   await adoptLocalStores(tree, await Promise.all(candidates))
+}
+
+/** It throws only when no store is opening any more, so that the caller can close them all. */
+async function startTogether(
+  stores: LocalStores,
+  wanted: readonly LocalStore[],
+  options: Pick<CopyOptions, 'isDevelopment'>,
+): Promise<void> {
+  const results = await Promise.allSettled(wanted.map((store) => startOrSkip(stores, store, options)))
+  for (const result of results) if (result.status === 'rejected') throw result.reason
 }
 
 /** One disk that fails must not keep the other from being served. A mistake of the operator, such as a busy port, must. */

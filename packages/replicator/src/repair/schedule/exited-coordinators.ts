@@ -2,7 +2,14 @@
 // would be inconsistent until the next round. So a shard is compared when a coordinator has exited. The tree records which ones were
 // running, because the leader of the shard may have gone down with the same machine.
 import { parseJson } from '@backpack/system'
-import { type ClusterSnapshot, type ClusterTree, treePaths, writeNode } from '@backpack/cluster-model'
+import {
+  type ClusterSnapshot,
+  type ClusterTree,
+  readIfValid,
+  repairStateCodec,
+  treePaths,
+  writeNode,
+} from '@backpack/cluster-model'
 import * as z from 'zod'
 
 /** For each ms of such a comparison, the stores get this many ms without one, even if a coordinator exits repeatedly. */
@@ -13,6 +20,7 @@ const noteSchema = z.object({
   running: z.array(z.string()),
   /** How many have exited since the shard was last compared for that reason. */
   ended: z.int().min(0),
+  roundAtMs: z.number().optional(),
 })
 
 type Note = z.infer<typeof noteSchema>
@@ -53,6 +61,18 @@ export class ExitedCoordinators {
     }
   }
 
+  /**
+   * When the wait for the next regular round began, in ms since 1970. The end of the last repair cannot tell a new leader that. It may
+   * have followed an exit, and frequent restarts would then postpone the round for ever. follow() saves it.
+   */
+  get roundAtMs(): number | undefined {
+    return this.#note.roundAtMs
+  }
+
+  set roundAtMs(atMs: number) {
+    this.#note.roundAtMs = atMs
+  }
+
   isDue(): boolean {
     return this.#note.ended > 0 && performance.now() >= this.#restUntilMs
   }
@@ -66,6 +86,25 @@ export class ExitedCoordinators {
     note.ended -= ended
     this.#restUntilMs = performance.now() + (performance.now() - startedAtMs) * restPerMs
   }
+}
+
+/**
+ * For a server whose only coordinator has not opened yet. If the nodes are known to be equal, the last one has left no write incomplete,
+ * and its exit needs no comparison. Otherwise one is due, even if that coordinator ran too briefly to be recorded. Throws the errors of the tree.
+ */
+export async function noteServerStart(
+  tree: ClusterTree,
+  shardId: string,
+  { areEqual }: { areEqual: boolean },
+): Promise<void> {
+  const path = treePaths.shardCoordinators(shardId)
+  const node = await tree.get(path)
+  if (node === undefined) return
+  const state = await readIfValid(tree, treePaths.repairState(shardId), repairStateCodec)
+  const note = decode(node.data)
+  const ended = areEqual && state?.last?.equal === true ? note.ended : 1
+  const data = Buffer.from(JSON.stringify({ ...note, running: [], ended }))
+  if (!data.equals(node.data)) await writeNode(tree, path, data)
 }
 
 /** An unreadable record may have listed any coordinator. */

@@ -13,6 +13,8 @@ export interface ShardTimes {
 
 /** Rounds vary by this much, so that those of many shards and clusters do not coincide. */
 const jitter = 0.1
+/** A round that is dated further in the future shows a wrong clock, so nobody knows how long ago it was. */
+const aheadMsMax = 60_000
 
 export class ShardLeadership {
   running: Promise<void> | undefined
@@ -71,7 +73,8 @@ export class ShardLeadership {
     if (state === undefined) return
     const { phase, dryRun, last } = state
     if (phase !== 'done' && !dryRun) this.#dueAtMs = performance.now()
-    else if (last?.equal === true && last.node === undefined) this.#repeatAfter(Date.now() - last.endedAtMs)
+    else if (last?.equal === true && last.node === undefined)
+      this.#repeatFrom(this.coordinators.roundAtMs ?? last.endedAtMs)
   }
 
   /** When the shard has other nodes than before, it is compared soon: a new node has none of its blobs. */
@@ -111,13 +114,15 @@ export class ShardLeadership {
   done(): void {
     this.#failures = 0
     this.#retryAtMs = 0
-    this.#repeatAfter(0)
+    this.#repeatFrom(Date.now())
   }
 
-  /** `agoMs` is how long ago the last repair ended. */
-  #repeatAfter(agoMs: number): void {
+  /** `atMs` is when the last round ended, in ms since 1970. */
+  #repeatFrom(atMs: number): void {
+    this.coordinators.roundAtMs = atMs
+    const agoMs = Date.now() - atMs
     const waitMs = this.#times.repairEveryMs * (1 - jitter + 2 * jitter * Math.random())
-    this.#dueAtMs = performance.now() + waitMs - Math.max(0, agoMs)
+    this.#dueAtMs = performance.now() + (agoMs < -aheadMsMax ? 0 : waitMs - Math.max(0, agoMs))
   }
 
   retryLater(): void {

@@ -1,9 +1,10 @@
 // What a killed coordinator sent to only one node reaches the others without waiting for the scheduled repair.
+import { writeNode } from '@backpack/cluster-model'
 import type { StoreNode } from '@backpack/test-cluster/store-node'
 import { until } from '@backpack/test-cluster/until'
 import { expect, test } from 'vitest'
 import { ExitedCoordinators } from '../../../src/repair/schedule/exited-coordinators.js'
-import { begin } from '../loop-of-stores.js'
+import { begin, neverMs } from '../loop-of-stores.js'
 import { contentsOf, startNodes } from '../store-nodes.js'
 
 function coordinators(...ids: string[]) {
@@ -21,8 +22,11 @@ test.each(['alone', 'with the leader of the shard', 'with a node'])(
     const tree = await openTree()
     const untilNoted = (running: string[], ended: number) =>
       expect
-        .poll(async () => (await tree.get('/shard-coordinators/1'))?.data.toString())
-        .toBe(JSON.stringify({ running, ended }))
+        .poll(
+          async () =>
+            JSON.parse((await tree.get('/shard-coordinators/1'))?.data.toString() ?? '{}') as object,
+        )
+        .toMatchObject({ running, ended })
     watch.snapshot = { ...watch.snapshot, ...coordinators('first') }
     const { loop, reports } = start(await openTree())
     await until(() => nodes.every(({ store }) => store.lineage.report().node !== undefined), 'all are known')
@@ -56,4 +60,20 @@ test('a coordinator that starts costs nothing, and one that exits during a compa
   expect(ended.isDue()).toBe(true)
   await ended.settleBy(() => ended.follow(coordinators()).then(() => true))
   await until(() => ended.isDue(), 'the rest is over')
+})
+
+test.each([
+  ['a comparison after an exit has followed the last round', -2 * neverMs],
+  ['the last round is dated in the future', neverMs],
+])('a new leader begins a round if %s', async (_when, offsetMs) => {
+  const nodes = await startNodes(2)
+  const { start, openTree } = await begin(nodes)
+  const tree = await openTree()
+  const first = start(tree)
+  await until(() => first.reports.length > 0 && first.loop.running.length === 0, 'the nodes were compared')
+  await first.loop.close()
+  const note = { running: [], ended: 0, roundAtMs: Date.now() + offsetMs }
+  await writeNode(tree, '/shard-coordinators/1', Buffer.from(JSON.stringify(note)))
+  start(tree, { repairEveryMs: neverMs })
+  await until(() => nodes.every(({ store }) => store.tombstones.safeBeforeMs > 0), 'tombstones are released')
 })

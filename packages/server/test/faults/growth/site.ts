@@ -52,7 +52,6 @@ export class Site {
   readonly #server = new LineProcess(process.execPath, [join(import.meta.dirname, 'server-host.mjs')])
   readonly #commands = new LineProcess(process.execPath, [join(import.meta.dirname, 'command-host.mjs')])
   readonly #unused: Record<'plain' | 'moved' | 'multipart' | 'resized', string[]>
-  #startedAtMs = 0
 
   constructor(root: string, shape: OldServerShape) {
     this.shape = shape
@@ -98,14 +97,13 @@ export class Site {
       accessKey: credentials.accessKeyId,
       secretKey: credentials.secretAccessKey,
     }
-    this.#startedAtMs = Date.now()
     this.url = (await this.#order({ start, pause: pausedJobs })).url
   }
 
-  /** Waits for the indexes and the comparison that follow a start. No further comparison begins by itself. */
+  /** Waits for the indexes and any comparison that follows a start. No further comparison begins by itself. */
   async finishStart(): Promise<void> {
     await this.request('GET', '/photos?max-keys=1')
-    const isFinished = () => hasFinishedStart(this.directory, this.#startedAtMs)
+    const isFinished = () => hasFinishedStart(this.directory)
     await until(
       async () => (await isFinished()) || sleep(100).then(() => false),
       'the start has finished',
