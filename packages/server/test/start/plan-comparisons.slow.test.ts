@@ -12,7 +12,9 @@ test('a start compares the disks, unless they were stopped cleanly and are equal
   const directory = temporaryDirectory()
   const disks = [temporaryDirectory(), temporaryDirectory()] as const
   const noteOfShard = () => {
-    const { nodes } = JSON.parse(readFileSync(join(directory, 'cluster.json'), 'utf8'))
+    const { nodes } = JSON.parse(readFileSync(join(directory, 'cluster.json'), 'utf8')) as {
+      nodes: Record<string, { text: string }>
+    }
     return JSON.parse(nodes['/shard-coordinators/1']?.text ?? '{}') as object
   }
   /** Returns how many photos each comparison has copied. */
@@ -23,7 +25,7 @@ test('a start compares the disks, unless they were stopped cleanly and are equal
     }
     const server = await started({ directory, disks, log: { ...silentLog, info } })
     await untilSettled(directory)
-    await expect.poll(noteOfShard).toMatchObject({ ended: 0, roundAtMs: expect.any(Number) })
+    await expect.poll(noteOfShard).toMatchObject({ ended: 0, roundAtMs: expect.any(Number) as unknown })
     expect(await server.status('PUT', '/photos/a', 'meow')).toBe(200)
     await server.close()
     return copied

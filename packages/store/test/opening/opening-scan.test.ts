@@ -27,9 +27,9 @@ async function filled(): Promise<string> {
 }
 
 async function figuresOf(store: Store, measured: boolean) {
-  const { volumes, blobs, highestVersionMs } = await store.stats({ measured })
+  const { volumes, keyMap, highestVersionMs } = await store.stats({ measured })
   const uses = volumes.map(({ garbageBytes, tombstones }) => [garbageBytes, tombstones])
-  return { uses, blobs, highestVersionMs, sums: store.leases.report(undefined).sums }
+  return { uses, names: keyMap.names, highestVersionMs, sums: store.leases.report(undefined).sums }
 }
 
 const accidents: Record<string, (folder: string) => void> = {
