@@ -9,3 +9,8 @@ export function anySignal(sources: AbortSignal[]): AbortSignal {
   sourcesBySignal.set(signal, sources)
   return signal
 }
+
+/** Empty unless anySignal() has made the signal. */
+export function sourcesOf(signal: AbortSignal): readonly AbortSignal[] {
+  return sourcesBySignal.get(signal) ?? []
+}

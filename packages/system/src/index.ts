@@ -40,7 +40,8 @@ export {
   replacePrivateFile,
   syncDirectory,
 } from './private-files.js'
-export { ProgressDeadline } from './progress-deadline.js'
+export { countAsProgress, noteProgress, ProgressDeadline } from './progress-deadline.js'
+export { ProgressMeter } from './progress-meter.js'
 export { limitOverridesSchema } from './limit-overrides.js'
 export { parseJson, parseOptions, problemsOf } from './parse-input.js'
 export {

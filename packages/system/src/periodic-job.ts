@@ -3,13 +3,14 @@
 import { messageOf } from '@backpack/protocol'
 import { channel } from 'node:diagnostics_channel'
 import type { DaemonLog } from './log.js'
+import { ProgressDeadline } from './progress-deadline.js'
 import { shareTick, untilTickMs } from './share-tick.js'
 
 /** A longer timer would fire at once. */
 const waitMsMax = 2 ** 31 - 1
 /** How many different errors a failing job remembers as logged. */
 const loggedMax = 1_000
-/** Gets each new job, so that the growth test can decide when it runs. */
+/** Gets each new job, so that a test can decide when it runs, and shorten its deadline. */
 const startedJobs = channel('backpack:job')
 
 type JobLog = Pick<DaemonLog, 'info' | 'warn'>
@@ -20,7 +21,8 @@ export interface JobOptions {
   readonly failure: string
   /**
    * Returns 'skipped' if the work was not due or not possible. Then the status still describes the run before. Returns 'idle' if there is
-   * no work, or if another process has taken it over. That also ends a failure.
+   * no work, or if another process has taken it over. That also ends a failure. A run that can take long must call noteProgress() with
+   * the signal.
    */
   readonly run: (signal: AbortSignal) => Promise<'skipped' | 'idle' | void> | void
   /** For important work whose next attempt may be hours away: it keeps failing while it waits for that attempt. */
@@ -35,7 +37,7 @@ export interface JobOptions {
 export interface JobStatus {
   readonly name: string
   readonly running: boolean
-  /** True from an error until a run ends without one. */
+  /** True from an error until a run ends without one, and while a run makes no progress. */
   readonly failing: boolean
   /** The time from the first to the latest error of a failing job. A job that keeps failing raises an alarm. */
   readonly failingForMs?: number | undefined
@@ -83,6 +85,8 @@ export class Jobs {
 }
 
 export class PeriodicJob {
+  /** A run that notes no progress for this long is failing until it moves again. It is not aborted. */
+  stalledMsMax = 30 * 60_000
   readonly #options: JobOptions
   readonly #log: JobLog
   readonly #onClose: () => void
@@ -99,6 +103,8 @@ export class PeriodicJob {
   #lastError: JobStatus['lastError']
   /** The times of the first and the latest error since the last success, as in performance.now(). */
   #failed: { readonly firstMs: number; readonly lastMs: number } | undefined
+  /** Of the current run. */
+  #deadline: ProgressDeadline | undefined
 
   constructor(options: JobOptions, log: JobLog, onClose: () => void) {
     this.#options = options
@@ -130,6 +136,11 @@ export class PeriodicJob {
       lastRunAtMs: this.#lastRunAtMs,
       nextRunAtMs: running || !Number.isFinite(waitMs) ? undefined : Math.round(Date.now() + waitMs),
       lastError: this.#lastError,
+      ...(this.#deadline?.isOver === true && {
+        failing: true,
+        failingForMs: this.stalledMsMax,
+        lastError: { atMs: Date.now(), code: 'NO_PROGRESS', message: 'its current run makes no progress' },
+      }),
     }
   }
 
@@ -195,12 +206,16 @@ export class PeriodicJob {
   async #run(): Promise<void> {
     const { signal } = this.#closing
     const errorBefore = this.#lastError
+    const onStall = () => this.#log.warn({ job: this.#options.name }, 'a background job makes no progress')
+    this.#deadline = new ProgressDeadline(this.stalledMsMax, onStall).follow(signal)
     let outcome: unknown
     try {
       if (!signal.aborted) outcome = await this.#options.run(signal)
     } catch (err) {
       if (!signal.aborted) this.noteFailure(err)
     }
+    this.#deadline.stop()
+    this.#deadline = undefined
     this.#running = undefined
     if (signal.aborted) return
     if (outcome !== 'skipped' && outcome !== 'idle') this.#lastRunAtMs = Date.now()

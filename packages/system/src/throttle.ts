@@ -1,4 +1,5 @@
 // Limits the bytes per second of background work, with a token bucket.
+import { noteProgress } from './progress-deadline.js'
 import { sleep } from './waiting.js'
 
 /** Shorter waits are made up for later, because a timer is not that precise. */
@@ -36,8 +37,9 @@ export class Throttle {
     this.#paidUntilMs = this.#options.clock.nowMs()
   }
 
-  /** Waits as long as this many bytes may take. If there is a limit, it throws the reason of the signal. */
+  /** Waits as long as this many bytes may take, and notes them as progress. If there is a limit, it throws the reason of the signal. */
   async take(bytes: number, signal?: AbortSignal): Promise<void> {
+    noteProgress(signal)
     if (this.#bytesPerSecond === undefined) return
     signal?.throwIfAborted()
     const { burstMs, chunkBytes, clock } = this.#options

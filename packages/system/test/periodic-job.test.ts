@@ -1,5 +1,8 @@
+import { once } from 'node:events'
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest'
+import { anySignal } from '../src/any-signal.js'
 import { type JobOptions, Jobs } from '../src/periodic-job.js'
+import { countAsProgress, noteProgress } from '../src/progress-deadline.js'
 
 beforeEach(() => void vi.useFakeTimers({ now: 0, shouldClearNativeTimers: true }))
 afterEach(() => void vi.useRealTimers())
@@ -104,4 +107,28 @@ test('a job keeps failing from its first error to its latest, until it succeeds 
   outcome = 'idle'
   await vi.advanceTimersByTimeAsync(10)
   for (const { job } of jobs) expect(job.status).toMatchObject({ failing: false, lastRunAtMs: 30 })
+})
+
+test('a run fails while it makes no progress, but not while it is slow, or after a pause or a jump of the clock', async () => {
+  const minuteMs = 60_000
+  const { job, logged } = start({ run: async (signal) => void (await once(signal, 'abort')) })
+  const derived = anySignal([anySignal([job.signal])])
+  void job.runNow()
+  for (let step = 0; step < 5; step++) {
+    await vi.advanceTimersByTimeAsync(29 * minuteMs)
+    noteProgress(derived)
+  }
+  void countAsProgress(derived, new Promise((resolve) => setTimeout(resolve, 60 * minuteMs)))
+  await vi.advanceTimersByTimeAsync(60 * minuteMs)
+  vi.setSystemTime(1e12)
+  using _paused = vi.spyOn(performance, 'now').mockReturnValue(1e12)
+  await vi.advanceTimersByTimeAsync(20 * minuteMs)
+  expect(job.status.failing).toBe(false)
+  expect(logged).toEqual([])
+
+  await vi.advanceTimersByTimeAsync(20 * minuteMs)
+  expect(job.status).toMatchObject({ failing: true, failingForMs: 30 * minuteMs, lastError: { code: 'NO_PROGRESS' } })
+  expect(logged).toEqual(['a background job makes no progress'])
+  noteProgress(derived)
+  expect(job.status).toMatchObject({ running: true, failing: false })
 })

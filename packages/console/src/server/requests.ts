@@ -28,8 +28,10 @@ export interface Sent {
 
 const storageKey = 'backpack-key'
 const defaultTimeoutMs = 60_000
-/** Longer than the server allows a search or a rewind. */
+/** For work on a whole selection. */
 export const longTimeoutMs = 16 * 60_000
+/** The server ends a search or a rewind much sooner if it makes no progress. */
+const searchTimeoutMs = 24 * 3_600_000
 const turnMsMax = 60_000
 
 let credentials = JSON.parse(sessionStorage.getItem(storageKey) ?? 'null') as Credentials | null
@@ -94,7 +96,7 @@ export async function postSearch<Result>(
   const untilMs = performance.now() + turnMsMax
   while (true) {
     try {
-      return await postJson<Result>(route, value, { query: { bucket }, signal, timeoutMs: longTimeoutMs })
+      return await postJson<Result>(route, value, { query: { bucket }, signal, timeoutMs: searchTimeoutMs })
     } catch (error) {
       if (!(error instanceof RequestError && error.code === 'SlowDown') || performance.now() > untilMs)
         throw error

@@ -2,6 +2,7 @@
 import { parseArguments } from '@backpack/command-line'
 import type { RewindProposal, RewindView } from '@backpack/console'
 import { massDeletionCodec, readIfValid, treePaths } from '@backpack/cluster-model'
+import { ProgressDeadline } from '@backpack/system'
 import * as z from 'zod'
 import { verifiedIn } from '../api/auth/bucket-rights.js'
 import { clientActor } from '../api/auth/client-actor.js'
@@ -17,7 +18,7 @@ import { allowedBucket, type ConsoleCall } from './call.js'
 
 /** Each call may read very many changes, and a rewind keeps them from dropping trash. */
 const callsAtOnceMax = 4
-const callMsMax = 15 * 60_000
+const stalledMsMax = 15 * 60_000
 const clientCheckMs = 250
 
 const runningCalls = new WeakMap<Core, Set<string>>()
@@ -81,7 +82,7 @@ export function allowedHistory<Options>(
   return { bucket: call.core.bucket(name), options: parseArguments(schema, call.body) }
 }
 
-/** Like allowedHistory(), and runs `work` until the client leaves or the time is up. A bucket has one call of each `kind` at a time. */
+/** Like allowedHistory(), and runs `work` until the client leaves or it stops making progress. A bucket has one call of each `kind` at a time. */
 export async function withHistory<Options extends object, Result>(
   call: ConsoleCall,
   schema: z.ZodType<Options>,
@@ -95,13 +96,13 @@ export async function withHistory<Options extends object, Result>(
     throw new ApiError('SlowDown', 'Another search of the trash or rewind is running: try again later')
   runningCalls.set(call.core, running.add(name))
   const controller = new AbortController()
-  const untilMs = performance.now() + callMsMax
+  using deadline = new ProgressDeadline(stalledMsMax).follow(controller.signal)
   const check = async () => {
-    if (performance.now() < untilMs && (await call.request.requester?.hasLeft()) !== true) return
+    if (!deadline.isOver && (await call.request.requester?.hasLeft()) !== true) return
     controller.abort(
       new ApiError(
         'ServiceUnavailable',
-        'This takes too long: repeat it, or use the command `backpack rewind`',
+        'This makes no progress: repeat it, or use the command `backpack rewind`',
       ),
     )
   }

@@ -268,6 +268,8 @@ async function copyAndCommit(run: Run): Promise<Committed> {
     },
     onNeedles: (sha256, needles) => split?.addNeedles(sha256, needles) ?? index.add(sha256, needles),
   })
+  // The total was an estimate. With bytes left, the steps after the copy would look like a stall.
+  progress.setTotal(doneBytes)
   const missing = segmentsOf(copied.contents).find((segment) => !segments.has(segment))
   if (missing !== undefined) refuseMissing(segments.nameOf(missing.sha256))
   space.plannedBytes = 0

@@ -1,17 +1,20 @@
 // Reports the progress of a long run to its server, so that `status` can show it.
 import type { BackupRecord } from '@backpack/cluster-model'
+import { ProgressMeter } from '@backpack/system'
 
 const firstAfterMs = 3_000
 const everyMs = 60_000
+/** A run is slower while clients use the disks, so its speed is the average of a whole day. */
+const speedWindowMs = 24 * 3_600_000
 
 /** Never rejects. */
 type Save = (progress: BackupRecord['progress']) => Promise<void>
 
 export class RecordedProgress implements AsyncDisposable {
   readonly #save: Save
+  readonly #meter = new ProgressMeter(speedWindowMs)
   #timer: NodeJS.Timeout | undefined
   #saving: Promise<void> | undefined
-  #startedAtMs = 0
   #doneBytes = 0
   #totalBytes = 0
   /** What an interrupted run has copied. It says nothing about the speed. */
@@ -25,7 +28,7 @@ export class RecordedProgress implements AsyncDisposable {
   setTotal(bytes: number): void {
     this.#totalBytes = bytes
     if (this.#timer !== undefined) return
-    this.#startedAtMs = performance.now()
+    this.#meter.note(this.#doneBytes, bytes)
     this.#timer = setTimeout(() => this.#report(), firstAfterMs).unref()
   }
 
@@ -47,10 +50,11 @@ export class RecordedProgress implements AsyncDisposable {
 
   #report(): void {
     const leftBytes = Math.max(0, this.#totalBytes - this.#doneBytes)
-    const leftMs = ((performance.now() - this.#startedAtMs) * leftBytes) / this.#doneBytes
+    this.#meter.note(this.#doneBytes, this.#totalBytes)
+    const { restMs } = this.#meter
     const doneBytes = this.resumedBytes + this.#doneBytes
     const atMs = Date.now()
-    const endsAtMs = Number.isFinite(leftMs) ? Math.round(atMs + leftMs) : undefined
+    const endsAtMs = restMs === undefined ? undefined : atMs + restMs
     const progress = { doneBytes, totalBytes: doneBytes + leftBytes, atMs, endsAtMs }
     this.#saving = (this.#saving ?? Promise.resolve()).then(() => this.#save(progress))
     this.#timer = setTimeout(() => this.#report(), everyMs).unref()

@@ -8,7 +8,7 @@ import {
   readOwnBackupRecords,
   withBackupRecord,
 } from '@backpack/cluster-model'
-import { childDirectory, ElapsedTime, type Jobs, type PeriodicJob } from '@backpack/system'
+import { childDirectory, countAsProgress, ElapsedTime, type Jobs, type PeriodicJob } from '@backpack/system'
 import { fork } from 'node:child_process'
 import { once } from 'node:events'
 import { constants, setPriority } from 'node:os'
@@ -104,7 +104,8 @@ function startJob(
       startedAtMs = Date.now()
       retryAtMs = elapsed.nowMs + retryMs
       const flags = Math.max(...successes) > 0 ? ['--require-existing'] : []
-      const { code, output } = await runCommand(schedule.command, flags, signal)
+      // The alarms judge the progress that the command records.
+      const { code, output } = await countAsProgress(signal, runCommand(schedule.command, flags, signal))
       for (const line of output.split('\n')) if (line !== '') onNote?.(`${label}: ${line}`)
       await readRecord()
       // Recorded problems, such as damage, have alarms of their own, and another run would only find them again.

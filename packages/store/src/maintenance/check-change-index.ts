@@ -1,6 +1,6 @@
 // Schedules the comparison of the change index with the index logs. If they differ, the index logs a warning and is rebuilt.
 // The job fails while the index makes no progress, because the scans that replace it are too slow for the mass deletion alarm.
-import { type PeriodicJob, sleep } from '@backpack/system'
+import { noteProgress, type PeriodicJob, sleep } from '@backpack/system'
 import * as z from 'zod'
 import { StateFile } from '../engine/disk/state-file.js'
 import type { MaintenanceContext } from './maintenance-context.js'
@@ -35,6 +35,7 @@ export function startChangeIndexCheck({
   }
   const check = async (signal: AbortSignal) => {
     while (true) {
+      noteProgress(signal)
       let startedAtMs = 0
       const step = await disk.time.maintenance.run(() => {
         startedAtMs = performance.now()

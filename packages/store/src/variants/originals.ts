@@ -1,5 +1,6 @@
 // Checks whether the original of a variant still exists. The key map has no versions, so that takes the change index, or a read. Therefore
 // each variant has a mark, which records the location of its original: as long as the key map points there, nothing has to be read.
+import { noteProgress } from '@backpack/system'
 import type { StoreChanges } from '../changes/store-changes.js'
 import type { BlobFinder, FoundNeedle } from '../engine/blob/blob-finder.js'
 import { StoreError } from '../errors.js'
@@ -51,10 +52,12 @@ export async function markAnew(
   const changed = [...records.entries()].filter(
     ([at]) => after[at] !== marks.dead && after[at] !== before[at],
   )
+  noteProgress(signal)
   signal.throwIfAborted()
   const indexed = await changes.indexedNeedlesOf(changed.map(([, { name }]) => name.toString('utf8')))
   for (const [position, [at, record]] of changed.entries()) {
     signal.throwIfAborted()
+    noteProgress(signal)
     const original = indexed?.[position]?.find((needle) => isSamePlace(needle, entries[at]))
     if (original === undefined) after[at] = await readMark(finder, record)
     else if (original.version !== record.version || hasExpired(original.expirySeconds)) after[at] = marks.dead

@@ -34,7 +34,7 @@ export class VariantSweeper {
       this.#startJob(
         'variant-compaction',
         () => compactIntervalMs,
-        () => this.#compactAutomatically(garbageRatioMin),
+        (signal) => this.#compactAutomatically(garbageRatioMin, signal),
       )
     this.#stopFollowing = context.retention.onChange(() => this.#scheduleErasure())
     this.#scheduleErasure()
@@ -67,28 +67,28 @@ export class VariantSweeper {
       const { eraseAfterMs } = retention
       return eraseAfterMs === undefined ? undefined : erasureTimes({ eraseAfterMs }).everyMs
     }
-    const erase = () => this.#forEach((volume) => this.#erase(volume), this.#closing.signal)
+    const erase = (signal: AbortSignal) => this.#forEach((volume) => this.#erase(volume, signal), signal)
     this.#erasure ??= this.#startJob('variant-erasure', waitMs, erase)
     this.#erasure.runWithin(Math.min(firstErasureAfterMs, waitMs() ?? 0))
   }
 
-  #startJob(name: string, waitMs: () => number | undefined, work: () => Promise<void>): PeriodicJob {
+  #startJob(name: string, waitMs: () => number | undefined, work: (signal: AbortSignal) => Promise<void>): PeriodicJob {
     const { keyMap, jobs } = this.#context
     const job = jobs.start({
       name,
       failure: 'the search for old variants ended early, and will be retried',
       waitMs,
-      run: async () => (keyMap.ready() ? work() : 'skipped'),
+      run: async (signal) => (keyMap.ready() ? work(signal) : 'skipped'),
     })
     this.#jobs.push(job)
     return job
   }
 
   /** An automatic compaction yields to an explicitly requested one. */
-  async #compactAutomatically(garbageRatioMin: number): Promise<void> {
+  async #compactAutomatically(garbageRatioMin: number, closed: AbortSignal): Promise<void> {
     if (this.#compaction !== undefined) return
     const stop = new AbortController()
-    const options = { garbageRatioMin, bytesPerSecondMax: ownBytesPerSecondMax, signal: stop.signal }
+    const options = { garbageRatioMin, bytesPerSecondMax: ownBytesPerSecondMax, signal: anySignal([stop.signal, closed]) }
     await this.#start(options, stop).catch((error: unknown) => {
       if (!stop.signal.aborted) throw error
     })
@@ -163,8 +163,7 @@ export class VariantSweeper {
     }
   }
 
-  async #erase(variants: VariantVolume): Promise<void> {
-    const { signal } = this.#closing
+  async #erase(variants: VariantVolume, signal: AbortSignal): Promise<void> {
     const { file } = variants.volume
     const throttle = new Throttle(ownBytesPerSecondMax)
     let mustSync = false

@@ -6,7 +6,7 @@
 // docs/design/protocol.md#locks-and-intents, and docs/design/formats/buckets.md for the znodes.
 import { makeFolder, treePaths } from '@backpack/cluster-model'
 import { ClusterError, codeOf } from '@backpack/protocol'
-import type { PeriodicJob } from '@backpack/system'
+import { noteProgress, type PeriodicJob } from '@backpack/system'
 import * as z from 'zod'
 import { ignoreMissing, intentsIn, placeOf, type WriteIntent } from './intent-reader.js'
 import type { ConsistencyContext, ConsistencyScope } from './consistency-context.js'
@@ -146,6 +146,7 @@ export class IntentCleanup {
     this.#firstSeenMs = new Map(intents.map(({ path }) => [path, this.#firstSeenMs.get(path) ?? nowMs]))
     for (const intent of intents) {
       if (this.#job.signal.aborted) break
+      noteProgress(this.#job.signal)
       const ageMs = nowMs - (this.#firstSeenMs.get(intent.path) ?? nowMs)
       // An intent survives the round that first sees it, because a concurrent unconditional write may be about to read it.
       if (ageMs > 0 && (await this.#isObsolete(intent, ageMs >= limits.intentGraceMs)))

@@ -7,7 +7,7 @@
 // removes that copy and no later one. The list of orphans is kept only in memory, so a restart can leave one behind.
 import type { ServerNode, Shard } from '@backpack/cluster-model'
 import { codeOf, detailOf } from '@backpack/protocol'
-import type { DaemonLog, Jobs, PeriodicJob } from '@backpack/system'
+import { type DaemonLog, type Jobs, noteProgress, type PeriodicJob } from '@backpack/system'
 import type { NodeClient } from '@backpack/store-client'
 import { queryNode, type NodeHealth } from './node-health.js'
 import type { AllLimits } from '../limits.js'
@@ -65,6 +65,7 @@ export class OrphanCopies {
     const copies = this.#waiting
     this.#waiting = []
     for (const copy of copies) {
+      noteProgress(this.#job.signal)
       const { node, path, sinceMs } = copy
       const unreachable = health.downSinceMs(node.id) !== undefined || this.#job.signal.aborted
       if (!unreachable && (await this.#remove(copy))) continue

@@ -1,11 +1,9 @@
 // Counts what a repair finds at each node, and estimates how much is left.
 import type { NodeDifferences, Task } from '@backpack/cluster-model'
 import { nameOfPath } from '@backpack/protocol'
+import { ProgressMeter } from '@backpack/system'
 import type { Listing } from '../compare/compare-names.js'
 import type { Slice } from '../compare/plan-slices.js'
-
-/** The speed is computed from the most recent samples: large photos are copied more slowly than small ones. */
-const speedSamplesMax = 12
 
 export interface RepairCounts {
   readonly copied: number
@@ -37,7 +35,7 @@ export class RepairProgress {
   #names = 0
   #namesListed = 0
   #found = 0
-  readonly #samples: { readonly atMs: number; readonly done: number }[] = []
+  readonly #meter = new ProgressMeter()
 
   constructor(nodeIds: Iterable<string>, damage: KnownDamage = new Map()) {
     this.#damage = damage
@@ -49,7 +47,7 @@ export class RepairProgress {
     for (const { names } of slices) this.#names += names
     if (slices.length === 0) return
     this.#phase = 'copying'
-    if (this.#samples.length === 0) this.#sample()
+    this.#meter.note(this.#done(), this.#found)
   }
 
   /** Call this for each slice, before anything is copied. */
@@ -71,11 +69,12 @@ export class RepairProgress {
     const done = this.#done()
     const isPartly = this.#namesListed > 0 && this.#namesListed < this.#names
     const total = isPartly ? Math.round((this.#found * this.#names) / this.#namesListed) : this.#found
+    if (this.#phase === 'copying') this.#meter.note(done, total)
     return {
       phase: this.#phase,
       done,
       total: Math.max(done, total),
-      restMs: this.#restMs(Math.max(0, total - done)),
+      restMs: this.#meter.restMs,
       nodes: Object.fromEntries([...this.#nodes].map(([id, found]) => [id, this.#withDamage(id, found)])),
     }
   }
@@ -83,19 +82,6 @@ export class RepairProgress {
   #done(): number {
     const { copied, deleted, failed } = this.counts
     return copied + deleted + failed
-  }
-
-  #sample(): void {
-    this.#samples.push({ atMs: performance.now(), done: this.#done() })
-    if (this.#samples.length > speedSamplesMax) this.#samples.shift()
-  }
-
-  #restMs(left: number): number | undefined {
-    const [first] = this.#samples
-    if (first === undefined) return undefined
-    this.#sample()
-    const done = this.#done() - first.done
-    return done === 0 ? undefined : Math.round(((performance.now() - first.atMs) / done) * left)
   }
 
   /** Undefined if only a tombstone is missing: then the node has the right photos. */

@@ -148,6 +148,7 @@ export class AutoCompaction {
     const { volumes, regainedBytes } = await compactor.run({
       garbageRatioMin,
       shortage,
+      signal: this.#job.signal,
       ...selection,
     })
     if (isShort && regainedBytes >= shortage.bytes) this.#restUntilMs = performance.now() + spaceAgeMsMax

@@ -1,6 +1,6 @@
 // Volumes that compaction has emptied stay for a grace period, because a copy of the directory may be in progress: the copy has the
 // new location of a photo only if it began after that was written.
-import type { Jobs, PeriodicJob } from '@backpack/system'
+import { type Jobs, noteProgress, type PeriodicJob } from '@backpack/system'
 import * as z from 'zod'
 import { StateFile, type StateFileContext } from '../../engine/disk/state-file.js'
 import type { Volume } from '../../engine/volume/volume.js'
@@ -102,6 +102,7 @@ export class RetiredVolumes {
     let removed = 0
     for (const [volume, sinceMs] of [...this.#sinceMs]) {
       if (this.#job.signal.aborted) break
+      noteProgress(this.#job.signal)
       if (!isDue(sinceMs, await isHeld())) continue
       try {
         if (!(await remove(volume, this.#job.signal)))

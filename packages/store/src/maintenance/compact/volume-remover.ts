@@ -1,4 +1,5 @@
 // Removes a volume when nothing in it is needed any more, and finds out whether that is so.
+import { noteProgress } from '@backpack/system'
 import type { BlobFinder } from '../../engine/blob/blob-finder.js'
 import { holdsPresentBlob } from '../../engine/blob/present-in-damage.js'
 import type { VolumeWriter } from '../../engine/blob/volume-writer.js'
@@ -112,5 +113,9 @@ async function forgetNames(
 
 /** Damaged needles count: what they replaced must not reappear. */
 export function currentContext(keyMap: KeyMap, signal?: AbortSignal): CurrentNeedlesContext {
-  return { keyMap, damaged: new DamagedNeedles(), throwIfStopped: () => signal?.throwIfAborted() }
+  const throwIfStopped = () => {
+    signal?.throwIfAborted()
+    noteProgress(signal)
+  }
+  return { keyMap, damaged: new DamagedNeedles(), throwIfStopped }
 }

@@ -1,5 +1,5 @@
 // Overwrites the bytes of deleted and replaced needles in place, within the promised time.
-import { type PeriodicJob, Throttle } from '@backpack/system'
+import { noteProgress, type PeriodicJob, Throttle } from '@backpack/system'
 import { isHeld } from '../compact/hold.js'
 import type { MaintenanceContext } from '../maintenance-context.js'
 import type { Volume } from '../../engine/volume/volume.js'
@@ -62,6 +62,7 @@ export class Eraser {
       try {
         const erasure = this.#erasureOf(volume)
         if (!erasure.isDue) continue
+        noteProgress(this.#job.signal)
         const { mustMove, needles, bytes } = await erasure.run({
           // A backup or a rewind needs all needles to stay in place. Erasure waits for it, though not beyond the promised time.
           ageMs: trashHolds.isHeld || (await isHeld(options.path)) ? heldAgeMs : ageMs,

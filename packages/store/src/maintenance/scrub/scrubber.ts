@@ -1,6 +1,6 @@
 // Reads every needle once in the configured number of days, so that damage is found before a reader finds it. It reads a little at a
 // time, in the order of the volumes, and resumes after a restart.
-import { type PeriodicJob, sleep } from '@backpack/system'
+import { noteProgress, type PeriodicJob, sleep } from '@backpack/system'
 import { measureVolume } from '../compact/measure-volume.js'
 import type { StateFile } from '../../engine/disk/state-file.js'
 import { StoreError } from '../../errors.js'
@@ -29,6 +29,10 @@ export interface ScrubStats {
   readonly damagedNeedles: number
   /** When the pass before this one ended. Undefined if there was none. */
   readonly lastEndedAtMs: number | undefined
+  /** How long a pass should take. */
+  readonly periodMs?: number
+  /** The size of all volumes. */
+  readonly totalBytes?: number
 }
 
 export class Scrubber {
@@ -77,7 +81,7 @@ export class Scrubber {
     const { startedAtMs, readBytes, damagedNeedles, lastEndedAtMs } = this.#pass
     const totalBytes = this.#context.volumes.all().reduce((sum, { usedBytes }) => sum + usedBytes, 0)
     const progress = totalBytes === 0 ? 1 : 1 - this.#left.bytes / totalBytes
-    return { startedAtMs, progress, readBytes, damagedNeedles, lastEndedAtMs }
+    return { startedAtMs, progress, readBytes, damagedNeedles, lastEndedAtMs, periodMs: this.#passMs, totalBytes }
   }
 
   /** When it resolves, nothing is read or written any more. */
@@ -132,6 +136,7 @@ export class Scrubber {
   async #tried(volume: Volume, work: () => Promise<unknown>): Promise<boolean> {
     const { volumes, options } = this.#context
     const about = { volumeId: volume.id }
+    noteProgress(this.#job.signal)
     try {
       await work()
       if (volume.index.isDamaged)
@@ -172,6 +177,7 @@ export class Scrubber {
   async #noteRead(bytes: number): Promise<void> {
     this.#job.signal.throwIfAborted()
     this.#pass.readBytes += bytes
+    noteProgress(this.#job.signal)
     if (!addRead(this.#slice, bytes)) return
     let waitMs = pauseMs(this.#slice, performance.now(), this.#left)
     while (waitMs > 0) {
@@ -185,6 +191,8 @@ export class Scrubber {
   async #pause(waitMs: number): Promise<void> {
     await this.#saveIfDue()
     const { signal } = this.#job
+    // A small store rests for days between two reads.
+    noteProgress(signal)
     await sleep(Math.min(waitMs, pauseMsMax), { signal, ref: false })
   }
 

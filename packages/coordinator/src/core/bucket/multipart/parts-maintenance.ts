@@ -4,7 +4,7 @@
 // The stores erase a part only some time after it was removed, so with an erasure period all of this must happen within a fraction of
 // that period. A further search then covers all uploads, and waits neither for a node that is down nor for the clock.
 // upload-search.ts spares both the sweep and the search the uploads that have not changed.
-import type { PeriodicJob } from '@backpack/system'
+import { noteProgress, type PeriodicJob } from '@backpack/system'
 import { codeOf, effectiveRetention, formatVersion, msOfVersion } from '@backpack/protocol'
 import { requireComplete } from '../../consistency/completeness.js'
 import { bucketOf } from '../../consistency/current-bucket.js'
@@ -198,6 +198,7 @@ export class PartsMaintenance {
     const due = this.#waiting.findLastIndex(({ releasedAtMs }) => releasedAtMs <= dueUntilMs) + 1
     for (const upload of this.#waiting.splice(0, due)) {
       if (this.#job.signal.aborted) return
+      noteProgress(this.#job.signal)
       const isDone = await this.#check({ context, bucketName: upload.bucket }, upload).then(
         ({ kind }) => kind !== 'open',
         this.#onFailure,

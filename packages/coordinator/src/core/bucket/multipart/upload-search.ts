@@ -4,6 +4,7 @@
 // and the history reports the changes. Whenever the history may lack one, all uploads are checked again. Otherwise the passes continue
 // slowly, for whatever no history shows.
 import { codeOf } from '@backpack/protocol'
+import { noteProgress } from '@backpack/system'
 import { pMapIterable } from 'p-map'
 import type { Verdict } from './judge-upload.js'
 
@@ -81,6 +82,7 @@ export class UploadSearch {
 
   /** Checks one upload, and notes when it needs the next check. Never rejects. */
   async check(uploadId: string): Promise<void> {
+    noteProgress(this.#source.signal)
     try {
       const verdict = await this.#source.check(uploadId)
       this.#followed.delete(uploadId)

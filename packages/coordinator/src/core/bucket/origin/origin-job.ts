@@ -2,7 +2,7 @@
 // further pass that the bucket has a copy or a later write of every name.
 import { markOriginCopied, type NamedBucket, processActor, programFor } from '@backpack/cluster-model'
 import { messageOf } from '@backpack/protocol'
-import { anySignal, type PeriodicJob, Throttle } from '@backpack/system'
+import { anySignal, countAsProgress, noteProgress, type PeriodicJob, Throttle } from '@backpack/system'
 import type { SourceEntry, SourceItem } from '@backpack/transfer'
 import { setMaxListeners } from 'node:events'
 import { availableParallelism } from 'node:os'
@@ -144,6 +144,7 @@ export class OriginJob {
     for await (const entries of batchesOf(pass)) {
       if (!leadership.isLeader || bucketOf(scope).origin?.changedAtMs !== bucket.origin?.changedAtMs)
         return false
+      noteProgress(pass.signal)
       const finished = progress.done - listed
       listed += entries.length
       const last = entries[finished - 1]
@@ -177,7 +178,8 @@ export class OriginJob {
     const isCounting = progress.phase === 'counting'
     const handle = async (entry: SourceEntry): Promise<Verdict | undefined> => {
       if (entry.kind === 'rejection') return pass.judge.judge(entry)
-      return isCounting ? undefined : this.#copy(pass, entry).catch(verdictOfError)
+      // A large file may take hours, and its fetch has a deadline.
+      return isCounting ? undefined : countAsProgress(pass.signal, this.#copy(pass, entry)).catch(verdictOfError)
     }
     if (!isCounting) await pass.judge.prepare(batch)
     const verdicts = await pMap(batch, handle, { concurrency })

@@ -1,6 +1,6 @@
 // Carries out a rewind: runs the writes of many objects concurrently, repeats those that fail for a moment, and counts the outcomes.
 import { codeOf, detailOf, meaningOf } from '@backpack/protocol'
-import { sleepUnlessAborted } from '@backpack/system'
+import { noteProgress, sleepUnlessAborted } from '@backpack/system'
 import { whileOpen } from '../../consistency/closed-buckets.js'
 import type { BucketWriteScope } from '../../bucket/objects/bucket-scope.js'
 import type { EventGuard } from '../../bucket/objects/event-guard.js'
@@ -34,6 +34,7 @@ export async function applyChanges(scope: BucketWriteScope, changes: Changes, ru
   let writtenBytes = 0
 
   const finish = ({ name, earlier }: Change, outcome: RewindOutcome) => {
+    noteProgress(signal)
     tally.add(name, outcome)
     if (isWrite(outcome)) writtenBytes += sizeOf(earlier)
     run.onProgress?.({ done: ++done, total: Math.max(done, run.total), writtenBytes })

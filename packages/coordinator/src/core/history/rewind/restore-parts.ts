@@ -10,6 +10,7 @@
 //
 // A kill between the list and the object leaves an orphan, as it does in a completion. A repeated rewind takes that over.
 import { codeOf } from '@backpack/protocol'
+import { noteProgress } from '@backpack/system'
 import { findName, liveIn, versionIn } from '../../consistency/find-name.js'
 import { json } from 'node:stream/consumers'
 import { gone } from '../versions/deleted-versions.js'
@@ -68,6 +69,7 @@ export async function restoreMultipart(
     const parts: PartList['parts'] = []
     for (const { part, blob } of found) {
       signal?.throwIfAborted()
+      noteProgress(signal)
       parts.push({
         ...part,
         shardId: await placePart(scope, folderOfUpload(scope, uploadId) + part.id, blob),

@@ -18,6 +18,7 @@ import {
   type NameHistory,
   type StoredVersion,
 } from '@backpack/store-client'
+import { noteProgress } from '@backpack/system'
 import { findUnreachable } from '../../consistency/completeness.js'
 import { bucketOf, withShards } from '../../consistency/current-bucket.js'
 import { lookUp } from '../../consistency/find-name.js'
@@ -140,6 +141,7 @@ class MergedHistory implements History {
       const completed = await Promise.all(names.map((each) => this.#lookUpOthers(each)))
       if (this.#sources.size < size) await this.#judge()
       for (const [at, { name }] of names.entries()) {
+        noteProgress(this.#options.signal)
         const object = this.#merge(name, completed[at] as Completed)
         if (object !== undefined) yield object
       }
@@ -167,6 +169,7 @@ class MergedHistory implements History {
     }
     try {
       source.page = await model.send(() => nodes.history.page(source.node, query, signal))
+      noteProgress(signal)
       source.head = source.page.names.next().value
       source.limit = Math.min(pageNames.max, pageNames.factor * source.limit)
       this.omittedUntilMs = Math.max(this.omittedUntilMs, source.page.omittedUntilMs ?? 0)
