@@ -131,7 +131,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "A background job has kept failing for a minute, and no other alarm explains that"
+          summary: "A background job has made no progress for 30 minutes, or has kept failing for a minute while no other alarm explains that"
           description: *remedy
       - alert: BackpackNodeDown
         expr: max by (shard, node) (backpack_coordinator_alarms{code="NODE_DOWN"}) > 0
@@ -220,6 +220,14 @@ groups:
           severity: warning
         annotations:
           summary: "A store contains damaged photos (node {{ $labels.node }} of shard {{ $labels.shard }})"
+          description: *remedy
+      - alert: BackpackScrubLate
+        expr: max by (node) (backpack_coordinator_alarms{code="SCRUB_LATE"}) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The scrub of a store is too slow to verify every photo within its period, so damage is found late (node {{ $labels.node }})"
           description: *remedy
       - alert: BackpackDiskNearlyFull
         expr: max by (shard, node) (backpack_coordinator_alarms{code="DISK_NEARLY_FULL"}) > 0

@@ -4,7 +4,12 @@ import bytes from 'bytes'
 /** How many minutes a time zone is ahead of UTC at a time. */
 export type ZoneOffset = (timeMs: number) => number
 
-const minuteMs = 60_000
+const secondMs = 1_000
+const minuteMs = 60 * secondMs
+const hourMs = 60 * minuteMs
+const dayMs = 24 * hourMs
+/** A longer estimate means that the work has nearly stopped. */
+const restMsMax = 3_650 * dayMs
 
 export const localOffset: ZoneOffset = (timeMs) => -new Date(timeMs).getTimezoneOffset()
 
@@ -29,6 +34,28 @@ export function formatLocalTime(timeMs: number, offsetAt = localOffset): string 
   const clock = new Date(timeMs + offset * minuteMs).toISOString().replace(/(?:\.000)?Z$/, '')
   if (offset === 0) return `${clock}Z`
   return `${clock}${offset < 0 ? '-' : '+'}${new Date(Math.abs(offset) * minuteMs).toISOString().slice(11, 16)}`
+}
+
+/** `4 s`, `12 min`, `3 h`, `2 d`. */
+export function describeAge(ageMs: number): string {
+  if (ageMs < minuteMs) return `${Math.floor(ageMs / secondMs)} s`
+  if (ageMs < hourMs) return `${Math.floor(ageMs / minuteMs)} min`
+  if (ageMs < dayMs) return `${Math.floor(ageMs / hourMs)} h`
+  return `${Math.floor(ageMs / dayMs)} d`
+}
+
+/** `Opening /mnt/a: 42 %, about 3 min left, until 2026-01-02T03:04:05Z`. `progress` is from 0 to 1. */
+export function describeWork(
+  { title, progress, endsAtMs }: { title: string; progress: number; endsAtMs?: number | undefined },
+  nowMs: number,
+): string {
+  return `${title}: ${Math.floor(100 * progress)} %${describeRest(endsAtMs === undefined ? undefined : endsAtMs - nowMs, nowMs)}`
+}
+
+/** The end of such a line, with its comma. Empty if the time is unknown. */
+export function describeRest(restMs: number | undefined, nowMs: number): string {
+  if (restMs === undefined || restMs < 0 || restMs > restMsMax) return ''
+  return `, about ${describeAge(restMs)} left, until ${formatTime(nowMs + restMs)}`
 }
 
 /** `1 blob`, `2 blobs`. */

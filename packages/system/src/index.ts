@@ -17,6 +17,9 @@ export { isDiskFull, spaceOf, SpaceGuard } from './disk-space.js'
 export { restoreFastStrings } from './fast-strings.js'
 export {
   countOf,
+  describeAge,
+  describeRest,
+  describeWork,
   formatBytes,
   formatCount,
   formatLocalTime,

@@ -127,7 +127,11 @@ test('a run fails while it makes no progress, but not while it is slow, or after
   expect(logged).toEqual([])
 
   await vi.advanceTimersByTimeAsync(20 * minuteMs)
-  expect(job.status).toMatchObject({ failing: true, failingForMs: 30 * minuteMs, lastError: { code: 'NO_PROGRESS' } })
+  expect(job.status).toMatchObject({
+    failing: true,
+    failingForMs: 30 * minuteMs,
+    lastError: { code: 'NO_PROGRESS' },
+  })
   expect(logged).toEqual(['a background job makes no progress'])
   noteProgress(derived)
   expect(job.status).toMatchObject({ running: true, failing: false })

@@ -11,6 +11,7 @@ import { EventsCard } from './events-card.js'
 import { RewindButton } from '../rewind/rewind-button.js'
 import { countRisks, SafetyCards } from './safety.js'
 import { verdictOf } from './verdict.js'
+import { WorkCard } from './work-card.js'
 
 const everyMs = 2_000
 /** This request queries every store. */
@@ -96,6 +97,7 @@ function Report({ health, safety, isStale }: ReportProps): VNode {
       )}
       {failing.length > 0 && [<h2>Failing jobs</h2>, jobsTable('Failing jobs', failing)]}
       {safety && <SafetyCards safety={safety} />}
+      {health.work.length > 0 && <WorkCard health={health} />}
       {health.events.length > 0 && (
         <div class="cards safety">
           {health.events.map((events) => (

@@ -169,6 +169,12 @@ export interface Health {
     readonly packageVersion: string
   }[]
   readonly jobs: readonly Job[]
+  readonly work: readonly {
+    readonly title: string
+    /** From 0 to 1. */
+    readonly progress: number
+    readonly endsAtMs?: number | undefined
+  }[]
   readonly events: readonly EventsView[]
   /** The oldest first. The last one is of this moment. */
   readonly history: readonly Sample[]

@@ -1,13 +1,11 @@
 // Opens a stopped server in the process of a command, so that the command works as it does while the server runs.
-import { actAsOwner, CliError, printNote, Progress } from '@backpack/command-line'
+import { actAsOwner, CliError, printNote, showName } from '@backpack/command-line'
 import { codeOf, detailOf } from '@backpack/protocol'
 import { pollUntil, silentLog } from '@backpack/system'
 import type { CoordinatorOptions, Core } from '@backpack/coordinator/core'
-import { directoryBackoff, lockForCommand } from '../directory/directory-lock.js'
+import { DirectoryWait, lockForCommand } from '../directory/directory-lock.js'
 import { type OpenServer, openServer } from '../start/open-server.js'
-
-/** Long enough to rebuild the name index of some million photos. The command then reports what is unavailable. */
-const readyMsMax = 300_000
+import { IndexWait } from '../start/index-wait.js'
 
 interface StoppedServerOptions extends Pick<CoordinatorOptions, 'spoolDirectory' | 'limits'> {
   readonly signal: AbortSignal | undefined
@@ -22,7 +20,7 @@ export async function openStopped(
   stoppedDirectory: () => Promise<string | undefined>,
   options: StoppedServerOptions,
 ): Promise<OpenServer | undefined> {
-  const backoff = directoryBackoff(options.signal)
+  using wait = new DirectoryWait(options.signal)
   for (let isFirst = true; ; isFirst = false) {
     const directory = await stoppedDirectory()
     if (directory === undefined) return undefined
@@ -32,7 +30,7 @@ export async function openStopped(
       if (codeOf(error) !== 'QUEUE_LOCKED') throw error
       const pid = String(detailOf(error, 'pid'))
       if (isFirst) printNote(`Waiting for process ${pid}, which is using ${directory}.`)
-      if (!(await backoff.pause()))
+      if (!(await wait.pause(directory)))
         throw new CliError(`${directory} is in use by process ${pid}.`, {
           advice: 'That is another command, or a server that is starting or stopping. Try again later.',
         })
@@ -46,7 +44,6 @@ async function open(
 ): Promise<OpenServer> {
   actAsOwner(directory)
   const lock = lockForCommand(directory)
-  using _progress = new Progress({ label: `opening ${directory}`, enabled: showsProgress })
   let server: OpenServer | undefined
   const close = async () => {
     try {
@@ -57,12 +54,24 @@ async function open(
   }
   try {
     const onFatal = (error: Error) => printNote(`Error: ${error.message}`)
-    server = await openServer({ directory, isCommand: true, spoolDirectory, limits, log: silentLog, onFatal })
+    const onProgress = showsProgress ? (line: string) => printNote(showName(line)) : undefined
+    server = await openServer({
+      directory,
+      isCommand: true,
+      spoolDirectory,
+      limits,
+      log: silentLog,
+      onFatal,
+      onProgress,
+    })
     for (const { problem } of server.copies) if (problem !== undefined) printNote(`Warning: ${problem}.`)
     const { readiness } = (server.coordinator.core as Core).status
+    // After the deadline, the command reports what is unavailable.
+    using wait = new IndexWait(server)
     // Waiting does not help if the only current copy is on a replica that is unreachable.
-    const hasSettled = async () => (await readiness.isReady()) || readiness.waitsFor.length > 0
-    if (server.canBecomeReady) await pollUntil(hasSettled, { everyMs: 50, withinMs: readyMsMax, signal })
+    const hasSettled = async () =>
+      (await readiness.isReady()) || readiness.waitsFor.length > 0 || wait.deadline.isOver
+    if (server.canBecomeReady) await pollUntil(hasSettled, { everyMs: 50, signal })
     return { ...server, close }
   } catch (error) {
     await close()

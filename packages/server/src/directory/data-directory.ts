@@ -32,6 +32,8 @@ export const dataFiles = {
   formerModel: 'former-cluster.json',
   /** The disks and replicas that options have ever added. */
   added: 'added.json',
+  /** The progress of a long start. */
+  opening: 'opening.json',
   /** Daily samples of the used space. */
   growth: growthFile,
   /** Not `.ballast`: after a takeover, a store has the same directory. */

@@ -2,13 +2,35 @@
 // A command also holds a second lock, which tells others that the directory will be free again, so that they wait instead of failing.
 import { LocalQueue } from '@backpack/cluster-model'
 import { ClusterError, codeOf, detailOf } from '@backpack/protocol'
-import { Backoff, type Ballast, ProcessLock } from '@backpack/system'
+import { type Ballast, ProcessLock, ProgressDeadline, sleep } from '@backpack/system'
 import { join } from 'node:path'
 import { dataFiles, refuseStart } from './data-directory.js'
+import { readOpening } from './opening-report.js'
 
-/** The pauses of a start or a command that waits for the directory. They are random, because two that try at once may both fail. */
-export function directoryBackoff(signal: AbortSignal | undefined): Backoff {
-  return new Backoff({ firstMs: 200, mostMs: 300, withinMs: 60_000, signal })
+const stalledMsMax = 60_000
+
+/** The wait for another process that has the directory. It lasts while that process makes progress with opening stores, and a minute more. */
+export class DirectoryWait implements Disposable {
+  readonly #deadline = new ProgressDeadline(stalledMsMax)
+  readonly #signal: AbortSignal | undefined
+
+  constructor(signal: AbortSignal | undefined) {
+    this.#signal = signal
+  }
+
+  /** Waits for the next attempt. Returns false at once if the time is up. Rejects with the reason of the signal. */
+  async pause(directory: string): Promise<boolean> {
+    const opening = await readOpening(directory)
+    if (opening !== undefined) this.#deadline.note(opening.steps)
+    if (this.#deadline.isOver) return false
+    // It is random, because two processes that try the lock at once may both fail.
+    await sleep(150 * (1 + Math.random()), { signal: this.#signal })
+    return true
+  }
+
+  [Symbol.dispose](): void {
+    this.#deadline.stop()
+  }
 }
 
 /** The pid of the command that has the directory open, if there is one. */
@@ -42,7 +64,7 @@ export async function openQueueForServer(
   ballast: Ballast,
   { onNote, signal }: WaitOptions,
 ): Promise<LocalQueue> {
-  const backoff = directoryBackoff(signal)
+  using wait = new DirectoryWait(signal)
   for (let isFirst = true; ; isFirst = false) {
     // A command may end or begin during the attempt, so both moments count.
     const earlier = commandIn(directory)
@@ -57,7 +79,7 @@ export async function openQueueForServer(
           'Stop that process, or choose another directory.',
         )
       if (isFirst) onNote?.(`Waiting for a backpack command (process ${command}) that is using ${directory}.`)
-      if (!(await backoff.pause()))
+      if (!(await wait.pause(directory)))
         refuseStart(
           `${directory} is in use by a backpack command (process ${command})`,
           'Start the server when that command has finished, or interrupt it.',

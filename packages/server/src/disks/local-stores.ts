@@ -36,6 +36,7 @@ import { utimes } from 'node:fs/promises'
 import { isAbsolute, resolve } from 'node:path'
 import type { StoreSettings } from '../backpack-options.js'
 import { describeFullDisk, isPresent, readStoreIdentity } from '../directory/data-directory.js'
+import type { OpeningReport } from '../directory/opening-report.js'
 import { refuseSupersedingStore } from '../takeover/refuse-replaced.js'
 import { readIdentity } from '../takeover/server-identity.js'
 
@@ -56,6 +57,7 @@ export interface LocalStoresOptions {
   readonly clusterSecret: Secret | undefined
   readonly isDevelopment: boolean
   readonly log: DaemonLog
+  readonly opening: OpeningReport
   /** Called when the last store cannot go on. */
   readonly onFatal: (error: Error) => void
 }
@@ -138,7 +140,7 @@ export class LocalStores {
    * Store.open() and listen(2), but none for a disk that is missing.
    */
   async start(wanted: LocalStore): Promise<void> {
-    const { directory, settings, isDevelopment, log } = this.#options
+    const { directory, settings, isDevelopment, log, opening } = this.#options
     const path = resolve(directory, wanted.directory)
     const absence =
       isDevelopment && !isAbsolute(wanted.directory) ? undefined : await this.#whyUnusable(path, wanted)
@@ -149,14 +151,17 @@ export class LocalStores {
     await this.#refuseTakenOver(path)
     await makeDirectory(path, privateDirectoryMode)
     if (this.#options.tree.machine !== undefined) await this.#markAsOfCluster(path)
+    const title = `Opening ${path}`
+    const volumeBytesMax = await volumeBytesFor(path)
+    opening.note(title, { done: 0, total: 0 })
     const store = await Store.open({
       path,
       ...maintenanceDefaults,
-      volumeBytesMax: await volumeBytesFor(path),
+      volumeBytesMax,
       ...settings,
       log: withStoreId(log, wanted.id),
       onFatal: (error) => this.#fail(wanted.id, error),
-    })
+    }).finally(() => opening.end(title))
     // The setting may have changed while the store was closed. offerRetention() or the coordinator brings it.
     store.retention.expectOffer()
     try {

@@ -21,6 +21,7 @@ import type { Core } from '@backpack/coordinator/core'
 import { join, resolve } from 'node:path'
 import { scheduleBackups } from '../backup/schedule.js'
 import { ballastBytes, dataFiles, describeFullDisk, refuseStart } from '../directory/data-directory.js'
+import { OpeningReport } from '../directory/opening-report.js'
 import { LocalStores } from '../disks/local-stores.js'
 import { ModelCopier } from '../takeover/model-copier.js'
 import { watchForSuccessor } from '../takeover/refuse-replaced.js'
@@ -47,6 +48,7 @@ export interface ServerCopy extends Place {
 export interface OpenServer {
   /** It has no listeners yet. */
   readonly coordinator: Coordinator
+  readonly opening: OpeningReport
   /** What another process needs to serve the same stores. */
   readonly workerSettings: WorkerSettings
   readonly copies: readonly ServerCopy[]
@@ -79,7 +81,9 @@ export async function openServer(options: ServerOptions): Promise<OpenServer> {
     const watch = await watchCluster(tree)
     closers.push(() => watch.close())
 
-    const shared = { directory, clusterSecret, isDevelopment }
+    const opening = new OpeningReport(directory, options.onProgress)
+    closers.push(() => opening.close())
+    const shared = { directory, clusterSecret, isDevelopment, opening }
     const settings = { ...options.store, ballast: !isTemporary, ...(isCommand && commandSettings) }
     const stores = new LocalStores({ ...shared, tree, watch, settings, firstPort: storePort, log, onFatal })
     closers.push(() => stores.close())
@@ -179,6 +183,7 @@ export async function openServer(options: ServerOptions): Promise<OpenServer> {
     void copier?.superseded.then(onReplaced)
     return {
       coordinator,
+      opening,
       workerSettings,
       copies,
       lostShards,

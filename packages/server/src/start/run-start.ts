@@ -30,7 +30,7 @@ import {
   notifyOptionsOf,
 } from '@backpack/command-line'
 import { bucketNameRule, describeRetention, isBucketName, Secret } from '@backpack/protocol'
-import { anySignal, within } from '@backpack/system'
+import { anySignal, pollUntil, within } from '@backpack/system'
 import { allowListWarning, describeCopies, describeSetupCode, layoutOf } from '@backpack/coordinator/internal'
 import { type Core, postAlert, stopAlertBodyOf } from '@backpack/coordinator/core'
 import { hostname } from 'node:os'
@@ -43,6 +43,7 @@ import type { ServerAccess } from './server-options.js'
 import { localUrlOf, type OnePortServer, openBucketsOf, serveOnePort } from './serve-one-port.js'
 import { describeStart } from '../options/record-options.js'
 import { memberOptionsOf, memberShape } from '../member/member-options.js'
+import { IndexWait } from './index-wait.js'
 
 /** The start message waits this long for the server to become ready. */
 const readyWaitMs = 5_000
@@ -122,6 +123,7 @@ export async function runStart(given: unknown, signal: AbortSignal): Promise<num
     ...notifyOptionsOf(urls),
     startOptions: await describeStart(given, { urls, s3Domains: options.s3Domain, bucket: access.bucket }),
     onNote: printNote,
+    onProgress: (line: string) => printNote(showName(line)),
     signal,
     onFatal: (error: Error) => {
       log.fatal({ err: error }, 'the server cannot continue')
@@ -163,6 +165,7 @@ export async function runStart(given: unknown, signal: AbortSignal): Promise<num
       printNote(
         'Not ready yet: a store is unreachable, or is building its name index. /-/ready reports when the server is ready.',
       )
+    if (!isReady) void followUntilReady(server, signal)
     server.coordinator.onAlarms(({ begun, ended }) => {
       for (const { message, remedy } of begun) printNote(`Problem: ${showName(message)}. ${remedy}`)
       for (const { message } of ended) printNote(`Resolved: ${showName(message)}.`)
@@ -173,6 +176,15 @@ export async function runStart(given: unknown, signal: AbortSignal): Promise<num
     { log, open, serve, close: (server) => server.close(), finishing: 'finishing the requests in progress' },
     signal,
   )
+}
+
+/** Reports the builds of name indexes while they move. After that, the alarms take over. Never rejects. */
+async function followUntilReady(server: OnePortServer, stopped: AbortSignal): Promise<void> {
+  using wait = new IndexWait(server)
+  const { readiness } = (server.coordinator.core as Core).status
+  const signal = anySignal([stopped, wait.deadline.signal])
+  const isReady = await pollUntil(() => readiness.isReady(), { everyMs: 1_000, signal }).catch(() => false)
+  if (isReady) printNote('The server is ready.')
 }
 
 let isExiting = false

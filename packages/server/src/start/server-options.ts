@@ -53,6 +53,8 @@ export interface ServerOptions {
   readonly log: DaemonLog
   /** Receives warnings for the operator, which are also logged. */
   readonly onNote?: ((line: string) => void) | undefined
+  /** Receives a line now and then while a store takes long to open, or to build its name index. */
+  readonly onProgress?: ((line: string) => void) | undefined
   /** Ends the wait for a command that has the directory open. */
   readonly signal?: AbortSignal | undefined
   /** Called when the server cannot go on. */

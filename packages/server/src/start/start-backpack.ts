@@ -19,9 +19,7 @@ import * as z from 'zod'
 import type { Backpack, BackpackOptions, StoreSettings } from '../backpack-options.js'
 import { defaultBucket } from './set-up-access.js'
 import { localUrlOf, type OnePortServer, serveOnePort } from './serve-one-port.js'
-
-/** Long enough to rebuild the name index of some million photos. */
-const readyMsMax = 300_000
+import { IndexWait } from './index-wait.js'
 
 const text = z.string().min(1)
 const webhookUrl = z.string().refine(isWebhookUrl, `must be ${webhookUrlRule}`)
@@ -109,10 +107,12 @@ export async function startBackpack(options: BackpackOptions = {}): Promise<Back
       limits: connectionsMax === undefined ? {} : { connectionsMax },
       // Nothing in a temporary directory has to survive a power cut.
       store: { ...(given === undefined && { durability: 'os' }), ...rest.store },
+      onProgress: (line) => rest.log.info({}, line),
       onFatal: (err) => rest.log.error({ err }, 'the server cannot continue'),
     })
     for (const warning of server.warnings) rest.log.warn({}, warning)
-    if (server.canBecomeReady) await server.coordinator.whenReady({ signal: AbortSignal.timeout(readyMsMax) })
+    using wait = new IndexWait(server)
+    if (server.canBecomeReady) await server.coordinator.whenReady({ signal: wait.deadline.signal })
   } catch (error) {
     await close()
     throw error

@@ -72,7 +72,11 @@ export class VariantSweeper {
     this.#erasure.runWithin(Math.min(firstErasureAfterMs, waitMs() ?? 0))
   }
 
-  #startJob(name: string, waitMs: () => number | undefined, work: (signal: AbortSignal) => Promise<void>): PeriodicJob {
+  #startJob(
+    name: string,
+    waitMs: () => number | undefined,
+    work: (signal: AbortSignal) => Promise<void>,
+  ): PeriodicJob {
     const { keyMap, jobs } = this.#context
     const job = jobs.start({
       name,
@@ -88,7 +92,11 @@ export class VariantSweeper {
   async #compactAutomatically(garbageRatioMin: number, closed: AbortSignal): Promise<void> {
     if (this.#compaction !== undefined) return
     const stop = new AbortController()
-    const options = { garbageRatioMin, bytesPerSecondMax: ownBytesPerSecondMax, signal: anySignal([stop.signal, closed]) }
+    const options = {
+      garbageRatioMin,
+      bytesPerSecondMax: ownBytesPerSecondMax,
+      signal: anySignal([stop.signal, closed]),
+    }
     await this.#start(options, stop).catch((error: unknown) => {
       if (!stop.signal.aborted) throw error
     })

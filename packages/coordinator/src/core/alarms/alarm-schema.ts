@@ -10,6 +10,7 @@ export const alarmSchema = z.object({
   bucket: z.string().optional(),
   machine: z.string().optional(),
   job: z.string().optional(),
+  isStalled: z.boolean().optional(),
   target: z.string().optional(),
   rewindToMs: z.number().optional(),
   sinceMs: z.number().optional(),

@@ -29,6 +29,7 @@ import { PlannedStops } from './planned-stops.js'
 import { type BucketFacts, type ClusterFacts, countByTarget } from './cluster-facts.js'
 import { type ClusterCondition, judgeCluster } from './judge-cluster.js'
 import { MemberFacts } from './member-facts.js'
+import { type LongWork, WorkWatch } from './work-watch.js'
 import type { EventLink } from '../events/event-link.js'
 
 export interface AlarmWatchContext extends FailureContext, ReportContext {
@@ -48,12 +49,14 @@ export interface AlarmWatchContext extends FailureContext, ReportContext {
 export interface WatchedCondition extends ClusterCondition {
   /** The alarms that follow from a planned stop. */
   readonly expected: readonly Alarm[]
+  readonly work: readonly LongWork[]
 }
 
 export class AlarmWatch {
   readonly reports: MachineReports
   readonly clock = new ClockBlame()
   readonly #failures: FailureWatch
+  readonly #work = new WorkWatch()
   readonly #stops: PlannedStops
   readonly #lasting = new Lasting<AlarmCode>(String)
   #lastingCodes: readonly AlarmCode[] = []
@@ -169,7 +172,8 @@ export class AlarmWatch {
 
   async #judge(queue: QueueFigures | undefined, buckets: readonly BucketFacts[]): Promise<WatchedCondition> {
     const facts = { ...(await this.#collect(queue)), buckets }
-    const { alarms: own, copies, ...rest } = judgeCluster(facts)
+    const { work, alarms: workAlarms } = this.#work.note(facts)
+    const { alarms: own, copies, ...rest } = judgeCluster({ ...facts, workAlarms })
     this.#own = this.#dated(own, facts.atMs)
     this.#failures.noteAlarms(own)
     this.#lastingCodes = this.#lasting.filter(
@@ -181,7 +185,7 @@ export class AlarmWatch {
     this.#photos = new Map(
       [...copies].flatMap(([id, { photos }]) => (photos === undefined ? [] : [[id, photos]])),
     )
-    return { alarms, expected: this.#stops.expectedAmong(alarms, facts), copies, ...rest }
+    return { alarms, expected: this.#stops.expectedAmong(alarms, facts), copies, work, ...rest }
   }
 
   async #collect(figures: QueueFigures | undefined): Promise<Omit<ClusterFacts, 'buckets'>> {

@@ -15,6 +15,8 @@ export interface Alarm {
   readonly machine?: string | undefined
   /** Only for JOB_FAILING: the name of the job. */
   readonly job?: string | undefined
+  /** Only for JOB_FAILING: set if the job makes no progress, and has no error. */
+  readonly isStalled?: boolean | undefined
   /** Only for MASS_DELETION: the time, in ms since 1970, to which a rewind undoes it. */
   readonly rewindToMs?: number | undefined
   /** In ms since 1970. Undefined if unknown. */
@@ -27,7 +29,7 @@ export interface Alarm {
 
 type AlarmFields = Pick<
   Alarm,
-  'shard' | 'node' | 'bucket' | 'machine' | 'job' | 'target' | 'rewindToMs' | 'sinceMs'
+  'shard' | 'node' | 'bucket' | 'machine' | 'job' | 'isStalled' | 'target' | 'rewindToMs' | 'sinceMs'
 >
 
 /** An alarm before `withRemedy()` has added the remedy for its setup. */
@@ -132,7 +134,8 @@ export const alarmKinds = {
     severity: 'critical',
   },
   JOB_FAILING: {
-    meaning: 'A background job has kept failing for a minute, and no other alarm explains that',
+    meaning:
+      'A background job has made no progress for 30 minutes, or has kept failing for a minute while no other alarm explains that',
     severity: 'warning',
   },
   NODE_DOWN: {
@@ -178,6 +181,11 @@ export const alarmKinds = {
   },
   PHOTOS_DAMAGED: {
     meaning: 'A store contains damaged photos',
+    severity: 'warning',
+  },
+  SCRUB_LATE: {
+    meaning:
+      'The scrub of a store is too slow to verify every photo within its period, so damage is found late',
     severity: 'warning',
   },
   DISK_NEARLY_FULL: {

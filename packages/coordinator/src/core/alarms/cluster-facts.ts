@@ -13,7 +13,7 @@ import type {
 } from '@backpack/cluster-model'
 import type { ReportedJob } from '@backpack/system'
 import type { FailingRequests } from '../request-outcomes.js'
-import type { AlarmCode } from './alarm.js'
+import type { AlarmCode, RaisedAlarm } from './alarm.js'
 import type { NodeFigures } from '../nodes/measurements.js'
 import type { EventBacklog } from '../events/event-link.js'
 
@@ -57,6 +57,8 @@ export interface ClusterFacts {
   readonly machine?: string | undefined
   /** Only a coordinator has them. */
   readonly failures?: FailureFacts | undefined
+  /** Only a coordinator has them. See WorkWatch. */
+  readonly workAlarms?: readonly RaisedAlarm[] | undefined
   readonly atMs: number
   readonly model: Pick<
     ClusterSnapshot,

@@ -81,6 +81,12 @@ export function alarmsOfFailures(facts: ClusterFacts, specific: readonly RaisedA
       const causes = [code, name.replace(/-\d+$/, '')]
       if (causes.some((cause) => isExplained(cause, nowMs - lastError.atMs))) return []
       const where = about.node === undefined ? '' : ` on ${nameOfStore(model, 'node', about.node)}`
+      if (code === 'NO_PROGRESS')
+        return raise('JOB_FAILING', `The job ${name} makes no progress${where}`, {
+          ...about,
+          job: name,
+          isStalled: true,
+        })
       const how = code === undefined ? '' : ` with ${code}`
       return raise('JOB_FAILING', `The job ${name} keeps failing${where}${how}: ${message}`, {
         ...about,

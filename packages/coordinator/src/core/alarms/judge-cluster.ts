@@ -80,6 +80,7 @@ export function judgeCluster(facts: ClusterFacts): ClusterCondition {
     ...alarmsOfErasure(facts),
     ...alarmsOfTimes(facts),
     ...alarmsOfMoves(facts),
+    ...(facts.workAlarms ?? []),
   ]
   const alarms = sortAlarms([...specific, ...alarmsOfFailures(facts, specific)])
   return {

@@ -99,7 +99,12 @@ const remedies: Record<AlarmCode, Record<Setup, Remedy>> = {
   ORIGIN_FAILING: everywhere(
     'Mount or start the origin, or fix the cause that the message names. The copy then continues by itself. Keep the origin until it has finished.',
   ),
-  JOB_FAILING: everywhere(({ alarm, storeCommand }) => {
+  JOB_FAILING: everywhere(({ alarm, storeCommand, setup }) => {
+    if (alarm.isStalled === true) {
+      const daemon = setup === 'daemons' ? 'the daemon that runs it' : `\`${storeCommand}\``
+      const restart = alarm.job === 'backup' ? 'end the process of `backpack backup`' : `restart ${daemon}`
+      return `Check that the disks and services that it uses respond, for example with \`dmesg\`. If they do, ${restart}. The alarm ends when the work continues.`
+    }
     const end =
       alarm.job === 'scrub'
         ? `Then restart \`${storeCommand}\`, or the alarm lasts until the next pass has ended.`
@@ -192,6 +197,10 @@ const remedies: Record<AlarmCode, Record<Setup, Remedy>> = {
       one: 'Check the disk. The shard has no other store, so restore the photos that `backpack volumes` lists from a backup, or upload them again.',
     }),
   },
+  SCRUB_LATE: everywhere(
+    ({ setup, storeCommand }) =>
+      `Check the disk with \`dmesg\` and \`smartctl\`. If it is sound, reduce its load, for example with a cache in front of it. Or choose a longer period with \`${setup === 'daemons' ? 'backpack serve' : storeCommand} --scrub-days DAYS\`.`,
+  ),
   DISK_NEARLY_FULL: {
     ...serverAndMember(freeSpace(growServer)),
     daemons: freeSpace('Add a shard on other disks, or delete photos.'),

@@ -21,6 +21,7 @@ const codesOfFailingWork: readonly AlarmCode[] = [
   'ERASURE_LATE',
   'EVENTS_DELAYED',
   'REPAIR_INCOMPLETE',
+  'SCRUB_LATE',
   'TASKS_LATE',
   'TASKS_PARKED',
 ]

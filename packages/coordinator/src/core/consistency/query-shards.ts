@@ -86,7 +86,9 @@ export function requireEveryShard({
   if (detailOf(cause, 'waitsFor') !== undefined)
     throw new ClusterError('NODES_AWAY', messageOf(cause), { cause })
   const ids = unreachable.map(({ id }) => id).join(',')
-  throw new ClusterError('NODES_AWAY', `Shard ${ids} of the bucket is unreachable`, { cause })
+  const isIndexing = detailOf(cause, 'code') === 'NAME_INDEX_BEHIND'
+  const state = isIndexing ? 'has not finished building its name index' : 'is unreachable'
+  throw new ClusterError('NODES_AWAY', `Shard ${ids} of the bucket ${state}`, { cause })
 }
 
 /** Throws NODES_AWAY unless all nodes have responded. */

@@ -5,6 +5,12 @@ import type { DiskReport, EffectiveRetention } from '@backpack/protocol'
 import type { DiskIdentity, ReportedJob } from '@backpack/system'
 import type { FreeSpaceLimits } from '../limits.js'
 
+export interface IndexBuild {
+  readonly kind: 'name-index' | 'name-attributes' | 'change-index'
+  /** From 0 to 1. */
+  readonly progress: number
+}
+
 export interface NodeFigures {
   /** The size of volumes and index logs, including uploads since the node was polled. */
   readonly usedBytes: number
@@ -62,6 +68,17 @@ export interface NodeFigures {
   /** Undefined unless the node erases. */
   readonly isErasureFailing?: boolean | undefined
   readonly failingJobs?: readonly ReportedJob[] | undefined
+  readonly indexBuilds?: readonly IndexBuild[] | undefined
+  /** The present pass. Undefined if the node does not scrub. The last two fields are undefined up to 1.5.0. */
+  readonly scrub?:
+    | {
+        readonly startedAtMs: number
+        readonly progress: number
+        readonly readBytes: number
+        readonly periodMs?: number | undefined
+        readonly totalBytes?: number | undefined
+      }
+    | undefined
   /** Undefined for a 1.0.0 store. */
   readonly packageVersion?: string | undefined
 }

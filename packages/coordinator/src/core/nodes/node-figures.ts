@@ -1,12 +1,24 @@
 // Takes from the /-/stats of a store what the cluster needs.
 import { storeUuidPattern } from '@backpack/protocol'
 import { aheadOf } from '../clock/cluster-clock.js'
-import type { NodeFigures } from './measurements.js'
+import type { IndexBuild, NodeFigures } from './measurements.js'
 import { type DaemonLog, diskIdentitySchema, identityOfDevice, jobStatusSchema } from '@backpack/system'
 import * as z from 'zod'
 import { diskReportSchema } from './node-disks.js'
 
 const count = z.number().max(Number.MAX_SAFE_INTEGER)
+const fraction = z.number().min(0).max(1)
+const indexSchema = z
+  .object({
+    state: z.string(),
+    progress: fraction.default(0),
+    attributes: z
+      .object({ done: count.min(0), total: count.min(1) })
+      .optional()
+      .catch(undefined),
+  })
+  .optional()
+  .catch(undefined)
 const statsSchema = z.object({
   uuid: z.string().regex(storeUuidPattern).optional().catch(undefined),
   usedBytes: count.min(0),
@@ -58,6 +70,18 @@ const statsSchema = z.object({
     .object({ count: count.min(0) })
     .optional()
     .catch(undefined),
+  nameIndex: indexSchema,
+  changeIndex: indexSchema,
+  scrub: z
+    .object({
+      startedAtMs: count,
+      progress: fraction,
+      readBytes: count,
+      periodMs: count.positive().optional(),
+      totalBytes: count.optional(),
+    })
+    .optional()
+    .catch(undefined),
   jobs: z.array(jobStatusSchema).optional().catch(undefined),
   packageVersion: z.string().max(64).optional().catch(undefined),
 })
@@ -96,8 +120,19 @@ export function figuresOf(stats: unknown, queriedAtMs: number): NodeFigures | un
     damagedBlobs: parsed.data.damagedBlobs?.count,
     isErasureFailing: parsed.data.jobs?.find(({ name }) => name === 'erasure')?.failing,
     failingJobs: parsed.data.jobs?.filter(({ failing }) => failing),
+    indexBuilds: indexBuildsOf(parsed.data),
+    scrub: parsed.data.scrub,
     packageVersion,
   }
+}
+
+function indexBuildsOf({ nameIndex, changeIndex }: z.output<typeof statsSchema>): IndexBuild[] | undefined {
+  const builds: IndexBuild[] = []
+  if (nameIndex?.state === 'making') builds.push({ kind: 'name-index', progress: nameIndex.progress })
+  else if (nameIndex?.attributes !== undefined)
+    builds.push({ kind: 'name-attributes', progress: nameIndex.attributes.done / nameIndex.attributes.total })
+  if (changeIndex?.state === 'making') builds.push({ kind: 'change-index', progress: changeIndex.progress })
+  return builds.length === 0 ? undefined : builds
 }
 
 /** Logs the stores whose clocks differ from that of this coordinator. */

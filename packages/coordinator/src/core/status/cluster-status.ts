@@ -226,6 +226,7 @@ async function describeCluster({
   return {
     atMs: Date.now(),
     alarms: condition.alarms,
+    work: condition.work,
     // Null stands for an unknown number.
     underReplicated: condition.underReplicated ?? null,
     shards: [...snapshot.shards.values()].map(({ nodes, leaving = [], access, ...shard }) => ({

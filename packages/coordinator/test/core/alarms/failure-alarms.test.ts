@@ -15,6 +15,7 @@ test('any job that keeps failing raises an alarm, unless another alarm explains 
   const moves = [{ bucket: 'photos', problem: 'It is not mounted' }]
   expect(codesOf({ jobs: jobsWith('ORIGIN_AWAY'), moves })).toEqual(['ORIGIN_FAILING'])
   expect(codesOf({ jobs: jobsWith('EIO', 59_000) })).toEqual([])
+  expect(codesOf({ jobs: jobsWith('NO_PROGRESS') })).toEqual(['JOB_FAILING'])
   expect(codesOf({ jobs: jobsWith('TREE_AWAY') })).toEqual(['JOB_FAILING'])
   expect(codesOf({ replicators: [{ host: 'two', jobs: jobsWith('EIO') }] })).toEqual(['JOB_FAILING'])
   expect(codesOf({ jobs: jobsWith('TREE_AWAY') }, { isTreeUnreachable: true })).toEqual(['ZOOKEEPER_AWAY'])

@@ -259,6 +259,7 @@ test('every alarm has a case here, or a test of its own', () => {
     'COPY_OUTDATED',
     'JOB_FAILING',
     'REQUESTS_FAILING',
+    'SCRUB_LATE',
     'ORIGIN_FAILING',
     'SINGLE_MACHINE',
   ]

@@ -17,11 +17,12 @@ import {
   placeOf,
   takeoverHostsIn,
 } from '@backpack/coordinator/internal'
-import { formatBytes, pollUntil, shellWord } from '@backpack/system'
+import { formatBytes, shellWord } from '@backpack/system'
 import { realpathSync, existsSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import * as z from 'zod'
 import { dataFiles } from '../../directory/data-directory.js'
+import { DirectoryWait } from '../../directory/directory-lock.js'
 import { parsePlace, type PlaceContext } from '../../disks/check-places.js'
 import { readIdentity } from '../../takeover/server-identity.js'
 import { type ClusterArguments, clusterSecretOf } from '../cluster-options.js'
@@ -37,9 +38,6 @@ import {
   unavailableIn,
 } from './survey-disks.js'
 import type { Server } from '../with-server.js'
-
-const startMsMax = 60_000
-const pollMs = 200
 
 /** To be spread into the schema of the command. */
 export const diskShape = { ...editShape, force: z.boolean().default(false) }
@@ -135,7 +133,10 @@ export async function whenRunning(
     )
     return nodes.length === ids.length && late.length === 0
   }
-  if (await pollUntil(areRunning, { everyMs: pollMs, withinMs: startMsMax, signal })) return
+  using wait = new DirectoryWait(signal)
+  do {
+    if (await areRunning()) return
+  } while (await wait.pause(directory))
   throw new CliError(`The server cannot use ${late.join(', ')}, so no photos are stored there.`, {
     advice:
       'Its output has the cause. Under systemd or Docker, the service may be unable to see or write the path. Correct that, and repeat the command.',

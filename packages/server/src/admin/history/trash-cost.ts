@@ -2,8 +2,7 @@
 import type { Shard } from '@backpack/cluster-model'
 import type { NodeTrash } from '@backpack/coordinator/core'
 import { recommendedGarbagePercent } from '@backpack/protocol'
-import { countOf, formatBytes } from '@backpack/system'
-import { describeAge } from '../status/describe-figures.js'
+import { countOf, describeAge, formatBytes } from '@backpack/system'
 
 /** A threshold is recommended if it avoids this fraction of the rewriting, and this many bytes. */
 const saving = { ratioMin: 0.5, bytesMin: 100 * 1024 * 1024 }

@@ -7,8 +7,7 @@ import {
   type RepairState,
 } from '@backpack/cluster-model'
 import { showName } from '@backpack/command-line'
-import { countOf, formatCount } from '@backpack/system'
-import { describeAge } from '../status/describe-figures.js'
+import { countOf, describeAge, formatCount } from '@backpack/system'
 import type { ShardRepairView } from './follow-repairs.js'
 
 const lineEveryMs = 5_000

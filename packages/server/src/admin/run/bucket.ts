@@ -1,5 +1,5 @@
 // The commands that show buckets, and the one that imports Backrunner's bucket file.
-import { countOf, formatBytes, formatCount, formatTime, parseJson } from '@backpack/system'
+import { countOf, describeAge, formatBytes, formatCount, formatTime, parseJson } from '@backpack/system'
 import {
   type ClusterSnapshot,
   describePublicAccess,
@@ -38,7 +38,6 @@ import { renderLifecycle } from '../render-lifecycle.js'
 import { placeOfFault, repeatedKeys } from '../json-problems.js'
 import { nameOfInput, readInput } from '../read-input.js'
 import { editShape, runEdits } from '../run-edit.js'
-import { describeAge } from '../status/describe-figures.js'
 import { surveyNamespaces } from '../../start/survey-namespaces.js'
 import * as z from 'zod'
 import { readConfiguration, withServer } from '../with-server.js'

@@ -12,10 +12,12 @@ import {
   type ShownRepair,
 } from '@backpack/coordinator/core'
 import type { Forecast } from '@backpack/coordinator/internal'
+import { dirname } from 'node:path'
+import { readOpening } from '../../directory/opening-report.js'
 import { coordinatorUrls } from '../coordinator-urls.js'
 import type { HistoryStatus } from './collect-history.js'
 import { collectRetention, type RetentionStatus } from './collect-retention.js'
-import { queryCondition, type ShownAlarm, type ShownBacklog } from './query-condition.js'
+import { queryCondition, type ShownAlarm, type ShownBacklog, type ShownWork } from './query-condition.js'
 import { queryJobs, type ShownJob } from './query-jobs.js'
 import type { NodeState } from './query-nodes.js'
 import type { Server } from '../with-server.js'
@@ -36,6 +38,8 @@ export interface ClusterStatus {
   readonly origins?: readonly OriginReport[] | undefined
   /** Missing unless a bucket sends events, and a coordinator responds. */
   readonly events?: readonly ShownBacklog[] | undefined
+  /** The long work that is in progress. */
+  readonly work?: readonly ShownWork[] | undefined
   /** Only for a server that was observed for a day. */
   readonly forecast?: Forecast | undefined
   readonly queue: QueueStatus
@@ -121,6 +125,11 @@ export async function collectStatus(server: Server, signal: AbortSignal): Promis
   })
   const { collectHistory } = await import('./collect-history.js')
   const history = await collectHistory(tree, snapshot, { reports, queue: figures })
+  const work = reported?.work ?? []
+  const opening = 'file' in address ? await readOpening(dirname(address.file)) : undefined
+  const starting = (opening?.work ?? [])
+    .filter(({ title }) => !work.some((each) => each.title === title))
+    .map((each) => ({ kind: 'opening', ...each }))
   const treeProblems =
     tree.state === 'connected'
       ? []
@@ -148,6 +157,7 @@ export async function collectStatus(server: Server, signal: AbortSignal): Promis
     backups,
     origins: origins.length === 0 ? undefined : origins,
     events: reported?.events,
+    work: [...starting, ...work],
     queue,
     daemons,
     jobs,

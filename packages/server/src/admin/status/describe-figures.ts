@@ -7,12 +7,9 @@ import {
   nameOfTarget,
   type QueueFigures,
 } from '@backpack/cluster-model'
-import { countOf, formatBytes, formatCount, formatTime } from '@backpack/system'
+import { countOf, describeAge, formatBytes, formatCount, formatTime } from '@backpack/system'
 
-const secondMs = 1_000
-const minuteMs = 60 * secondMs
-const hourMs = 60 * minuteMs
-const dayMs = 24 * hourMs
+const minuteMs = 60_000
 
 export function describeFigures(figures: QueueFigures, model: NamedStores): string[] {
   const { total, due, delayed, leased, parked, oldestAgeMs, needsRepair, servers, serversUp } = figures
@@ -30,14 +27,6 @@ export function describeFigures(figures: QueueFigures, model: NamedStores): stri
     lines.push(`${nameOfStore(model, 'server', id)} NEEDS REPAIR since ${new Date(sinceMs).toISOString()}`)
   }
   return lines
-}
-
-/** `4 s`, `12 min`, `3 h`, `2 d`. */
-export function describeAge(ageMs: number): string {
-  if (ageMs < minuteMs) return `${Math.floor(ageMs / secondMs)} s`
-  if (ageMs < hourMs) return `${Math.floor(ageMs / minuteMs)} min`
-  if (ageMs < dayMs) return `${Math.floor(ageMs / hourMs)} h`
-  return `${Math.floor(ageMs / dayMs)} d`
 }
 
 function describeProgress(progress: NonNullable<BackupRecord['progress']>, nowMs: number): string {

@@ -2,6 +2,7 @@
 import type { ClusterSnapshot } from '@backpack/cluster-model'
 import { alarmSchema, type ShownRepair, sortAlarms } from '@backpack/coordinator/core'
 import * as z from 'zod'
+import { workSchema } from '../../directory/opening-report.js'
 import { coordinatorUrls } from '../coordinator-urls.js'
 import { type JsonRequest, requestJson } from '../request-json.js'
 
@@ -28,7 +29,10 @@ const backlogSchema = z.object({
   error: z.string().optional(),
 })
 
+const shownWorkSchema = workSchema.extend({ kind: z.string() })
+
 const conditionSchema = z.object({
+  work: z.array(shownWorkSchema).optional(),
   events: z.array(backlogSchema).optional(),
   alarms: z.array(shownAlarmSchema),
   underReplicated: countSchema,
@@ -41,7 +45,11 @@ export type ShownAlarm = z.output<typeof shownAlarmSchema>
 
 export type ShownBacklog = z.output<typeof backlogSchema>
 
+export type ShownWork = z.output<typeof shownWorkSchema>
+
 export interface ShownCondition {
+  /** Only from a coordinator after 1.5.0. */
+  readonly work?: readonly ShownWork[] | undefined
   /** One entry for each bucket that sends events. */
   readonly events?: readonly ShownBacklog[] | undefined
   /** The worst first. */
@@ -77,8 +85,8 @@ export async function queryCondition(
 }
 
 async function queryOne(request: JsonRequest): Promise<ShownCondition> {
-  const { alarms, underReplicated, shards, events } = await requestJson(conditionSchema, request)
+  const { alarms, underReplicated, shards, events, work } = await requestJson(conditionSchema, request)
   const ofShards = new Map(shards.map((shard) => [shard.id, shard.underReplicated]))
   const repairs = new Map(shards.flatMap(({ id, repair }) => (repair === null ? [] : [[id, repair]])))
-  return { alarms, underReplicated, ofShards, repairs, events }
+  return { alarms, underReplicated, ofShards, repairs, events, work }
 }

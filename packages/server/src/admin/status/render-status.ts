@@ -3,12 +3,21 @@ import { type DaemonEntry, type NamedStores } from '@backpack/cluster-model'
 import { formatTable, showName } from '@backpack/command-line'
 import { describeVersion } from '@backpack/coordinator/internal'
 import { describeOrigin } from '@backpack/coordinator/core'
-import { countOf, formatBytes, formatCount, formatLocalTime, formatTime } from '@backpack/system'
-import type { ShownBacklog } from './query-condition.js'
+import {
+  countOf,
+  describeAge,
+  describeRest,
+  describeWork,
+  formatBytes,
+  formatCount,
+  formatLocalTime,
+  formatTime,
+} from '@backpack/system'
+import type { ShownBacklog, ShownWork } from './query-condition.js'
 import { describeStopped, renderVerdict, section, type SeenDisk } from './render-verdict.js'
 import { renderRetention } from './collect-retention.js'
 import type { ClusterStatus, ServerStatus, ShardStatus } from './collect-status.js'
-import { describeAge, describeBackup, describeFigures } from './describe-figures.js'
+import { describeBackup, describeFigures } from './describe-figures.js'
 
 const barCells = 20
 const forecastDaysMax = 3_650
@@ -38,7 +47,7 @@ export function renderStatus(
   const isStopped = owner?.isRunning === false
   // The alarms of a stopped server would all have that one cause.
   const verdict = isStopped
-    ? [describeStopped(owner.directory), ...section('Problems', status.problems)]
+    ? [describeStopped(status, owner.directory), ...section('Problems', status.problems)]
     : renderVerdict(status, model, owner?.disks ?? [])
   if (!verbose)
     return [...verdict, '', ...renderSummary(status, owner, model), '', 'Add --verbose for the details.']
@@ -60,9 +69,12 @@ function renderSummary(status: ClusterStatus, owner: OwnerView | undefined, mode
     ...(owner ? { Disks: owner.diskLines } : { Stores: [summariseStores(servers)] }),
     Copies: [
       ...(owner ? [owner.copies] : []),
-      ...(showsMissing ? [renderCopies(status), ...shards.flatMap(renderRepair)] : []),
+      ...(showsMissing
+        ? [renderCopies(status), ...shards.flatMap((shard) => renderRepair(shard, status.atMs))]
+        : []),
     ],
     Backups: renderBackups(status),
+    Work: renderWork(status, { allScrubs: false }),
     Trash: retention === undefined ? [] : renderRetention(retention, model),
     Origins: origins.flatMap(describeOrigin),
     Events: events.map(renderBacklog),
@@ -93,12 +105,13 @@ function renderDetails(status: ClusterStatus, owner: OwnerView | undefined, mode
     ...section('Copies', [
       ...(owner ? [owner.copies] : []),
       renderCopies(status),
-      ...shards.flatMap(renderRepair),
+      ...shards.flatMap((shard) => renderRepair(shard, status.atMs)),
     ]),
     ...section('Retention', [...renderTrash(status, model), ...renderHistory(status)]),
     ...section('Origins', (status.origins ?? []).flatMap(describeOrigin).map(showName)),
     ...section('Events', (status.events ?? []).map(renderBacklog)),
     ...section('Backups', renderBackups(status)),
+    ...section('Work', renderWork(status, { allScrubs: true })),
     ...section('Queue', figures),
     ...section('Daemons', daemons.length === 0 ? ['none registered'] : renderDaemons(daemons, atMs)),
   ]
@@ -113,6 +126,7 @@ function renderStopped(
     ...section('Shards, when it last ran', [...renderShards(status.shards), ...renderForecast(status)]),
     ...section('Disks', diskLines),
     ...section('Copies', [copies]),
+    ...section('Work', renderWork(status, { allScrubs: true })),
     ...section('Retention', renderTrash(status, model)),
     ...section('Origins', (status.origins ?? []).flatMap(describeOrigin).map(showName)),
     ...section('Backups', renderBackups(status)),
@@ -169,11 +183,21 @@ function renderBackups({ backups, atMs }: ClusterStatus): string[] {
   return (backups ?? []).map((record) => describeBackup(record, atMs))
 }
 
-function renderRepair({ id, repair }: ShardStatus): string[] {
+/** Repairs and backups have lines of their own. Every disk is scrubbed all the time, so the summary has only the scrub that ends last. */
+function renderWork({ work = [], atMs }: ClusterStatus, { allScrubs }: { allScrubs: boolean }): string[] {
+  const endOf = ({ endsAtMs = Number.MAX_VALUE }: ShownWork) => endsAtMs
+  const [last] = work.filter(({ kind }) => kind === 'scrub').sort((one, other) => endOf(other) - endOf(one))
+  return work
+    .filter(({ kind }) => kind !== 'repair' && kind !== 'backup')
+    .filter((each) => allScrubs || each.kind !== 'scrub' || each === last)
+    .map((each) => describeWork(each, atMs))
+}
+
+function renderRepair({ id, repair }: ShardStatus, atMs: number): string[] {
   if (repair === null) return []
   const { phase, done, total, restMs } = repair
   if (phase === 'comparing') return [`the nodes of shard ${id} are being compared`]
-  const rest = restMs === undefined ? '' : `, about ${describeAge(restMs)} left`
+  const rest = describeRest(restMs, atMs)
   return [`shard ${id} is being repaired: ${formatCount(done)} of ${formatCount(total)} copies made${rest}`]
 }
 

@@ -2,9 +2,8 @@
 import { type NamedStores, nameOfStore, nameOfTarget } from '@backpack/cluster-model'
 import { showName } from '@backpack/command-line'
 import { verdictOf } from '@backpack/coordinator/internal'
-import { countOf, shellWord } from '@backpack/system'
+import { countOf, describeAge, shellWord } from '@backpack/system'
 import type { ClusterStatus } from './collect-status.js'
-import { describeAge } from './describe-figures.js'
 import type { ShownAlarm } from './query-condition.js'
 
 const unresponsive =
@@ -109,7 +108,7 @@ function isUnresponsive(status: ClusterStatus): boolean {
 
 /** For `status --check`: no lines if all is well. `stoppedDirectory` is set for a server that is not running. */
 export function renderCheck(status: ClusterStatus, stoppedDirectory: string | undefined): string[] {
-  if (stoppedDirectory !== undefined) return [describeStopped(stoppedDirectory)]
+  if (stoppedDirectory !== undefined) return [describeStopped(status, stoppedDirectory)]
   if (isUnresponsive(status)) return [unresponsive]
   const hasCoordinator = status.daemons.some(({ kind }) => kind === 'coordinator')
   return [
@@ -119,7 +118,8 @@ export function renderCheck(status: ClusterStatus, stoppedDirectory: string | un
   ].map(showName)
 }
 
-export function describeStopped(directory: string): string {
+export function describeStopped({ work = [] }: ClusterStatus, directory: string): string {
+  if (work.length > 0) return 'The server is not serving yet: its disks are being opened.'
   return showName(`The server is not running. Start it: backpack start ${shellWord(directory)}`)
 }
 

@@ -1,6 +1,6 @@
+import { describeAge } from '@backpack/system'
 import { expect, test } from 'vitest'
 import type { ClusterStatus, ShardStatus } from '../../../src/admin/status/collect-status.js'
-import { describeAge } from '../../../src/admin/status/describe-figures.js'
 import { renderBar, renderStatus } from '../../../src/admin/status/render-status.js'
 
 const gb = 2 ** 30
@@ -114,7 +114,7 @@ Servers in no shard
 
 Copies
   12,003 photos with TOO FEW COPIES: 12,000 in shard 1, 3 in shard 3
-  shard 1 is being repaired: 600 of 1,000 copies made, about 2 min left
+  shard 1 is being repaired: 600 of 1,000 copies made, about 2 min left, until 2026-01-02T03:06:35Z
 
 Queue
   q on one:13001,two:13002

@@ -94,6 +94,18 @@ export const outages = {
     return { attempt: () => tryRequest(server, 'GET', `/${bucket}/photo`), end }
   },
 
+  /** With a second copy, uploads succeed, and their repair fails. */
+  async diskUnwritable(server, disks) {
+    const broken = disks.slice(0, 1)
+    await addBucket(server)
+    const end = breakDisks(server, broken, 'unwritable')
+    let uploads = 0
+    const attempt = async () =>
+      (await tryRequest(server, 'PUT', `/${bucket}/${++uploads}`, text)) ??
+      (holdsText(broken, text) ? undefined : 'a disk gets no copy of new photos')
+    return { attempt, end }
+  },
+
   /** The trash is still listed, by scans. */
   async changeIndexUnwritable(server, disks) {
     const folder = join(disks[0]!, 'changes')
@@ -107,16 +119,16 @@ export const outages = {
     return { attempt: () => (hasIndex() ? undefined : 'a disk has no change index'), end }
   },
 
-  /** With a second copy, uploads succeed, and their repair fails. */
-  async diskUnwritable(server, disks) {
-    const broken = disks.slice(0, 1)
-    await addBucket(server)
-    const end = breakDisks(server, broken, 'unwritable')
-    let uploads = 0
-    const attempt = async () =>
-      (await tryRequest(server, 'PUT', `/${bucket}/${++uploads}`, text)) ??
-      (holdsText(broken, text) ? undefined : 'a disk gets no copy of new photos')
-    return { attempt, end }
+  /** The job that creates the ballast file neither ends nor gets an error. */
+  async jobHangs(server) {
+    const ballast = join(server.directory, '.server-ballast')
+    writeFileSync(`${ballast}.hangs`, '')
+    rmSync(ballast, { force: true })
+    await server.restart()
+    return {
+      attempt: () => (existsSync(ballast) ? undefined : 'the ballast file is not created'),
+      end: () => rmSync(`${ballast}.hangs`),
+    }
   },
 
   /** It empties the trash of all buckets. */

@@ -1,8 +1,11 @@
 // The servers of both model tests load this first. It shortens their limits, and lets the test break their disks with marker files:
 // `PATH.full` fills the disk of a directory, and `DISK.unreadable` and `DISK.unwritable` cause I/O errors in the volumes of a store.
+// `.server-ballast.hangs` makes the job that creates that file hang.
+import { subscribe } from 'node:diagnostics_channel'
 import fs from 'node:fs'
 import { syncBuiltinESMExports } from 'node:module'
 import { join } from 'node:path'
+import { setTimeout as delay } from 'node:timers/promises'
 import { pathToFileURL } from 'node:url'
 import { setFlagsFromString } from 'node:v8'
 
@@ -24,6 +27,7 @@ setFlagsFromString('--no-opt')
 setFlagsFromString('--liftoff-only')
 // The workers of the name indexes start faster without the preloads.
 delete process.env['NODE_OPTIONS']
+simulateHangingJob()
 simulateDiskFaults()
 if (process.argv[2] === 'start') await shortenLimits(join(String(process.argv[1]), '../../../..'))
 
@@ -36,6 +40,21 @@ export async function shortenLimits(workspace) {
   const open = Coordinator.open.bind(Coordinator)
   Coordinator.open = (/** @type {{ limits: object }} */ options) =>
     open({ ...options, limits: { ...options.limits, ...known } })
+}
+
+function simulateHangingJob() {
+  const { open } = fs.promises
+  // The server that runs when the marker appears must still be able to stop.
+  const isHanging = fs.existsSync(`${process.argv[3]}/.server-ballast.hangs`)
+  if (!isHanging) return
+  subscribe('backpack:job', (message) => {
+    const job = /** @type {import('@backpack/system').PeriodicJob} */ (message)
+    if (job.status.name === 'ballast') job.stalledMsMax = limits.failingAfterMs
+  })
+  fs.promises.open = async (path, ...rest) => {
+    while (fs.existsSync(`${String(path)}.hangs`)) await delay(100)
+    return open(path, ...rest)
+  }
 }
 
 function simulateDiskFaults() {

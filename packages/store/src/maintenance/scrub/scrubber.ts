@@ -81,7 +81,15 @@ export class Scrubber {
     const { startedAtMs, readBytes, damagedNeedles, lastEndedAtMs } = this.#pass
     const totalBytes = this.#context.volumes.all().reduce((sum, { usedBytes }) => sum + usedBytes, 0)
     const progress = totalBytes === 0 ? 1 : 1 - this.#left.bytes / totalBytes
-    return { startedAtMs, progress, readBytes, damagedNeedles, lastEndedAtMs, periodMs: this.#passMs, totalBytes }
+    return {
+      startedAtMs,
+      progress,
+      readBytes,
+      damagedNeedles,
+      lastEndedAtMs,
+      periodMs: this.#passMs,
+      totalBytes,
+    }
   }
 
   /** When it resolves, nothing is read or written any more. */

@@ -179,7 +179,9 @@ export class OriginJob {
     const handle = async (entry: SourceEntry): Promise<Verdict | undefined> => {
       if (entry.kind === 'rejection') return pass.judge.judge(entry)
       // A large file may take hours, and its fetch has a deadline.
-      return isCounting ? undefined : countAsProgress(pass.signal, this.#copy(pass, entry)).catch(verdictOfError)
+      return isCounting
+        ? undefined
+        : countAsProgress(pass.signal, this.#copy(pass, entry)).catch(verdictOfError)
     }
     if (!isCounting) await pass.judge.prepare(batch)
     const verdicts = await pMap(batch, handle, { concurrency })

@@ -1,0 +1,52 @@
+import { runHosted } from '@backpack/test-cluster/command-host'
+import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
+import { until } from '@backpack/test-cluster/until'
+import { expect, onTestFinished, test, vi } from 'vitest'
+import { type DiskFiles, nodeDiskFiles } from '../../../store/src/engine/disk/disk-files.js'
+import { StoreError } from '../../../store/src/errors.js'
+import { DerivedIndex } from '../../../store/src/indexes/derived-index.js'
+import type { StoreSettings } from '../../src/backpack-options.js'
+import { readOpening } from '../../src/directory/opening-report.js'
+import { started } from './started.js'
+
+test('status follows a start through the opening of its disk and the build of its name index', async () => {
+  const directory = temporaryDirectory()
+  const status = async (...flags: string[]) =>
+    (await runHosted('backpack', ['status', '--file', directory, ...flags])).stdout
+  const first = await started({ directory })
+  await fetch(`${first.url}/photos/a`, { method: 'PUT', body: 'a' })
+  await first.close()
+
+  let isHeld = true
+  const files: DiskFiles = {
+    ...nodeDiskFiles,
+    async open(path, flags) {
+      if (path.includes('volumes')) await until(() => !isHeld, 'the disk continues')
+      return nodeDiskFiles.open(path, flags)
+    },
+  }
+  // A real build that lasts long enough needs a million photos.
+  let progress = 0.4
+  vi.spyOn(DerivedIndex.prototype, 'stats').mockImplementation(() =>
+    Promise.resolve({ state: 'making', progress: (progress += 0.0001) }),
+  )
+  vi.spyOn(DerivedIndex.prototype, 'query').mockRejectedValue(new StoreError('NAME_INDEX_BEHIND', 'Not yet'))
+  onTestFinished(() => void vi.restoreAllMocks())
+  const starting = started({ directory, store: { files } as StoreSettings })
+  await until(async () => (await readOpening(directory)) !== undefined, 'the start reports its progress')
+  expect(await status()).toMatch(/^The server is not serving yet[^]*^Work +Opening \S+store-1: \d+ %/m)
+
+  isHeld = false
+  await expect
+    .poll(status, { interval: 2_000 })
+    .toMatch(
+      /Shard 1 of the bucket has not finished building its name index[^]*Building the name index of disk \S+: 4\d %, about .* left/,
+    )
+  expect((JSON.parse(await status('--json')) as { work: unknown }).work).toContainEqual(
+    expect.objectContaining({ kind: 'name-index', node: '1', endsAtMs: expect.any(Number) as unknown }),
+  )
+
+  vi.restoreAllMocks()
+  await starting
+  await expect.poll(() => readOpening(directory)).toBeUndefined()
+})
