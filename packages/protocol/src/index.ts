@@ -10,6 +10,7 @@ export {
   batchRecordBytes,
   batchRecordsMax,
   batchTarget,
+  batchTombstonesTarget,
   type EncodedBatch,
   encodeBatch,
   encodeHeads,

@@ -3,7 +3,7 @@
 const secondMs = 1_000
 
 export const replicatorLimits = {
-  /** A blob up to this size is copied through memory in one piece. A larger one is streamed, and read twice if it must be signed. */
+  /** A blob up to this size is copied through memory in one piece. A larger one is streamed. */
   memoryBodyBytesMax: 4 * 1024 * 1024,
   /** How long a copy waits for the versions of the nodes that are neither its target nor its source. Later responses are ignored. */
   compareMs: secondMs,

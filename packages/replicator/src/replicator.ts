@@ -10,7 +10,7 @@ import {
   type ReplicationQueue,
   type Task,
 } from '@backpack/cluster-model'
-import { HttpNodeClient } from '@backpack/store-client'
+import { directStoreOf, HttpNodeClient } from '@backpack/store-client'
 import { CircuitBreakers } from './circuit-breakers.js'
 import { copyBatch } from './copy/copy-batch.js'
 import { runTask } from './copy/run-task.js'
@@ -157,7 +157,20 @@ function startContext(
     await reporter.idle()
   })
   const bandwidth = new Throttle(bandwidthBytesPerSecond, { burstMs: 100, chunkBytes: 64 * 1024 })
-  const copy: CopyContext = { model, nodes, batches: nodes.batches, breakers, bandwidth, limits, log }
+  const needsMac: CopyContext['needsMac'] = (node) =>
+    clusterSecret !== undefined &&
+    node.storeUuid !== undefined &&
+    directStoreOf(directStores, node) === undefined
+  const copy: CopyContext = {
+    model,
+    nodes,
+    batches: nodes.batches,
+    needsMac,
+    breakers,
+    bandwidth,
+    limits,
+    log,
+  }
   const counters = new ReplicatorCounters()
   const acknowledger = new Acknowledger(queue)
   const loop = new WorkLoop({
@@ -199,7 +212,7 @@ function startRepairs(
     limits: repairLimits,
     jobs,
     copyTask: (task, signal) => copyTask(copy, task, signal),
-    copyBatch: (tasks, signal, onCopied) => copyBatch(copy, tasks, signal, onCopied),
+    copyBatch: (tasks, signal, onDone) => copyBatch(copy, tasks, signal, onDone),
     supportsMetadata: (node) => copy.nodes.supportsMetadata(node),
     prepare: async (given, signal) => {
       const shard = await learnUuids({ tree, watch, nodes: copy.nodes, log }, given, signal)

@@ -126,7 +126,7 @@ export class HttpNodeClient implements NodeClient {
     this.#longReads = new StoreRequests(shared)
     this.variants = new StoredVariants(this.#others)
     this.history = new StoreHistoryClient(this.#others, fences)
-    this.batches = new PhotoBatches(batches, this.#batchSupport)
+    this.batches = new PhotoBatches({ requests: batches, routed: this.#others }, this.#batchSupport)
     this.#batched = new BatchedRequests(this.#batchSupport, (node, records) =>
       sendBatch(batches, node, records),
     )

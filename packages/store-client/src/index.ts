@@ -87,7 +87,12 @@ export type {
 export { historyPageBytesMax, historyTargets } from './history/store-history.js'
 export { StoredVariants } from './operations/stored-variants.js'
 export { queryNamespaces, queryStoreFeatures, type StoredNamespaces } from './operations/survey-stores.js'
-export type { DirectCall, DirectStore, DirectStores } from './transports/direct-transport.js'
+export {
+  type DirectCall,
+  type DirectStore,
+  directStoreOf,
+  type DirectStores,
+} from './transports/direct-transport.js'
 export {
   loadProxy,
   type OpenProxied,

@@ -1,14 +1,26 @@
-// Reads many small blobs with few reads, in the order in which they are stored in the volumes.
+// Reads blobs for a repair, in the order in which they are stored in the volumes. Small ones are returned in batches. A batch ends with
+// the header of a large one, whose data the repair then requests by itself. Both come from the same sequential reads.
+import { batchBlobBytesMax } from '@backpack/protocol'
+import { ReusedBuffers } from '@backpack/system'
 import { neighboursIn } from './maintenance/compact/batch-reader.js'
-import { type MoveSource, readerOf, soundNeedle } from './maintenance/compact/find-to-move.js'
+import { type MoveSource, soundNeedle } from './maintenance/compact/find-to-move.js'
+import type { FoundNeedle } from './engine/blob/blob-finder.js'
+import { BlobHandle } from './engine/blob/blob-handle.js'
+import { infoOfNeedle } from './engine/blob/blob-info.js'
+import type { DownloadMemory } from './engine/blob/download-memory.js'
+import type { DiskShare } from './engine/disk/disk-share.js'
+import { readFairly } from './engine/disk/long-reads.js'
+import { readFully } from './engine/disk/whole-io.js'
 import { encodeName } from './engine/volume/blob-name.js'
+import { readAnyHeader } from './engine/volume/erased-needle.js'
+import { isErased } from './engine/volume/index-format.js'
+import { needlePrefixBytesMax } from './engine/volume/needle-format.js'
 import type { NeedleLocation } from './engine/volume/needle-location.js'
-import { isReadWhole, type NeedleRead } from './engine/volume/needle-reader.js'
-import type { DiskTime } from './engine/disk/disk-time.js'
+import { isNameOf, isReadWhole, type NeedleRead } from './engine/volume/needle-reader.js'
+import { ReadAhead } from './read-ahead.js'
 
-const cachedMs = 10_000
-/** The most reads of a request while clients wait. */
-const seeksMax = 6
+/** No further read begins after this time, so that a request for scattered blobs is answered within its client's deadline. */
+const readMsMax = 1_000
 
 /** A requested blob. */
 export interface BatchRead {
@@ -34,14 +46,17 @@ interface Located {
 
 export class BatchReads {
   readonly #source: MoveSource
-  readonly #time: DiskTime
+  readonly #share: DiskShare
+  readonly #ahead: ReadAhead
+  readonly #buffers = new ReusedBuffers()
 
-  constructor(source: MoveSource, time: DiskTime) {
+  constructor(source: MoveSource, share: DiskShare) {
     this.#source = source
-    this.#time = time
+    this.#share = share
+    this.#ahead = new ReadAhead(share)
   }
 
-  /** Returns results for the names that have no blob, and as many blobs as fit into `bytesMax`, at least one. The rest is left out. */
+  /** Returns results for the names that have no blob, and for the first blobs up to `bytesMax`, at least one. The rest is left out. */
   async read(names: readonly string[], bytesMax: number): Promise<ReadBatch> {
     const blobs: BatchRead[] = []
     const located: Located[] = []
@@ -52,29 +67,44 @@ export class BatchReads {
       if ('entry' in each) located.push(each)
       else blobs.push(each)
     }
-    located.sort(byPlaceOnDisk)
-    const reads = neighboursIn(located.slice(0, fitting(located, bytesMax)))
-    const held: { release(): void }[] = []
-    const readAll = (wanted: Located[][]) =>
-      Promise.all(wanted.map((neighbours) => this.#readAll(neighbours, held)))
-    const results = this.#needsDisk(reads.flat())
-      ? this.#time.refill.run(() => readAll(this.#time.areClientsWaiting ? reads.slice(0, seeksMax) : reads))
-      : readAll(reads)
-    for (const read of await results) for (const each of read) blobs.push(each)
+    const wanted = fitting(located.sort(byPlaceOnDisk), bytesMax)
+    let memory: Buffer | undefined = this.#buffers.take(bytesToRead(wanted))
+    blobs.push(...(await this.#readInTime(neighboursIn(wanted, bytesMax), memory)))
     return {
       blobs,
       release: () => {
-        for (const each of held.splice(0)) each.release()
+        if (memory !== undefined) this.#buffers.giveBack(memory)
+        memory = undefined
       },
     }
   }
 
-  /** Volumes that were written a moment ago are in the page cache, and the copies of new uploads must keep up. */
-  #needsDisk(located: readonly Located[]): boolean {
-    return located.some(
-      ({ entry }) =>
-        Date.now() - (this.#source.volumes.get(entry.volumeId)?.file.changedAtMs ?? 0) > cachedMs,
+  /** @internal Opens a large blob that the batches have reached. Undefined for any other name, and if its header is not intact. */
+  async openReached(text: string, memory: DownloadMemory): Promise<BlobHandle | undefined> {
+    const { finder, volumes } = this.#source
+    const located = await this.#locate(text, 0)
+    if (!('entry' in located) || !mayBeLarge(located)) return undefined
+    const volume = volumes.get(located.entry.volumeId)
+    if (volume === undefined || !this.#ahead.covers(volume.file, located.entry.offsetBytes)) return undefined
+    const [needle] = await this.#readNeighbours([located], Buffer.allocUnsafe(bytesToRead([located])))
+    if (needle === undefined) return undefined
+    const entry = { ...located.entry, lengthBytes: needle.header.lengthBytes }
+    return new BlobHandle(
+      infoOfNeedle(text, needle, entry),
+      { entry, volume, needle },
+      {
+        memory,
+        hot: undefined,
+        readerOf: (found) => (_, into, offsetBytes) => this.#readChunk(found, into, offsetBytes),
+        onDamage: (damaged) => finder.noteDamage(damaged),
+        find: () => finder.find(located.name, { withData: false }),
+      },
     )
+  }
+
+  /** @internal */
+  close(): void {
+    this.#ahead.close()
   }
 
   #locate(text: string, place: number): Located | BatchRead | Promise<Located | BatchRead> {
@@ -91,34 +121,58 @@ export class BatchReads {
     }
   }
 
-  async #readAll(neighbours: readonly Located[], held: { release(): void }[]): Promise<BatchRead[]> {
-    const { entry: first } = neighbours[0] as Located
-    const volume = this.#source.volumes.get(first.volumeId)
-    const isWhole = neighbours.length > 1 || isReadWhole(first.lengthBytes)
-    const read =
-      volume === undefined || !isWhole
-        ? undefined
-        : await readerOf(this.#source.volumes)
-            .readNeighbours(volume, neighbours)
-            .catch(() => undefined)
-    if (volume === undefined || read === undefined)
-      return Promise.all(neighbours.map((each) => this.#readOne(each)))
-    held.push(read)
+  async #readInTime(groups: readonly Located[][], memory: Buffer): Promise<BatchRead[]> {
     const blobs: BatchRead[] = []
-    for (const each of neighbours) {
-      const { place, name, entry } = each
-      const at = entry.offsetBytes - read.startBytes
-      const bytes = read.bytes.subarray(at, at + entry.lengthBytes)
-      const needle = soundNeedle(bytes, { seed: volume.file.seed, offsetBytes: entry.offsetBytes }, name)
-      blobs.push(needle === undefined ? await this.#readOne(each) : { place, needle })
+    const endMs = performance.now() + readMsMax
+    const isLate = () => blobs.length > 0 && performance.now() > endMs
+    let free = memory
+    for (const neighbours of groups) {
+      if (isLate()) break
+      const needles = await this.#readNeighbours(neighbours, free)
+      free = free.subarray(bytesToRead(neighbours))
+      for (const [at, each] of neighbours.entries()) {
+        const needle = needles[at]
+        if (needle === undefined && isLate()) return blobs
+        blobs.push(needle === undefined ? await this.#readOne(each) : { place: each.place, needle })
+      }
     }
     return blobs
+  }
+
+  /** Returns each needle that is intact at its expected location. Of a large one, it reads only the prefix. */
+  async #readNeighbours(neighbours: readonly Located[], memory: Buffer): Promise<(NeedleRead | undefined)[]> {
+    const file = this.#source.volumes.get((neighbours[0] as Located).entry.volumeId)?.file
+    let at = 0
+    const ranges = neighbours.map(({ name, entry }) => ({
+      name,
+      isWhole: isReadWhole(entry.lengthBytes),
+      offsetBytes: entry.offsetBytes,
+      into: memory.subarray(at, (at += firstBytesOf(entry))),
+    }))
+    if (file === undefined || !(await this.#ahead.read(file, ranges))) return []
+    return ranges.map(({ name, isWhole, offsetBytes, into: bytes }) => {
+      const place = { seed: file.seed, offsetBytes }
+      if (isWhole) return soundNeedle(bytes, place, name)
+      const header = readAnyHeader(bytes, 0, place)
+      const isSound = typeof header !== 'string' && !isErased(header) && isNameOf(bytes, 0, header, name)
+      return isSound ? { header, bytes, dataVerified: false } : undefined
+    })
+  }
+
+  async #readChunk(
+    { volume: { file }, entry }: FoundNeedle,
+    into: Buffer,
+    offsetBytes: number,
+  ): Promise<number> {
+    const untilBytes = entry.offsetBytes + entry.lengthBytes
+    const isRead = await readFairly(() => this.#ahead.read(file, [{ offsetBytes, into }], untilBytes))
+    return isRead ? into.length : this.#share.run(() => readFully(file.file, into, offsetBytes))
   }
 
   /** The finder decides about every needle that is not intact at its expected location. */
   async #readOne({ place, name }: Located): Promise<BatchRead> {
     try {
-      const found = await this.#source.finder.find(name, { withData: true })
+      const found = await this.#share.run(() => this.#source.finder.find(name, { withData: true }))
       return { place, needle: found?.needle }
     } catch (error) {
       return { place, error }
@@ -130,11 +184,25 @@ function byPlaceOnDisk({ entry: a }: Located, { entry: b }: Located): number {
   return a.volumeId - b.volumeId || a.offsetBytes - b.offsetBytes
 }
 
-function fitting(located: readonly Located[], bytesMax: number): number {
+/** Only the header has the exact length of the data. */
+function mayBeLarge({ entry }: Located): boolean {
+  return entry.lengthBytes > batchBlobBytesMax
+}
+
+function firstBytesOf({ lengthBytes }: NeedleLocation): number {
+  return isReadWhole(lengthBytes) ? lengthBytes : needlePrefixBytesMax
+}
+
+function bytesToRead(located: readonly Located[]): number {
+  return located.reduce((sum, { entry }) => sum + firstBytesOf(entry), 0)
+}
+
+/** Nothing follows a large blob, because its data is read next. */
+function fitting(located: readonly Located[], bytesMax: number): readonly Located[] {
   let bytes = 0
   const tooMany = located.findIndex(({ entry }, at) => {
-    bytes += entry.lengthBytes
-    return at > 0 && bytes > bytesMax
+    bytes += firstBytesOf(entry)
+    return at > 0 && (bytes > bytesMax || mayBeLarge(located[at - 1] as Located))
   })
-  return tooMany < 0 ? located.length : tooMany
+  return tooMany < 0 ? located : located.slice(0, tooMany)
 }

@@ -120,7 +120,7 @@ export class StoreWriters {
     this.blobs = blobs
     this.batches = {
       writes: new BatchWrites({ ...context, blobs }),
-      reads: new BatchReads({ finder, keyMap, volumes }, time),
+      reads: new BatchReads({ finder, keyMap, volumes }, time.refill),
     }
     const holding: MaintenanceContext['holding'] = (name, work) => blobs.holding(name, work)
     const { retention, history, requireWritable } = context

@@ -432,6 +432,7 @@ export class Store implements AsyncDisposable {
     const isClean = this.#state.isOpen
     this.#state.set('closing')
     this.digests.close()
+    this.batches.reads.close()
     this.history.close()
     try {
       await Promise.all([

@@ -6,6 +6,7 @@ import { crc32 } from '../checksums.js'
 export const batchTarget = '/-/blobs'
 export const batchReadTarget = '/-/blobs/read'
 export const batchHeadTarget = '/-/blobs/head'
+export const batchTombstonesTarget = '/-/blobs/tombstones'
 
 export const batchBytesMax = 8 * 1024 * 1024
 export const batchRecordsMax = 1_000

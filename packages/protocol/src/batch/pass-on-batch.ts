@@ -18,6 +18,8 @@ export interface PassedOn {
   readonly places: readonly number[]
   /** The indexes of everything that the response is about. */
   readonly responded: readonly number[]
+  /** The indexes of the photos that are too large for a batch. */
+  readonly tooLarge: readonly number[]
 }
 
 /** `names`: what was requested. Returns what is wrong if this is not a response to that request. The data is not verified. */
@@ -28,6 +30,7 @@ export function passOnBatch(
 ): PassedOn | string {
   const places: number[] = []
   const responded: number[] = []
+  const tooLarge: number[] = []
   const seen = new Uint8Array(names.length)
   const memory = buffers.take(roomFor(response, names))
   let at = startBytes
@@ -39,7 +42,9 @@ export function passOnBatch(
     if (name === undefined || seen[place] === 1) return 'does not belong to any requested blob'
     seen[place] = 1
     responded.push(place)
-    if (response.readUInt16LE(headAt + 26) !== 200) return undefined
+    const status = response.readUInt16LE(headAt + 26)
+    if (status === 413) tooLarge.push(place)
+    if (status !== 200) return undefined
     places.push(place)
     at = writeNamed(memory, at, { response, headAt, name })
     if (dataEnd === dataAt) return undefined
@@ -54,7 +59,7 @@ export function passOnBatch(
     return wrong
   }
   const data = firstAt < 0 ? response.subarray(0, 0) : response.subarray(firstAt, endAt)
-  return { heads: finishHeads(memory, places.length, at), data, places, responded }
+  return { heads: finishHeads(memory, places.length, at), data, places, responded, tooLarge }
 }
 
 /** Reads the response to a request to store photos: the status of each one by its index. Returns what is wrong if it is invalid. */

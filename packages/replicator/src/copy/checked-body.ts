@@ -22,10 +22,12 @@ export async function readWhole(body: Readable, blob: NodeBlob): Promise<Buffer>
 export interface PassingBodyContext {
   readonly body: Readable
   readonly blob: NodeBlob
-  /** Fetches the same body again. A body that must be signed is read once for that, and once to be sent. */
+  /** Fetches the same body again. If its MAC cannot trail it, a body is read once to be signed, and once to be sent. */
   readonly again: () => Promise<Readable>
   readonly bandwidth: Throttle
   readonly signal: AbortSignal
+  /** Called when all of the body was read and verified. */
+  readonly onRead?: (() => void) | undefined
 }
 
 /** A body that is forwarded, throttled to the bandwidth limit. */
@@ -35,16 +37,18 @@ export class PassingBody {
   readonly #bandwidth: Throttle
   readonly #signal: AbortSignal
   readonly #again: () => Promise<Readable>
+  readonly #onRead: PassingBodyContext['onRead']
   #opened = false
   /** The error from reading the body, including COPY_DAMAGED. If set, the failure is not the target's. */
   failure: { readonly error: unknown } | undefined
 
-  constructor({ body, blob, again, bandwidth, signal }: PassingBodyContext) {
+  constructor({ body, blob, again, bandwidth, signal, onRead }: PassingBodyContext) {
     this.#body = body
     this.#again = again
     this.#blob = blob
     this.#bandwidth = bandwidth
     this.#signal = signal
+    this.#onRead = onRead
   }
 
   open(): Readable {
@@ -68,6 +72,7 @@ export class PassingBody {
       this.failure = { error }
       throw error
     }
+    this.#onRead?.()
     if (held !== undefined) yield held
   }
 }

@@ -1,48 +1,18 @@
-// Copies many small photos from one node to another with few requests. It handles only the simple cases. Everything else is left to
-// copyBlob(), which handles nodes that are unreachable or refuse.
+// Runs many tasks of a repair with few requests. The source gets one request at a time, in the order of the tasks, so its disk reads
+// sequentially. Meanwhile the target stores what was read before. This handles only the simple cases. Everything else is left to the
+// caller, which runs each such task by itself.
 import type { Task } from '@backpack/cluster-model'
-import { codeOf, storedNameOfTarget } from '@backpack/protocol'
+import { batchRecordsMax, codeOf, storedNameOfTarget } from '@backpack/protocol'
 import type { FetchedPhotos, StoreNode } from '@backpack/store-client'
 import type { CopyContext } from './copy-context.js'
+import { PendingWrites } from './pending-writes.js'
 import { placeTask } from './place-task.js'
+import { runTask } from './run-task.js'
 
-type BatchContext = Pick<CopyContext, 'model' | 'breakers' | 'bandwidth' | 'batches'>
-
-/** The tasks must have the same target and the same first source. Returns those that are not done. Never rejects because of a node. */
-export async function copyBatch(
-  context: BatchContext,
-  tasks: readonly Task[],
-  signal: AbortSignal,
-  onCopied: (count: number) => void = () => {},
-): Promise<readonly Task[]> {
-  const nodes = nodesOf(context, tasks[0])
-  if (nodes === undefined) return tasks
-  const { source, target } = nodes
-  const left = new Set(tasks)
-  try {
-    const supported = await Promise.all([source, target].map((node) => context.batches.knows(node)))
-    let waiting = supported.includes(false) ? [] : tasks.map(wantedFor)
-    while (waiting.length > 0) {
-      const fetched = await context.batches.fetch(source, waiting, signal)
-      if (fetched === undefined || fetched.responded.length === 0) break
-      const stored = await forward(context, target, fetched, signal)
-      for (const place of stored) left.delete((waiting[place] as Wanted).task)
-      onCopied(stored.length)
-      const returned = new Set(fetched.responded)
-      waiting = waiting.filter((_, place) => !returned.has(place))
-      // The next ones would most likely fail, too.
-      if (fetched.places.length > 0 && stored.length === 0) break
-    }
-    if (left.size < tasks.length) {
-      context.breakers.noteSuccess(source.id, 'read')
-      context.breakers.noteSuccess(target.id, 'write')
-    }
-  } catch (error) {
-    // copyBlob() determines what the error means.
-    if (codeOf(error) === undefined && !signal.aborted) throw error
-  }
-  return [...left]
-}
+/** After this many consecutive failed requests, the next ones would most likely fail, too. */
+const failuresMax = 3
+/** A read may have failed because of one photo, so the next one begins this many photos later. */
+const skippedAfterFailure = 128
 
 interface Wanted {
   readonly task: Task
@@ -50,35 +20,147 @@ interface Wanted {
   readonly version: string | undefined
 }
 
-function wantedFor(task: Task): Wanted {
-  return { task, name: storedNameOfTarget(task.path), version: task.version }
+/**
+ * The tasks must have the same operation, target and first source. Returns those that are not done, and reports the others to `onDone`
+ * as they finish. Never rejects because of a node.
+ */
+export function copyBatch(
+  context: CopyContext,
+  tasks: readonly Task[],
+  signal: AbortSignal,
+  onDone: (count: number) => void,
+): Promise<readonly Task[]> {
+  return new BatchCopy(context, tasks, signal, onDone).run()
 }
 
-/** Returns the positions of the photos that the target now has. */
-async function forward(
-  { batches, bandwidth }: BatchContext,
-  target: StoreNode,
-  photos: FetchedPhotos,
-  signal: AbortSignal,
-): Promise<readonly number[]> {
-  try {
-    if (photos.places.length === 0) return []
-    await bandwidth.take(photos.data.length, signal)
-    return (await batches.store(target, photos, signal)) ?? []
-  } finally {
+class BatchCopy {
+  readonly #context: CopyContext
+  readonly #tasks: readonly Task[]
+  readonly #signal: AbortSignal
+  readonly #onDone: (count: number) => void
+  readonly #left: Set<Task>
+  readonly #writes = new PendingWrites()
+  #failures = 0
+
+  constructor(
+    context: CopyContext,
+    tasks: readonly Task[],
+    signal: AbortSignal,
+    onDone: (count: number) => void,
+  ) {
+    this.#context = context
+    this.#tasks = tasks
+    this.#signal = signal
+    this.#onDone = onDone
+    this.#left = new Set(tasks)
+  }
+
+  async run(): Promise<readonly Task[]> {
+    try {
+      await this.#tolerating(() => this.#sendAll())
+    } finally {
+      await this.#writes.drain()
+    }
+    return [...this.#left]
+  }
+
+  async #sendAll(): Promise<void> {
+    const tasks = this.#tasks
+    let waiting: Wanted[] = []
+    for (let next = 0; next < tasks.length || waiting.length > 0; ) {
+      while (next < tasks.length && waiting.length < batchRecordsMax)
+        waiting.push(wantedFor(tasks[next++] as Task))
+      await this.#writes.untilRoom()
+      const nodes = await this.#usableNodes()
+      if (nodes === undefined) return
+      if (tasks[0]?.op === 'delete') await this.#storeTombstones(nodes.target, waiting.splice(0))
+      else waiting = await this.#copySome(nodes, waiting)
+    }
+  }
+
+  /** Undefined if the work must end, for example because a node is unreachable or has left the shard. */
+  async #usableNodes(): Promise<{ source: StoreNode; target: StoreNode } | undefined> {
+    const { model, breakers, batches } = this.#context
+    const task = this.#tasks[0] as Task
+    const place = placeTask(task, model.snapshot)
+    if (this.#signal.aborted || this.#failures >= failuresMax || 'gone' in place) return undefined
+    const { target, shard } = place
+    const source = shard.nodes.find(({ id }) => id === task.from[0] && id !== target.id)
+    if (source === undefined || breakers.has(source.id) || breakers.has(target.id)) return undefined
+    const supported = await Promise.all([source, target].map((node) => batches.knows(node)))
+    return supported.includes(false) ? undefined : { source, target }
+  }
+
+  async #storeTombstones(target: StoreNode, wanted: readonly Wanted[]): Promise<void> {
+    const stored = await this.#tolerating(() =>
+      this.#context.batches.storeTombstones(target, wanted, this.#signal),
+    )
+    if (stored === undefined) this.#failures++
+    else this.#finish(stored.map((place) => wanted[place] as Wanted))
+  }
+
+  /** Resolves when the source has sent some of the photos. Returns the others. */
+  async #copySome(
+    { source, target }: { source: StoreNode; target: StoreNode },
+    waiting: readonly Wanted[],
+  ): Promise<Wanted[]> {
+    const { batches, bandwidth, breakers } = this.#context
+    const photos = await this.#tolerating(() => batches.fetch(source, waiting, this.#signal))
+    if (photos === undefined || photos.responded.length === 0) {
+      this.#failures++
+      return waiting.slice(skippedAfterFailure)
+    }
+    if (photos.places.length === 0) photos.release()
+    else {
+      breakers.noteSuccess(source.id, 'read')
+      await bandwidth.take(photos.data.length, this.#signal)
+      this.#writes.add(this.#store(target, photos, waiting))
+    }
+    for (const place of photos.tooLarge) await this.#copyLarge(waiting[place] as Wanted)
+    const responded = new Set(photos.responded)
+    return waiting.filter((_, place) => !responded.has(place))
+  }
+
+  async #store(target: StoreNode, photos: FetchedPhotos, requested: readonly Wanted[]): Promise<void> {
+    const { batches, breakers } = this.#context
+    const stored = await this.#tolerating(() => batches.store(target, photos, this.#signal))
     photos.release()
+    if (stored === undefined || stored.length === 0) this.#failures++
+    else {
+      breakers.noteSuccess(target.id, 'write')
+      this.#finish(stored.map((place) => requested[place] as Wanted))
+    }
+  }
+
+  /** Resolves when the source has sent the photo. */
+  async #copyLarge(wanted: Wanted): Promise<void> {
+    const copy = async (onRead: () => void) => {
+      const toRun = { task: wanted.task, queuedAtMs: undefined, isHint: false, onRead }
+      const result = await this.#tolerating(() => runTask(this.#context, toRun, this.#signal)).finally(onRead)
+      if (result?.outcome === 'done') this.#finish([wanted])
+      else this.#failures++
+    }
+    await this.#writes.untilRoom()
+    await new Promise<void>((resolve) => this.#writes.add(copy(resolve)))
+  }
+
+  #finish(done: readonly Wanted[]): void {
+    this.#failures = 0
+    for (const { task } of done) this.#left.delete(task)
+    this.#onDone(done.length)
+  }
+
+  /** Undefined after an abort or the error of a node. The tasks meet that error again when they run by themselves. */
+  async #tolerating<Result>(work: () => Promise<Result>): Promise<Result | undefined> {
+    try {
+      return await work()
+    } catch (error) {
+      if (codeOf(error) === undefined && !this.#signal.aborted) throw error
+      return undefined
+    }
   }
 }
 
-/** Undefined if either node is unreachable, or no longer in the shard. */
-function nodesOf(
-  { model, breakers }: BatchContext,
-  task: Task | undefined,
-): { source: StoreNode; target: StoreNode } | undefined {
-  const place = task && placeTask(task, model.snapshot)
-  if (place === undefined || 'gone' in place) return undefined
-  const { target, shard } = place
-  const source = shard.nodes.find(({ id }) => id === task?.from[0] && id !== target.id)
-  if (source === undefined || breakers.has(source.id) || breakers.has(target.id)) return undefined
-  return { source, target }
+function wantedFor(task: Task): Wanted {
+  return { task, name: storedNameOfTarget(task.path), version: task.version }
 }

@@ -30,6 +30,7 @@ interface CopyRequest {
   readonly atLeast: string | undefined
   /** The checksum of the metadata that a copy of this version must have. */
   readonly metadataChecksum?: string | undefined
+  readonly onRead: (() => void) | undefined
 }
 
 interface UpgradeCheck {
@@ -45,7 +46,12 @@ interface UpgradeCheck {
  */
 export async function copyBlob(
   context: CopyContext,
-  { task, place, isHint }: { task: Task; place: TaskPlace; isHint: boolean },
+  {
+    task,
+    place,
+    isHint,
+    onRead,
+  }: Pick<CopyRequest, 'task' | 'onRead'> & { place: TaskPlace; isHint: boolean },
   signal: AbortSignal,
 ): Promise<TaskResult> {
   const { breakers, limits } = context
@@ -60,7 +66,7 @@ export async function copyBlob(
   if ('result' in probed) return probed.result
   const { there, newest, metadataChecksum } = probed
   const wanted = newestOf([version, newest])
-  const request = { task, target, signal, there }
+  const request = { task, target, signal, there, onRead }
   let copied = await copyFromAny(context, sources, { ...request, atLeast: wanted, metadataChecksum })
   // If the newest version cannot be read anywhere, the one that the task names is better than none.
   if ('misses' in copied && (wanted !== version || metadataChecksum !== undefined)) {
@@ -156,7 +162,7 @@ async function doubtExpiry(
 async function forward(
   context: CopyContext,
   { source, blob, body }: { source: ServerNode; blob: NodeBlob; body: Readable },
-  { task, target, signal }: CopyRequest,
+  { task, target, signal, onRead }: CopyRequest,
 ): Promise<{ result: TaskResult } | { miss: Miss }> {
   const { sizeBytes, contentType, version, headers, expiresAtMs } = blob
   const again = async () => {
@@ -165,7 +171,7 @@ async function forward(
     if (got.outcome === 'found') got.body.destroy()
     throw new ClusterError('COPY_DAMAGED', `${source.id} has another version by now`)
   }
-  const passing = new PassingBody({ body, blob, again, bandwidth: context.bandwidth, signal })
+  const passing = new PassingBody({ body, blob, again, bandwidth: context.bandwidth, signal, onRead })
   let whole: Buffer | undefined
   let put: PutNodeResult
   try {
@@ -173,11 +179,16 @@ async function forward(
   } catch (error) {
     return sourceFailure(context, source, error, signal)
   }
-  if (whole !== undefined) await context.bandwidth.take(sizeBytes, signal)
+  if (whole !== undefined) {
+    await context.bandwidth.take(sizeBytes, signal)
+    onRead?.()
+  }
   try {
     const checksum = checksumOfEtag(blob.etag)
     const metadata = blob.detailsChecksum === undefined ? undefined : { headers, expiresAtMs }
-    const options = { sizeBytes, contentType, version, checksum, metadata, signal }
+    // The MAC then trails the body, which would otherwise be read twice.
+    const isArriving = whole === undefined && context.needsMac(target)
+    const options = { sizeBytes, contentType, version, checksum, isArriving, metadata, signal }
     put = await context.nodes.put(target, task.path, whole ?? (() => passing.open()), options)
   } catch (error) {
     if (passing.failure !== undefined) return sourceFailure(context, source, passing.failure.error, signal)

@@ -18,12 +18,14 @@ export interface TaskToRun {
    * the blob, or to have the version with a wrong checksum.
    */
   readonly isHint: boolean
+  /** Called when a source has sent the whole blob. The target may not have stored it yet. */
+  readonly onRead?: () => void
 }
 
 /** Rejects only with the signal's reason. Failures of nodes and of the model become results. */
 export async function runTask(
   context: CopyContext,
-  { task: given, queuedAtMs, isHint }: TaskToRun,
+  { task: given, queuedAtMs, isHint, onRead }: TaskToRun,
   signal: AbortSignal,
 ): Promise<TaskResult> {
   const known = placeTask(given, context.model.snapshot)
@@ -37,7 +39,7 @@ export async function runTask(
   const successors = successorsOf(task, place, context.model.snapshot)
   if (successors !== undefined)
     return dropReplaced(context, { task, target: place.target, successors }, signal)
-  const result = await copyBlob(context, { task, place, isHint }, signal)
+  const result = await copyBlob(context, { task, place, isHint, onRead }, signal)
   if (result.outcome !== 'failed' || !isHint) return result
   const write = await judgeWrite(context, { task, place, attemptsMax: result.attemptsMax })
   if (write === 'wanted') return result

@@ -3,24 +3,18 @@ import type { Task } from '@backpack/cluster-model'
 import { messageOf } from '@backpack/protocol'
 import pMap from 'p-map'
 
-/** The maximum size of a group, so that several can be in flight. */
-const groupMax = 1_000
-
 /** Makes one copy or delete. 'failed': the node still lacks it. */
 export type CopyTask = (task: Task, signal: AbortSignal) => Promise<'done' | 'failed'>
 
 /**
- * Makes copies with the same target and the same first source. Returns the tasks that are not done. It may report progress earlier,
- * by calling `onCopied` with the number of additional tasks done.
+ * Runs tasks with the same operation, target and first source, in their order. Returns those that are not done. Whenever some are done,
+ * it calls `onDone` with their number.
  */
 export type CopyBatch = (
   tasks: readonly Task[],
   signal: AbortSignal,
-  onCopied: (count: number) => void,
+  onDone: (count: number) => void,
 ) => Promise<readonly Task[]>
-
-/** How many batches are copied concurrently. While one is read, another one is stored. */
-const groupsAtOnce = 3
 
 export interface TaskApplierOptions {
   readonly copyTask: CopyTask
@@ -33,12 +27,6 @@ export interface TaskApplierOptions {
   readonly leaveOut: (nodeId: string, reason: string) => void
 }
 
-interface TaskGroups {
-  /** Copies with the same target and the same first source, in the given order. */
-  readonly groups: Task[][]
-  readonly others: Task[]
-}
-
 export class TaskApplier {
   readonly #options: TaskApplierOptions
   /** By node: the failures since its last success. */
@@ -49,7 +37,10 @@ export class TaskApplier {
     this.#options = options
   }
 
-  /** Resolves when all tasks are done. After the signal aborts, it only waits for those in flight. */
+  /**
+   * Resolves when all tasks are done. After the signal aborts, it only waits for those in flight. A source reads sequentially if its tasks
+   * are in the order of its volumes, also from one call to the next.
+   */
   async run(tasks: Iterable<Task>): Promise<void> {
     const { copyBatch } = this.#options
     await this.#runEach(copyBatch === undefined ? tasks : await this.#runBatched(tasks, copyBatch))
@@ -58,18 +49,18 @@ export class TaskApplier {
   /** Returns the tasks that must be done one by one. */
   async #runBatched(tasks: Iterable<Task>, copyBatch: CopyBatch): Promise<readonly Task[]> {
     const { signal } = this.#options
-    const { groups, others: left } = groupTasks(tasks)
-    const copyGroup = async (group: readonly Task[]) => {
-      if (signal.aborted) return
-      let reported = 0
-      const notDone = await copyBatch(group, signal, (count) => {
-        reported += count
-        this.counts.copied += count
-      })
-      this.counts.copied += group.length - notDone.length - reported
-      for (const task of notDone) left.push(task)
+    const left: Task[] = []
+    // Targets take turns, because two readers would make the head of the source's disk jump.
+    const runInTurn = async (ofSource: readonly Task[]) => {
+      const counted = ofSource[0]?.op === 'copy' ? 'copied' : 'deleted'
+      const onDone = (count: number) => void (this.counts[counted] += count)
+      for (const group of groupsOf(ofSource, ({ to }) => to))
+        for (const task of await copyBatch(group, signal, onDone)) left.push(task)
     }
-    await pMap(groups, copyGroup, { concurrency: groupsAtOnce })
+    const results = await Promise.allSettled(
+      groupsOf(tasks, ({ op, from }) => `${op} ${from[0]}`).map(runInTurn),
+    )
+    for (const result of results) if (result.status === 'rejected') throw result.reason
     return left
   }
 
@@ -115,29 +106,14 @@ export class TaskApplier {
   }
 }
 
-/** Groups the copies with the same source and target, so that they can be batched. Pure. */
-function groupTasks(tasks: Iterable<Task>): TaskGroups {
-  const routes = new Map<string, Task[]>()
-  const others: Task[] = []
-  let last: { source: string; to: string; group: Task[] } | undefined
+/** Each group keeps the given order. */
+function groupsOf(tasks: Iterable<Task>, keyOf: (task: Task) => string): Task[][] {
+  const groups = new Map<string, Task[]>()
   for (const task of tasks) {
-    const { op, to } = task
-    const [source] = task.from
-    if (op !== 'copy' || source === undefined) {
-      others.push(task)
-      continue
-    }
-    // Most tasks have the same source and target as the previous one.
-    if (last?.source !== source || last.to !== to) {
-      const route = `${source} ${to}`
-      const group = routes.get(route) ?? []
-      routes.set(route, group)
-      last = { source, to, group }
-    }
-    last.group.push(task)
+    const key = keyOf(task)
+    const group = groups.get(key)
+    if (group === undefined) groups.set(key, [task])
+    else group.push(task)
   }
-  const groups: Task[][] = []
-  for (const group of routes.values())
-    for (let at = 0; at < group.length; at += groupMax) groups.push(group.slice(at, at + groupMax))
-  return { groups, others }
+  return [...groups.values()]
 }

@@ -4,6 +4,8 @@ import {
   batchReadTarget,
   batchRecordsMax,
   batchTarget,
+  batchTombstonesTarget,
+  type EncodedBatch,
   encodeHeads,
   type PassedOn,
   passOnBatch,
@@ -11,12 +13,14 @@ import {
 } from '@backpack/protocol'
 import type { BatchSupport } from '../operations/store-features.js'
 import type { StoreNode } from '../node-client.js'
-import { batchBuffers } from '../dispatch/handlers.js'
+import { batchBuffers, type WholeResponse } from '../dispatch/handlers.js'
 import { requestBatch, damaged } from './send-batch.js'
 import type { StoreRequests } from '../dispatch/store-requests.js'
 
 /** For the first request to a store. */
 const firstRequestedMax = 128
+/** A response that a large photo has ended says little about the next one. */
+const requestedMin = 32
 
 /** One photo of a read request. */
 export interface WantedPhoto {
@@ -33,12 +37,18 @@ export interface FetchedPhotos extends PassedOn {
 
 export class PhotoBatches {
   readonly #requests: StoreRequests
+  /** For requests without a fast path, which would cost a connection of the others its fast path. */
+  readonly #routed: StoreRequests
   readonly #batchSupport: BatchSupport
   /** By address: how many photos to request, so that most of them fit into the response. */
   readonly #requestedMax = new Map<string, number>()
 
-  constructor(requests: StoreRequests, batchSupport: BatchSupport) {
+  constructor(
+    { requests, routed }: { requests: StoreRequests; routed: StoreRequests },
+    batchSupport: BatchSupport,
+  ) {
     this.#requests = requests
+    this.#routed = routed
     this.#batchSupport = batchSupport
   }
 
@@ -54,11 +64,7 @@ export class PhotoBatches {
     signal?: AbortSignal,
   ): Promise<FetchedPhotos | undefined> {
     const requested = wanted.slice(0, this.#requestedMax.get(node.url) ?? firstRequestedMax)
-    const records = requested.map(({ name, version }) => ({
-      name,
-      version: version === undefined ? 0n : BigInt(`0x${version}`),
-    }))
-    const heads = encodeHeads(records, { buffers: batchBuffers })
+    const heads = headsOf(requested)
     const response = await requestBatch(this.#requests, {
       node,
       target: batchReadTarget,
@@ -95,17 +101,46 @@ export class PhotoBatches {
       signal,
     })
     if (response === undefined) return undefined
-    const statuses = statusesIn(response.body)
-    response.release()
-    if (typeof statuses === 'string') throw damaged(node)
+    const statuses = statusesOf(node, response)
     return places.filter((_, at) => isThere(statuses[at]))
+  }
+
+  /**
+   * Stores up to 1,000 tombstones. Returns the positions of those that the store has taken, or does not need. It takes none for a name that
+   * it knows. Otherwise like fetch().
+   */
+  async storeTombstones(
+    node: StoreNode,
+    tombstones: readonly WantedPhoto[],
+    signal?: AbortSignal,
+  ): Promise<readonly number[] | undefined> {
+    const request = { node, target: batchTombstonesTarget, heads: headsOf(tombstones), signal }
+    const response = await requestBatch(this.#routed, request)
+    if (response === undefined) return undefined
+    const statuses = statusesOf(node, response)
+    return [...tombstones.keys()].filter((place) => isThere(statuses[place]) || statuses[place] === 404)
   }
 
   /** A store looks up every name before it knows how much fits. */
   #adjustRequestedMax({ url }: StoreNode, requested: number, returned: number): void {
     const next = returned < requested ? Math.ceil(returned * 1.1) : requested * 2
-    this.#requestedMax.set(url, Math.min(batchRecordsMax, Math.max(1, next)))
+    this.#requestedMax.set(url, Math.min(batchRecordsMax, Math.max(requestedMin, next)))
   }
+}
+
+function headsOf(photos: readonly WantedPhoto[]): EncodedBatch {
+  const records = photos.map(({ name, version }) => ({
+    name,
+    version: version === undefined ? 0n : BigInt(`0x${version}`),
+  }))
+  return encodeHeads(records, { buffers: batchBuffers })
+}
+
+function statusesOf(node: StoreNode, response: WholeResponse): readonly number[] {
+  const statuses = statusesIn(response.body)
+  response.release()
+  if (typeof statuses === 'string') throw damaged(node)
+  return statuses
 }
 
 function isThere(status: number | undefined): boolean {

@@ -55,6 +55,24 @@ test.each([undefined, 'the secret of this cluster'])('with the secret %s', async
   await expectAll(target)
 })
 
+test('a batch of tombstones needs the secret and versions, and leaves known names alone', async () => {
+  const clusterSecret = 'the secret of this cluster'
+  const node = await StoreNode.start({ daemon: { clusterSecret } })
+  await node.store.put('known', Buffer.from('x'), { version: 1n })
+  const tombstones = [
+    ...['known', 'new', '\u0001'].map((name) => ({ name, version })),
+    { name: 'bare', version: undefined },
+  ]
+  expect(await openClient().batches.storeTombstones(node, tombstones)).toBeUndefined()
+  const { batches } = openClient({ clusterSecret: new Secret(clusterSecret) })
+  expect(await batches.storeTombstones(node, tombstones)).toEqual([1])
+  expect(await node.store.openBlob('new')).toMatchObject({
+    deleted: true,
+    info: { version: BigInt(`0x${version}`) },
+  })
+  expect(String(await node.read('known'))).toBe('x')
+})
+
 test('a proxy may send a chunked response', async () => {
   const [source, target] = [await filledStore(), await StoreNode.start()]
   const proxy = await httpNode((incoming, response) => {

@@ -4,7 +4,7 @@
 // Two checks are not part of this. The signature comes before (auth/request-access.ts), because admission lets a request raise the
 // store's configuration version. Whether the store is writable, and whether a write's fence holds, is checked afterwards by the engine,
 // because both can change while a body arrives. docs/design/protocol.md explains fences and unverified stores.
-import { batchTarget, type Fence, variantsTarget } from '@backpack/protocol'
+import { batchTarget, batchTombstonesTarget, type Fence, variantsTarget } from '@backpack/protocol'
 import { StoreError } from '../errors.js'
 import type { Store } from '../store.js'
 import { isAboutBlobs, isAboutHistory, isReservedTarget } from './blob-target.js'
@@ -55,6 +55,7 @@ export type RequestKind = keyof typeof rulesByKind
 
 export function kindOfRequest(method: string, target: string): RequestKind {
   if (method !== 'GET' && method !== 'HEAD') {
+    if (target === batchTombstonesTarget) return 'write'
     if (target.startsWith(`${batchTarget}/`)) return 'batch read'
     if (isAboutHistory(target)) return 'deleted versions'
     return isAboutBlobs(target) ? 'write' : 'other write'

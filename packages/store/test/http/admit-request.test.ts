@@ -58,6 +58,7 @@ describe('admitRequest()', () => {
     ['PUT /cat',             true,  ok,     ok,           'misplaced',  ok],
     ['DELETE /cat',          true,  ok,     ok,           'misplaced',  ok],
     ['POST /-/blobs',        true,  ok,     ok,           'misplaced',  ok],
+    ['POST /-/blobs/tombstones', true, ok,  ok,           'misplaced',  ok],
     ['POST /-/undelete/cat', true,  ok,     ok,           'misplaced',  ok],
     ['GET /-/stats',         true,  ok,     ok,           ok,           ok],
     ['GET /-/digest',        false, ok,     ok,           ok,           'outdated'],

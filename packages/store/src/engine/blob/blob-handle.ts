@@ -9,6 +9,7 @@ import { compareRank } from '../volume/blob-version.js'
 import {
   type ByteRange,
   chunkAt,
+  type ChunkOrder,
   nameOf,
   type NeedleRead,
   rankOf,
@@ -25,6 +26,8 @@ interface BlobHandleContext {
   readonly hot: HotReader | undefined
   /** Only for a blob that a client reads. */
   readonly disk?: Pick<StoreDisk, 'forClient'> | undefined
+  /** How readInto() reads the chunks of a needle. Default: each by itself. */
+  readonly readerOf?: (found: FoundNeedle) => ChunkOrder['read']
   readonly onDamage: (entry: NeedleLocation) => void
   /** Finds the newest needle of the name again. */
   readonly find: () => Promise<FoundNeedle | undefined>
@@ -38,17 +41,23 @@ export class BlobHandle {
   readonly #memory: DownloadMemory
   readonly #hot: HotReader | undefined
   readonly #disk: BlobHandleContext['disk']
+  readonly #readerOf: BlobHandleContext['readerOf']
   #bytesRead = 0
   readonly #onDamage: (entry: NeedleLocation) => void
   readonly #find: () => Promise<FoundNeedle | undefined>
 
-  constructor(info: BlobInfo, found: FoundNeedle, { memory, hot, disk, onDamage, find }: BlobHandleContext) {
+  constructor(
+    info: BlobInfo,
+    found: FoundNeedle,
+    { memory, hot, disk, readerOf, onDamage, find }: BlobHandleContext,
+  ) {
     this.info = info
     this.deleted = found.needle.header.tombstone || hasExpired(found.needle.header.expirySeconds)
     this.#found = found
     this.#memory = memory
     this.#hot = hot
     this.#disk = disk
+    this.#readerOf = readerOf
     this.#onDamage = onDamage
     this.#find = find
   }
@@ -135,7 +144,7 @@ export class BlobHandle {
     if (data !== undefined) return data.subarray(range.start, range.end + 1)
     const chunk = await this.#verified((volume) => {
       const { entry, needle, recent } = this.#found
-      const read = recent === true ? this.#hot?.readChunk : undefined
+      const read = recent === true ? this.#hot?.readChunk : this.#readerOf?.(this.#found)
       return readChunk(volume, { entry, needle, range, into, read })
     })
     this.#noteRead(chunk.length)

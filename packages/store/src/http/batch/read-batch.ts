@@ -19,7 +19,7 @@ import { responseCatalogue, errorResponseOf } from '../response-codes.js'
 const responseBytesMax = 2 * 1024 * 1024
 /** The same limit while there is no memory to buffer a response for its client. */
 const shortResponseBytesMax = 64 * 1024
-/** Limits the buffers that the photos of a response were read into, including the bytes between the photos. */
+/** Limits the buffers that the photos of a response were read into. */
 const readBytesMax = 3 * 1024 * 1024
 /** The minimum average. Smaller photos are cheaper to copy into one buffer than to send as separate chunks. */
 const chunkBytesMin = 8 * 1024

@@ -97,7 +97,7 @@ function optionsOf(
   return { contentType, version, checksum, headers, expiresAtMs, ifNoneMatch, checkFence }
 }
 
-function errorRecord(thrown: Error, place: number): BatchRecord {
+export function errorRecord(thrown: Error, place: number): BatchRecord {
   const { status, error, code, version = 0n } = errorResponseOf(thrown)
   return { status, place, version, data: Buffer.from(JSON.stringify({ error, code })) }
 }

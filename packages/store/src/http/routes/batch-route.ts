@@ -2,7 +2,7 @@
 // which exist. So one request, one signature, one write and one sync serve them all. docs/design/formats/batch.md has the format. Most
 // batches go through batch-fast-path.ts instead.
 import { type BodyReader, clientOfAddress, watchAbandonment } from '@backpack/http-server'
-import { batchHeadTarget, batchReadTarget, batchTarget } from '@backpack/protocol'
+import { batchHeadTarget, batchReadTarget, batchTarget, batchTombstonesTarget } from '@backpack/protocol'
 import { historyTargets } from '@backpack/store-client'
 import { type DaemonLog, ReusedBuffers } from '@backpack/system'
 import type { FastifyInstance } from 'fastify'
@@ -14,6 +14,7 @@ import { readBatch } from '../batch/read-batch.js'
 import type { Permit, RequestAccess } from '../auth/request-access.js'
 import { fenceIn } from '../request-fence.js'
 import { storeBatch } from '../batch/store-batch.js'
+import { tombstoneBatch } from '../batch/tombstone-batch.js'
 
 interface RouteContext {
   readonly store: Store
@@ -40,6 +41,21 @@ export function registerBatchRoute(app: FastifyInstance, { store, bodies, log, a
     } finally {
       if (settled === undefined) release()
       else void settled.then(release)
+    }
+  })
+
+  app.post(batchTombstonesTarget, async (request, reply) => {
+    const sizeBytes = announcedBatchBytes(request)
+    const release = await store.batches.writes.hold(
+      sizeBytes,
+      clientOfAddress(request.raw.socket.remoteAddress),
+    )
+    try {
+      const records = await receiveBatch({ request, reply, bodies }, sizeBytes)
+      const body = await tombstoneBatch(store, records, fenceIn(request.headers))
+      return await reply.header('Content-Type', 'application/octet-stream').send(body)
+    } finally {
+      release()
     }
   })
 

@@ -233,11 +233,18 @@ async function serveHead(store: Store, request: FastifyRequest, reply: FastifyRe
 async function openPresent(store: Store, request: FastifyRequest, reply: FastifyReply, withData: boolean) {
   const { target } = permitOf(request)
   const name = decodeTarget(target)
+  const isReplicator = request.headers[unverifiedHeader] !== undefined
+  const reached =
+    isReplicator && withData && store.ready()
+      ? await store.batches.reads.openReached(name, store.downloads)
+      : undefined
   // The data of a recent large blob is read into a reused buffer.
-  const blob = await store.openBlob(name, {
-    withData: withData && store.hotReader?.isRecentLarge(name) !== true,
-    isAbandoned: watchAbandonment(request.raw.socket),
-  })
+  const blob =
+    reached ??
+    (await store.openBlob(name, {
+      withData: withData && store.hotReader?.isRecentLarge(name) !== true,
+      isAbandoned: watchAbandonment(request.raw.socket),
+    }))
   if (blob === undefined) {
     await sendCode(
       setCacheControl(reply, missingCacheControl),
@@ -246,7 +253,7 @@ async function openPresent(store: Store, request: FastifyRequest, reply: Fastify
     )
     return undefined
   }
-  if (request.headers[unverifiedHeader] === undefined) store.lineage.requireVerified(blob.info.location)
+  if (!isReplicator) store.lineage.requireVerified(blob.info.location)
   if (blob.deleted) {
     // The expiry lets a replicator distinguish an expired photo from a deleted one.
     reply.headers({ [versionHeader]: formatVersion(blob.info.version), ...metadataHeaders(blob.info) })
