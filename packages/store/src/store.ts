@@ -122,7 +122,7 @@ export class Store implements AsyncDisposable {
       keyMap,
       damaged: volumes.damaged,
       clock,
-      share: disk.time.maintenance,
+      time: disk.time,
     })
     this.hotReader = keyMap instanceof TableKeyMap ? new HotReader(keyMap, volumes, disk) : undefined
     const onFatal = (error: Error) => {
@@ -356,8 +356,8 @@ export class Store implements AsyncDisposable {
 
   /**
    * Yields the count and the sum of all blobs and tombstones for each bucket, in order. If two stores give the same result, they
-   * have the same blobs. Before the first bucket, it scans the index logs in small steps. Throws STORE_BUSY if another digest
-   * takes too long, KEY_MAP_AWAY and STORE_CLOSED.
+   * have the same blobs. Before the first bucket, it scans the index logs in small steps. Throws STORE_BUSY if too many
+   * digests are waiting, KEY_MAP_AWAY and STORE_CLOSED.
    */
   digest(options: DigestOptions): AsyncGenerator<DigestBucket, void, undefined> {
     this.#state.requireReadable()

@@ -76,6 +76,8 @@ export interface LeaseGrant {
   readonly groups?: readonly number[] | undefined
   /** With `changed`, the sum of each name's group; otherwise those of all groups. Undefined while the store has none. */
   readonly sums?: readonly number[] | undefined
+  /** Without `after`, while the store computes its sums: a number that grows with its progress. Undefined up to 1.5.0. */
+  readonly scanSteps?: number | undefined
   /** The highest model version that the store has seen. */
   readonly model?: number | undefined
   /** Undefined up to 1.3.0. */

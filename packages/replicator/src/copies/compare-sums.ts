@@ -6,7 +6,10 @@ import type { NodeClient } from '@backpack/store-client'
 import { sleep } from '@backpack/system'
 import * as z from 'zod'
 
-const reportSchema = z.object({ sums: z.array(z.number()).length(leaseGroupCount) })
+const reportSchema = z.object({
+  sums: z.array(z.number()).length(leaseGroupCount).optional(),
+  scanSteps: z.number().optional(),
+})
 const roundsMax = 24
 /** A name that is overwritten all the time differs in most rounds. */
 const fruitlessRoundsMax = 8
@@ -14,15 +17,18 @@ const fruitlessRoundsMax = 8
 const busyGroupsMax = 1_024
 const pauseMs = 20
 
-/** False also if a node has no sums yet. Throws the errors of the nodes. */
+/** False also if a node has no sums yet. `onScan` gets the progress of a node that is computing them. Throws the errors of the nodes. */
 export async function haveEqualSums(
   client: Pick<NodeClient, 'post'>,
   nodes: readonly ServerNode[],
-  signal: AbortSignal,
+  { signal, onScan }: { signal: AbortSignal; onScan: (node: ServerNode, steps: number) => void },
 ): Promise<boolean> {
   if (nodes.length === 1) return true
-  const querySums = async (node: ServerNode) =>
-    reportSchema.safeParse(await client.post(node, `${leaseTarget}?term=0`, signal)).data?.sums
+  const querySums = async (node: ServerNode) => {
+    const report = reportSchema.safeParse(await client.post(node, `${leaseTarget}?term=0`, signal)).data
+    if (report?.scanSteps !== undefined) onScan(node, report.scanSteps)
+    return report?.sums
+  }
   let differing = Array.from({ length: leaseGroupCount }, (_, group) => group)
   for (let round = 0, fruitless = 0; round < roundsMax && fruitless < fruitlessRoundsMax; round++) {
     const [first, ...others] = await Promise.all(nodes.map(querySums))

@@ -39,9 +39,16 @@ export interface CopyKeeperContext extends JoinContext {
 /** A reachable node whose sums differ. */
 interface Lag {
   tasks: number
-  /** Since when it has had that many tasks, on the clock of performance.now(). */
+  /** When its tasks or a scan for the sums last made progress, on the clock of performance.now(). */
   sinceMs: number
   repairs: number
+}
+
+/** The scan by which a node computes its sums. */
+interface Scan {
+  readonly steps: number
+  /** How many reports in a row have shown no further step. */
+  readonly idleReports: number
 }
 
 const everyMs = 500
@@ -49,6 +56,10 @@ const stepMsMax = 4_000
 const figuresMsMax = 500
 /** If the queue brings a node nothing for this long, it has lost tasks, or a write has failed half-way. */
 const stalledMs = { firstMs: 2_000, mostMs: 600_000 }
+/** Queued tasks get longer, because they begin to move only after the next probe of the node and the next poll of the queue. */
+const queuedMsMin = 5_000
+/** At least a minute. A full comparison would only compete with a scan that still moves. */
+const idleReportsMax = 120
 /** A node that only some coordinators reach is outdated again at once, and each time writers wait for the leases. */
 const rejoinMs = { firstMs: 250, mostMs: 5_000 }
 /** A version is older than the record of its outage by the duration of its write. */
@@ -60,6 +71,8 @@ export class CopyKeeper {
   readonly #stopWatching: readonly (() => void)[]
   /** By node id. */
   readonly #lags = new Map<string, Lag>()
+  /** By node id. */
+  readonly #scans = new Map<string, Scan>()
   /** Shard ids. */
   readonly #toRepair = new Set<string>()
   /** By node id: its last join, and how many have followed each other closely. */
@@ -132,6 +145,7 @@ export class CopyKeeper {
     for (const id of this.#lags.keys())
       if (!joins.some((join) => firstIdOf(join) === id)) this.#lags.delete(id)
     this.#hasWork = joins.length > 0
+    if (!this.#hasWork) this.#scans.clear()
     // A join changes the record and the configuration version, so it begins only when it is likely to succeed.
     const rested = joins.filter((join) => this.#hasRested(join))
     const likely = await this.#select(rested, (join, signal) => this.#compare(join, signal))
@@ -183,7 +197,14 @@ export class CopyKeeper {
   }
 
   #compare(join: Join, signal: AbortSignal): Promise<boolean> {
-    return haveEqualSums(this.#context.nodes, nodesIn(join), signal)
+    const onScan = ({ id }: ServerNode, steps: number) => {
+      const last = this.#scans.get(id)
+      const idleReports = last?.steps === steps ? last.idleReports + 1 : 0
+      this.#scans.set(id, { steps, idleReports })
+      const lag = this.#lags.get(firstIdOf(join))
+      if (lag !== undefined && idleReports < idleReportsMax) lag.sinceMs = performance.now()
+    }
+    return haveEqualSums(this.#context.nodes, nodesIn(join), { signal, onScan })
   }
 
   async #prove(join: Join, planned: CopyRecord, signal: AbortSignal): Promise<boolean> {
@@ -225,7 +246,8 @@ export class CopyKeeper {
       this.#lags.set(node.id, lag)
       if (tasks < lag.tasks) lag.sinceMs = nowMs
       lag.tasks = tasks
-      if (nowMs - lag.sinceMs < backoffMs(lag.repairs, stalledMs)) continue
+      if (nowMs - lag.sinceMs < Math.max(backoffMs(lag.repairs, stalledMs), tasks > 0 ? queuedMsMin : 0))
+        continue
       lag.sinceMs = nowMs
       lag.repairs++
       this.#toRepair.add(shard.id)

@@ -1,5 +1,5 @@
 // After a repair that found the nodes of a shard equal, and compared it with the other shards of its buckets, they may drop old tombstones.
-import type { ClusterWatch, Shard } from '@backpack/cluster-model'
+import type { ClusterSnapshot, ClusterWatch, Shard } from '@backpack/cluster-model'
 import type { DaemonLog } from '@backpack/system'
 import type { NodeClient } from '@backpack/store-client'
 import { differenceIn, type RepairReport } from './report/outcome.js'
@@ -32,11 +32,8 @@ export async function releaseTombstones(
   const [problem] = watch.snapshot.problems
   const { signal } = leadership
   if (signal.aborted || !leadership.held()) return undefined
-  // Without its tombstone, a deleted name would be fetched again.
-  const moving = [...watch.snapshot.buckets.values()].find(
-    ({ origin, shards }) => origin !== undefined && shards.some(({ id }) => id === shard.id),
-  )
-  if (moving !== undefined) return `bucket ${moving.name} has an origin`
+  const moving = movingBucketOf(watch.snapshot, shard)
+  if (moving !== undefined) return `bucket ${moving} has an origin`
   const reason =
     tombstones.obstacle ??
     differenceIn(report) ??
@@ -48,4 +45,11 @@ export async function releaseTombstones(
     log[level]({ shard: shard.id, reason }, 'tombstone removal is paused for a shard')
   }
   return reason
+}
+
+/** The name of a bucket of the shard that has an origin. Without its tombstone, a deleted name would be fetched from there again. */
+export function movingBucketOf({ buckets }: ClusterSnapshot, shard: Shard): string | undefined {
+  return [...buckets.values()].find(
+    ({ origin, shards }) => origin !== undefined && shards.some(({ id }) => id === shard.id),
+  )?.name
 }

@@ -15,7 +15,7 @@ import type { DaemonLog } from '@backpack/system'
 import { type NodeClient, sendHistoryGap } from '@backpack/store-client'
 import { compareShards, type Span } from './compare/compare-shards.js'
 import { versionMsEnd } from './compare/digest-lines.js'
-import { type Compared, releaseTombstones } from './release-tombstones.js'
+import { type Compared, movingBucketOf, releaseTombstones } from './release-tombstones.js'
 import { RepairProgress } from './report/progress.js'
 import type { WaitingRepair } from './schedule/admin-requests.js'
 import { resultOf, differenceIn, isWhole, type RepairReport } from './report/outcome.js'
@@ -33,7 +33,7 @@ export interface RepairRunnerOptions {
   readonly tree: ClusterTree
   readonly watch: Pick<ClusterWatch, 'snapshot' | 'onChange'>
   readonly queue: Pick<ReplicationQueue, 'beginRepair' | 'endRepair'>
-  readonly nodes: Pick<NodeClient, 'getStream' | 'getJson' | 'post' | 'delete' | 'lookUp'>
+  readonly nodes: Pick<NodeClient, 'getStream' | 'getJson' | 'post' | 'delete' | 'lookUp' | 'peek' | 'head'>
   readonly copyTask: CopyTask
   /** Default: everything is copied one by one. */
   readonly copyBatch?: CopyBatch
@@ -87,7 +87,7 @@ export class RepairRunner {
     const beforeMs = Date.now() - this.#settleMs
     let compared = await this.#repair(shard, leadership, { beforeMs })
     // Tombstones may be dropped only if a comparison finds the nodes equal. Copies alone do not prove that.
-    const isRepaired = compared.isComplete && compared.report.differing > 0
+    const isRepaired = compared.isComplete && compared.report.lacking > 0
     if (isRepaired && compared.tombstones.obstacle === undefined)
       compared = await this.#repair(shard, leadership, { beforeMs })
     if (compared.isComplete) leadership.done()
@@ -243,7 +243,9 @@ export class RepairRunner {
     if (!dryRun) this.#report(report, tombstones.outdated)
     if (isWhole(report)) await kind.onNodesEqual?.()
     const isInterrupted = () => signal.aborted || !leadership.held()
-    const safeBeforeMs = Math.max(0, Math.min(beforeMs, tombstones.clockMs) - keepTombstonesMs)
+    // A move releases no tombstones. Otherwise each round would look up all its photos in the other shards again.
+    const isMoving = movingBucketOf(this.#options.watch.snapshot, shard) !== undefined
+    const safeBeforeMs = isMoving ? 0 : Math.max(0, Math.min(beforeMs, tombstones.clockMs) - keepTombstonesMs)
     const across = isInterrupted()
       ? { superseded: 0, problem: 'the comparison ended early' }
       : await this.#compareAcross(shard, leadership, { ...kind, ...tombstones, safeBeforeMs })

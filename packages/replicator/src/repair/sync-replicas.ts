@@ -1,46 +1,29 @@
-// Makes the nodes of one shard equal: read all digests, find the buckets that differ, list their names slice by slice, copy.
+// Makes the nodes of one shard equal: read all digests, list the groups that differ, and copy what a node lacks, page by page.
 import type { ServerNode, Task, Shard } from '@backpack/cluster-model'
-import { messageOf, msOfVersion } from '@backpack/protocol'
-import {
-  type DigestQuery,
-  type ListingLimits,
-  mayHaveFrom,
-  readDigest,
-  readListing,
-  readPages,
-  compareTotals,
-} from './compare/query-digests.js'
-import { DigestComparison } from './compare/compare-digests.js'
+import { messageOf, msOfVersion, nameOfPath } from '@backpack/protocol'
 import { compareNames, type Listing } from './compare/compare-names.js'
 import { bucketAfter, type BucketNumber, versionMsEnd } from './compare/digest-lines.js'
-import {
-  type MissingHour,
-  MissingHours,
-  withoutHours,
-  planSlices,
-  type Slice,
-} from './compare/plan-slices.js'
+import { type DifferencePage, findDifferences } from './compare/find-differences.js'
+import { mayHaveFrom } from './compare/list-needles.js'
+import { type ComparedNodes, selectGroups } from './compare/select-groups.js'
 import type { RepairReport } from './report/outcome.js'
 import { type CopyTask, TaskApplier, type CopyBatch } from './apply-tasks.js'
 import type { HistoryGap, NodeClient } from '@backpack/store-client'
 import type { RepairProgress } from './report/progress.js'
 import type { ShardTombstones } from './shard-tombstones.js'
 
-/** A node may list this many times more names than expected, because copies arrive meanwhile. */
-const listedTimesMax = 4
 /** A younger version that a node lacks is still being written, or has a task in the queue. */
 const inFlightMs = 60_000
 
 export const repairLimits = {
-  /**
-   * How many names are listed at once. A store scans its index logs for each slice, and reads photos fastest when they are
-   * adjacent. With three nodes that takes 50 MB for names of 50 bytes.
-   */
+  /** The most names in a page of differences, which is copied before the listing continues. */
   sliceNamesMax: 80_000,
-  /** If the names of a node take more, slices get an eighth of the names. With the longest names that takes 75 MB. */
-  sliceBytesMax: 8 * 1024 * 1024,
-  /** For an hour that is copied while it is listed, this much of the listing is processed at once. */
+  /** The size of the lines of such a page. */
   pageBytesMax: 2 * 1024 * 1024,
+  /** The same with a store up to 1.5.0, which must repeat its listing if a page takes long to copy. */
+  sliceBytesMax: 8 * 1024 * 1024,
+  /** How many needles of the groups that differ are remembered at once, in ten bytes each. More are compared in several parts. */
+  fingerprintsMax: 40_000_000,
   /** How many copies run at once. */
   tasksAtOnce: 8,
   /** After this many consecutive failed copies, a node is excluded from the rest of the repair. */
@@ -51,7 +34,7 @@ export type RepairLimits = { readonly [Limit in keyof typeof repairLimits]: numb
 
 export interface SyncOptions {
   readonly shard: Pick<Shard, 'id' | 'nodes'>
-  readonly nodes: Pick<NodeClient, 'getStream'>
+  readonly nodes: Pick<NodeClient, 'getStream' | 'getJson' | 'peek' | 'head'>
   /**
    * In ms since 1970. Versions from this time until now are not compared, because they may still be in flight. Versions from a
    * clock that ran ahead are compared, except those of the current hour.
@@ -76,7 +59,7 @@ export interface SyncOptions {
   /** Receives the differences that are found. */
   readonly progress?: RepairProgress | undefined
   readonly signal: AbortSignal
-  /** Called before each slice. False ends the repair. */
+  /** Called before each page. False ends the repair. */
   readonly mayGoOn?: () => boolean
   readonly limits?: Partial<RepairLimits>
 }
@@ -93,8 +76,8 @@ class ReplicaSync {
   readonly #unreachable = new Map<string, string>()
   /** Deletes of photos that exist only on unverified nodes. */
   readonly #forgotten = new WeakSet<Task>()
-  /** Of the last comparison. */
-  #missingHours: readonly MissingHour[] = []
+  #isStopped = false
+  #lacking = 0
   #differing = 0
   #compared = 0
   #revived = 0
@@ -122,6 +105,7 @@ class ReplicaSync {
       shard: this.#options.shard.id,
       compared: this.#compared,
       differing: this.#differing,
+      lacking: this.#lacking,
       ...this.#tasks.counts,
       revived: this.#revived,
       unreachable: [...this.#unreachable].map(([nodeId, reason]) => ({ nodeId, reason })),
@@ -138,42 +122,52 @@ class ReplicaSync {
   /** Compares the buckets from `from` on. False when the repair ended early. */
   async #repair(beforeMs: number, from: BucketNumber): Promise<boolean> {
     const { nodes, signal, progress } = this.#options
-    const query = { nodes, beforeMs, signal }
-    const comparison = await this.#compareWithoutDropped(query, from)
-    if (comparison === undefined) return !this.#stopped()
-    this.#compared += comparison.equalBuckets
-    for (const { differs } of comparison.buckets()) {
-      this.#compared++
-      if (differs) this.#differing++
+    const query = { nodes, beforeMs, tombstonesFromMs: this.#tombstonesFromMs(), signal }
+    const shard: ComparedNodes = {
+      reachable: () => this.#reachable(),
+      leaveOut: (node, error) => this.#leaveOut(node, error),
     }
-    let { sliceNamesMax: namesMax, sliceBytesMax: bytesMax } = this.#limits
-    progress?.planned([...planSlices(comparison.buckets(), namesMax)])
-    const filled: MissingHour[] = []
-    for (const hour of this.#missingHours) if (await this.#fill(query, hour)) filled.push(hour)
-    const plan = (first = 0) => [...planSlices(withoutHours(comparison.buckets(), filled), namesMax, first)]
-    let slices = plan()
-    for (let slice = slices.shift(); slice !== undefined; slice = slices.shift()) {
-      if (this.#stopped()) return false
-      const listings = await this.#list(query, slice, { needlesMax: namesMax * listedTimesMax, bytesMax })
-      if (listings === 'long') {
-        namesMax = Math.ceil(namesMax / 8)
-        bytesMax = Number.POSITIVE_INFINITY
-        slices = plan(slice.from)
-        continue
-      }
-      if (listings.size < 2) return false
-      await this.#repairSlice(slice, listings)
+    const { compared, differing, selected } = await selectGroups(query, shard, from)
+    this.#compared += compared
+    this.#differing += differing
+    if (selected === undefined) return !this.#stopped()
+    const counts = [...selected.counts.values()]
+    progress?.planned([{ names: Math.max(...counts) - Math.min(...counts) }])
+    const { sliceNamesMax, sliceBytesMax, pageBytesMax, fingerprintsMax } = this.#limits
+    const search = {
+      ...shard,
+      query,
+      pageNamesMax: sliceNamesMax,
+      pageBytesMax: selected.haveCursors ? pageBytesMax : sliceBytesMax,
+      fingerprintsMax,
+      isStopped: () => this.#stopped(),
     }
+    for await (const page of findDifferences(search, selected)) await this.#repairPage(page)
     return !this.#stopped()
   }
 
-  async #repairSlice(slice: Pick<Slice, 'names'>, listings: ReadonlyMap<string, Listing>): Promise<void> {
-    const { shard, progress, targets, dryRun } = this.#options
+  /** Some nodes may have dropped old tombstones, so all nodes omit them. But a new or outdated node gets those that are left. */
+  #tombstonesFromMs(): number | undefined {
+    const { droppedBeforeMs = 0, canBeLeftOut = false, outdated } = this.#options.tombstones ?? {}
+    return droppedBeforeMs > 0 && canBeLeftOut && outdated?.size === 0 ? droppedBeforeMs : undefined
+  }
+
+  async #repairPage(page: DifferencePage): Promise<void> {
+    const { shard, progress, targets, dryRun, tombstones } = this.#options
+    const { listings } = page
     const found = compareNames(shard.id, listings, await this.#droppersIn(listings))
-    const tasks = [...this.#withoutRevived(found)].filter(
-      ({ to }) => targets === undefined || targets.has(to),
-    )
-    progress?.listed(slice, tasks, listings)
+    const tasks: Task[] = []
+    for (const task of this.#withoutRevived(found)) {
+      const { op, version = '', path, to } = task
+      const mayHaveDropped =
+        op === 'delete' &&
+        msOfVersion(version) < (tombstones?.droppedBeforeMs ?? 0) &&
+        listings.get(to)?.has(nameOfPath(path) ?? path) === false
+      if (mayHaveDropped && tombstones?.outdated.has(to) === false) continue
+      if (!mayHaveDropped) this.#lacking++
+      if (targets?.has(to) !== false) tasks.push(task)
+    }
+    progress?.listed(page, tasks, listings)
     if (dryRun === true) return
     await this.#sendGaps(tasks)
     await this.#tasks.run(tasks)
@@ -196,93 +190,10 @@ class ReplicaSync {
     }
   }
 
-  /** Copies an hour in the order of the volumes. Returns false if it did not finish: then slices do the rest. */
-  async #fill(query: DigestQuery, hour: MissingHour): Promise<boolean> {
-    const nodes = this.#reachable()
-    const source = nodes.find(({ id }) => hour.holders.includes(id))
-    if (source === undefined || this.#stopped()) return false
-    const limits = { needlesMax: hour.names * listedTimesMax, bytesMax: this.#limits.pageBytesMax }
-    try {
-      for await (const { listing } of readPages(query, source, { ...hour, ...limits })) {
-        if (this.#stopped() || this.#reachable().length < nodes.length) return false
-        const listingOf = (id: string): Listing => (hour.holders.includes(id) ? listing : new Map())
-        await this.#repairSlice({ names: listing.size }, new Map(nodes.map(({ id }) => [id, listingOf(id)])))
-      }
-      return true
-    } catch {
-      // A store aborts a listing that is stalled for long, as happens while large photos are copied. Other errors recur in the slices.
-      return false
-    }
-  }
-
+  /** It stays true, because a listing may have been cut short, even if this process leads the shard again. */
   #stopped(): boolean {
-    return this.#options.signal.aborted || this.#options.mayGoOn?.() === false
-  }
-
-  /** Some nodes may have dropped old tombstones, so all nodes omit them. */
-  async #compareWithoutDropped(
-    query: DigestQuery,
-    from: BucketNumber,
-  ): Promise<DigestComparison | undefined> {
-    const { droppedBeforeMs = 0, canBeLeftOut = false } = this.#options.tombstones ?? {}
-    if (droppedBeforeMs === 0 || !canBeLeftOut) return this.#compare(query, from)
-    const comparison = await this.#compare({ ...query, tombstonesFromMs: droppedBeforeMs }, from)
-    // A photo that differs may have been deleted by such a tombstone, and one of the nodes may still have it.
-    const differsThere = comparison?.differsBefore(bucketAfter(droppedBeforeMs)) === true
-    return differsThere ? this.#compare(query, from) : comparison
-  }
-
-  /** Undefined when fewer than two nodes can be compared. */
-  async #compare(query: DigestQuery, from: BucketNumber): Promise<DigestComparison | undefined> {
-    let comparison = new DigestComparison()
-    const hours = new MissingHours()
-    this.#missingHours = []
-    const equalBuckets = from === 0 ? await compareTotals(query, this.#reachable()) : undefined
-    if (equalBuckets !== undefined) {
-      comparison.equalBuckets = equalBuckets
-      return comparison
-    }
-    let compared = 0
-    for (const node of this.#reachable()) {
-      try {
-        if (compared > 0) comparison.begin()
-        await readDigest(query, node, (digest) => {
-          if (digest.bucket < from) return
-          hours.add(node.id, digest)
-          if (compared === 0) comparison.keep(digest)
-          else comparison.compare(digest)
-        })
-        if (compared > 0) comparison.end()
-        compared++
-      } catch (error) {
-        this.#leaveOut(node, error)
-        if (compared === 0) comparison = new DigestComparison()
-      }
-    }
-    const nodeIds = this.#reachable().map(({ id }) => id)
-    this.#missingHours = hours.find(nodeIds, this.#limits.sliceNamesMax)
-    return compared > 1 ? comparison : undefined
-  }
-
-  /** Returns 'long' if the names of a node take too much memory. */
-  async #list(
-    query: DigestQuery,
-    slice: Slice,
-    limits: ListingLimits,
-  ): Promise<ReadonlyMap<string, Listing> | 'long'> {
-    const listings = new Map<string, Listing>()
-    let isLong = false
-    const list = async (node: ServerNode) => {
-      try {
-        const listing = await readListing(query, node, { ...slice, ...limits })
-        if (listing === 'long') isLong = true
-        else listings.set(node.id, listing)
-      } catch (error) {
-        this.#leaveOut(node, error)
-      }
-    }
-    await Promise.all(this.#reachable().map(list))
-    return isLong ? 'long' : listings
+    this.#isStopped ||= this.#options.signal.aborted || this.#options.mayGoOn?.() === false
+    return this.#isStopped
   }
 
   /**

@@ -191,7 +191,7 @@ test('damage that the scrub finds is repaired before anybody reads it, and delet
   expect(await repair()).toMatchObject({ differing: 0, copied: 0, deleted: 0 })
 })
 
-test('large differences are listed in slices, a large bucket in parts', async () => {
+test('large differences are copied in pages', async () => {
   const nodes = await startNodes(2)
   const version = hoursAgo(5)
   for (let number = 0; number < 30; number++) {
@@ -230,16 +230,19 @@ describe('a busy hour of which a node has nothing', () => {
     await expectEqual(nodes)
   })
 
-  test('is finished in slices if its listing is interrupted', async () => {
+  test('is finished if its listing is interrupted', async () => {
     const { nodes, repair } = await crowded()
     const client = openClient()
     let listings = 0
     const getStream: typeof client.getStream = async (node, path, signal) => {
       const body = await client.getStream(node, path, signal)
-      if (!path.startsWith('/-/digest/') || listings++ > 0) return body
+      if (!path.startsWith('/-/digest/') || node.id !== '2' || listings++ > 0) return body
       return Readable.from([(await buffer(body)).subarray(0, 3_001)])
     }
-    expect(await repair({ limits, nodes: { getStream } })).toMatchObject({ copied: 50, complete: true })
+    expect(await repair({ limits, nodes: Object.assign(openClient(), { getStream }) })).toMatchObject({
+      copied: 50,
+      complete: true,
+    })
     await expectEqual(nodes)
   })
 })
@@ -254,7 +257,10 @@ test('a node that is computing a digest for another client is retried', async ()
     if (refused++ > 0) return client.getStream(node, target, signal)
     return Promise.reject(new ClusterError('NODE_AWAY', 'busy', { nodeId: node.id, status: 503 }))
   }
-  expect(await repair({ nodes: { getStream } })).toMatchObject({ copied: 1, complete: true })
+  expect(await repair({ nodes: Object.assign(openClient(), { getStream }) })).toMatchObject({
+    copied: 1,
+    complete: true,
+  })
 })
 
 test('an unreachable node is reported; the others are repaired', async () => {
@@ -336,34 +342,38 @@ test('each node computes one digest if no version is from the future', async () 
     return client.getStream(node, path, signal)
   }
   const { repair } = setUp(nodes)
-  expect(await repair({ nodes: { getStream } })).toMatchObject({ copied: 1, complete: true })
+  expect(await repair({ nodes: Object.assign(openClient(), { getStream }) })).toMatchObject({
+    copied: 1,
+    complete: true,
+  })
   // The store caches the digest behind a total for the next request.
   const digests = requested.filter((path) => path.startsWith('/-/digest?'))
   expect(digests.filter((path) => !path.endsWith('&total=1'))).toHaveLength(2)
 })
 
-test('names that take much memory are listed in smaller slices', async () => {
+test('names that take much memory are copied in smaller pages', async () => {
   const nodes = await startNodes(2)
   const names = Array.from({ length: 60 }, (_, at) => `${'long'.repeat(100)}${at}`)
   for (const [at, name] of names.entries()) await putOn(nodes.slice(0, 1), name, 'x', hoursAgo(1 + (at % 3)))
   const { repair } = setUp(nodes)
-  const limits = { sliceNamesMax: 80, sliceBytesMax: 5_000 }
+  const limits = { sliceNamesMax: 80, pageBytesMax: 5_000 }
   expect(await repair({ limits })).toMatchObject({ copied: 60, complete: true })
   expect(await repair({ limits })).toMatchObject({ differing: 0, complete: true })
 })
 
 test('a listing of far more names than its digest counted is not held in memory', async () => {
   const nodes = await startNodes(1)
-  await putOn(nodes, 'a', 'x', hoursAgo(1))
+  const version = hoursAgo(1)
+  await putOn(nodes, 'a', 'x', version)
   const endless = await falseNode('9', (request, response) => {
     if (request.url?.startsWith('/-/digest?') === true) {
       response.end()
       return
     }
     const entry = (number: number) => ({
-      name: `n${number}`,
-      version: '0'.repeat(16),
-      checksum: '00000000',
+      name: 'a',
+      version: version.toString(16).padStart(16, '0'),
+      checksum: String(number).padStart(8, '0'),
       tombstone: false,
     })
     response.end(Array.from({ length: 50 }, (_, number) => `${JSON.stringify(entry(number))}\n`).join(''))
@@ -459,7 +469,7 @@ test('equal nodes are compared with one line each, however many photos they have
     },
   }
   const report = await syncReplicas({
-    ...{ shard: { id: '1', nodes }, nodes: counting, beforeMs: Date.now() },
+    ...{ shard: { id: '1', nodes }, nodes: Object.assign(openClient(), counting), beforeMs: Date.now() },
     copyTask: () => Promise.resolve('failed'),
     signal: new AbortController().signal,
   })

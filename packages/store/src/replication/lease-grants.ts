@@ -72,7 +72,8 @@ export class LeaseGrants {
     const ring = this.#changes
     const cursor = this.#next
     const sums = this.#scan === undefined ? this.#sums : undefined
-    if (after === undefined || after > cursor || after < this.#origin) return { cursor, sums: sums?.all() }
+    if (after === undefined || after > cursor || after < this.#origin)
+      return { cursor, sums: sums?.all(), scanSteps: this.#scan && this.#sums?.scanSteps }
     if (after < Math.max(this.#first, cursor - changesMax)) {
       const groups = [...this.#groupCursors.keys()].filter(
         (group) => (this.#groupCursors[group] as number) > after,

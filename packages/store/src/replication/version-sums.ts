@@ -41,6 +41,8 @@ export class VersionSums {
   readonly #untilMs: number
   /** The part of the sums that ends on each day before that, by days since 1970. */
   readonly #endingSums = new Map<number, Float64Array>()
+  /** Grows while scan() makes progress. */
+  scanSteps = 0
   readonly #sums = new Float64Array(leaseGroupCount)
   /**
    * The scan counts the needles that were current when it began. By place: whether a needle that was replaced or written since is one
@@ -108,6 +110,7 @@ export class VersionSums {
   async scan({ keyMap, volumes }: SumsContext): Promise<void> {
     const wasCurrent = this.#wasCurrent as Map<number, boolean>
     const throwIfStopped = () => {
+      this.scanSteps++
       if (this.#isAbandoned) throw new Error('The scan was abandoned')
     }
     const count = (cursor: IndexCursor) => {

@@ -1,6 +1,5 @@
 // The digest of index records, as a store makes it from its logs.
 import { hourOf } from '../../src/replication/digest/volume-hours.js'
-import { hashOfName, slotOf } from '../../src/replication/digest/bucket.js'
 import { type DigestBucket, DigestSums } from '../../src/replication/digest/digest-sums.js'
 import { encodeRecord, IndexCursor, type IndexRecord } from '../../src/engine/volume/index-format.js'
 import type { VolumeFormat } from '../../src/engine/volume/superblock.js'
@@ -12,7 +11,7 @@ export function digestOf(records: readonly IndexRecord[], format: VolumeFormat =
     cursor.visitAll({ format, bytes: encodeRecord(one, format), start: 0, count: 1 }, () =>
       sums.add(cursor, {
         hour: hourOf(cursor.versionMs),
-        slot: slotOf(hashOfName(one.name)),
+        nameHash: cursor.nameChecksum,
         deleted: one.tombstone,
       }),
     )

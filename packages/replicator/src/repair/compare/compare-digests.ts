@@ -13,8 +13,6 @@ export interface ComparedBucket {
 }
 
 export class DigestComparison {
-  /** How many buckets are equal on all nodes, and were not compared one by one. */
-  equalBuckets = 0
   /** The digest of the first node, by hour. */
   readonly #hours = new Map<number, Uint32Array>()
   readonly #differing = new Map<BucketNumber, number>()
@@ -69,11 +67,6 @@ export class DigestComparison {
         if (names > 0) yield { bucket, names, differs: differing !== undefined }
       }
     }
-  }
-
-  differsBefore(end: BucketNumber): boolean {
-    for (const bucket of this.#differing.keys()) if (bucket < end) return true
-    return false
   }
 
   #note(bucket: BucketNumber, names: number): void {

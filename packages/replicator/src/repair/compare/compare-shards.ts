@@ -4,12 +4,13 @@ import type { ClusterSnapshot, ServerNode, Shard } from '@backpack/cluster-model
 import { codeOf, messageOf, namespaceInName, pathOfName, versionBefore } from '@backpack/protocol'
 import type { NodeClient } from '@backpack/store-client'
 import { queryTombstoneTime } from '../../tombstone-time.js'
-import type { ComparedBucket } from './compare-digests.js'
 import { bucketAfter, type ListedNeedle, slotsPerHour } from './digest-lines.js'
-import { planSlices } from './plan-slices.js'
-import { type DigestQuery, readDigest, readListing } from './query-digests.js'
+import { fingerprintOf, FingerprintSet } from './fingerprint-set.js'
+import { listNeedles, type Selection } from './list-needles.js'
+import type { DigestQuery } from './query-digests.js'
 
-const sliceNamesMax = 50_000
+/** So many needles of a shard are remembered, in 80 MB. Any further ones are looked up once for each node that has them. */
+const rememberedMax = 8_000_000
 /** For each node, this many names are looked up at once. */
 const lookupsAtOnce = 250
 
@@ -103,13 +104,13 @@ class Comparison {
     return all.filter(({ id }) => this.#failures.has(id))
   }
 
-  /** The sources are the nodes of one shard. They may differ, so each one lists what the ones before it did not have. */
+  /** The sources are the nodes of one shard. They may differ, so each one adds what the ones before it did not have. */
   async #applyNewer(
     sources: readonly ServerNode[],
     spans: readonly Span[],
     targetsOf: (namespace: string) => readonly ServerNode[],
   ): Promise<void> {
-    const listed = new Set<string>()
+    const listed = new FingerprintSet()
     for (const source of sources) {
       await this.#tryNode(source, async () => {
         for await (const needles of needlesOf(source, { ...this.#options, spans }, listed)) {
@@ -144,31 +145,33 @@ class Comparison {
   }
 }
 
-/** Skips the groups of names whose digests are in `listed`, and adds the others at the end. */
+/** Skips the needles in `listed`, and adds the others. A store reads only the index logs that have versions of those hours. */
 async function* needlesOf(
   node: ServerNode,
   options: DigestQuery & Pick<ShardComparisonOptions, 'spans'>,
-  listed: Set<string>,
+  listed: FingerprintSet,
 ): AsyncGenerator<ListedNeedle[], void, undefined> {
-  const groups: ComparedBucket[] = []
-  const digests: string[] = []
-  await readDigest(options, node, ({ bucket, live, tombstones }) => {
-    const digest = `${bucket} ${live.sum} ${tombstones.sum}`
-    const isWanted = ([from, to]: Span) =>
-      bucket >= bucketAfter(from) - slotsPerHour && bucket < bucketAfter(to)
-    const differs = options.spans.some(isWanted) && !listed.has(digest)
-    if (differs) digests.push(digest)
-    groups.push({ bucket, names: live.count + tombstones.count, differs })
-  })
-  groups.sort((one, other) => one.bucket - other.bucket)
-  for (const slice of planSlices(groups, sliceNamesMax)) {
-    const limits = { needlesMax: 4 * sliceNamesMax, bytesMax: Number.POSITIVE_INFINITY }
-    const listing = await readListing(options, node, { ...slice, ...limits })
-    const needles = listing === 'long' ? [] : [...listing.values()]
-    for (let at = 0; at < needles.length; at += lookupsAtOnce) {
-      options.signal.throwIfAborted()
-      yield needles.slice(at, at + lookupsAtOnce)
+  const isNew = (needle: ListedNeedle) =>
+    listed.size < rememberedMax ? listed.add(fingerprintOf(needle)) : !listed.has(fingerprintOf(needle))
+  for (const range of rangesOf(options.spans)) {
+    for await (const needles of listNeedles(options, node, range)) {
+      for (let at = 0; at < needles.length; at += lookupsAtOnce) {
+        options.signal.throwIfAborted()
+        yield needles.slice(at, at + lookupsAtOnce).filter(isNew)
+      }
     }
   }
-  for (const digest of digests) listed.add(digest)
+}
+
+/** The buckets of the spans, in whole hours and without overlaps. */
+function rangesOf(spans: readonly Span[]): Selection[] {
+  const ranges: { from: number; to: number }[] = []
+  for (const [fromMs, toMs] of [...spans].sort(([one], [other]) => one - other)) {
+    const from = Math.max(0, bucketAfter(fromMs) - slotsPerHour)
+    const to = bucketAfter(toMs) - 1
+    const last = ranges.at(-1)
+    if (last !== undefined && from <= last.to + 1) last.to = Math.max(last.to, to)
+    else if (from <= to) ranges.push({ from, to })
+  }
+  return ranges
 }

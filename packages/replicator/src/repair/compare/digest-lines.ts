@@ -3,6 +3,8 @@ import { versionPattern } from '@backpack/protocol'
 import * as z from 'zod'
 
 export const slotsPerHour = 16
+/** A name belongs to the group with the number of its CRC-32 modulo this. A filter has as many bits. */
+export const nameGroupCount = 32_768
 const bucketPattern = /^\d{1,8}-(?:\d|1[0-5])$/
 /** A name has at most 1,024 bytes, and six times as many in JSON. */
 export const lineBytesMax = 8 * 1024
@@ -43,16 +45,21 @@ export const entryLineSchema = z.object({
 })
 
 const plainEntry =
-  /^\{"name":"([^"\\\p{Cc}]+)","version":"([0-9a-f]{16})","checksum":"([0-9a-f]{8})","tombstone":(true|false)\}$/u
+  /^\{"name":"([^"\\\p{Cc}]+)","version":"([0-9a-f]{16})","checksum":"([0-9a-f]{8})","tombstone":(true|false)(?:,"details":"([0-9a-f]{8})")?\}$/u
 
 /**
  * Parses a needle's line in the form that stores nearly always write. That takes a fraction of the time of JSON and a schema. Undefined
  * for other lines, which may also be valid.
  */
 export function readPlainEntry(line: string): ListedNeedle | undefined {
-  const [, name, version, checksum, tombstone] = plainEntry.exec(line) ?? []
+  const [, name, version, checksum, tombstone, details] = plainEntry.exec(line) ?? []
   if (name === undefined || version === undefined || checksum === undefined) return undefined
-  return { name, version, checksum, tombstone: tombstone === 'true' }
+  return { name, version, checksum, tombstone: tombstone === 'true', details }
+}
+
+/** Undefined if the line of a listing is no cursor. */
+export function cursorIn(line: string): string | undefined {
+  return /^\{"after":"([\w.-]{1,100})"\}$/.exec(line)?.[1]
 }
 
 /** A needle at one node. */

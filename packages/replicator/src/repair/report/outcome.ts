@@ -5,9 +5,11 @@ import type { KnownDamage, RepairProgress } from './progress.js'
 
 export interface RepairReport {
   readonly shard: string
-  /** How many buckets there are on any node, and in how many of them the nodes differ. */
+  /** How many groups were compared, and in how many of them the digests differ. Writes during the scans make them differ too. */
   readonly compared: number
   readonly differing: number
+  /** How many needles a node still lacked when their names were compared again. */
+  readonly lacking: number
   /** How many blobs were copied, how many tombstones were written, and how many of both failed. */
   readonly copied: number
   readonly deleted: number
@@ -43,13 +45,13 @@ export function differenceIn({
   unreachable: [firstUnreachable],
   complete,
   failed,
-  differing,
+  lacking,
 }: RepairReport): string | undefined {
   if (firstUnreachable !== undefined)
     return `store ${firstUnreachable.nodeId} was not compared: ${firstUnreachable.reason}`
   if (!complete) return 'the comparison ended early'
   if (failed > 0) return `copies that failed: ${failed}`
-  return differing > 0 ? 'the nodes still differ after a repair' : undefined
+  return lacking > 0 ? 'the nodes still differ after a repair' : undefined
 }
 
 /** Whether every node was compared and nothing is missing any more. */

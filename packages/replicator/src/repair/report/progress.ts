@@ -3,7 +3,6 @@ import type { NodeDifferences, Task } from '@backpack/cluster-model'
 import { nameOfPath } from '@backpack/protocol'
 import { ProgressMeter } from '@backpack/system'
 import type { Listing } from '../compare/compare-names.js'
-import type { Slice } from '../compare/plan-slices.js'
 
 export interface RepairCounts {
   readonly copied: number
@@ -22,6 +21,10 @@ export interface RepairFigures {
   readonly nodes: Record<string, NodeDifferences>
 }
 
+interface Slice {
+  readonly names: number
+}
+
 type Kind = 'missing' | 'extra' | 'different' | 'damaged'
 
 export class RepairProgress {
@@ -31,7 +34,7 @@ export class RepairProgress {
   readonly #damage: KnownDamage
   readonly #nodes = new Map<string, Record<Kind, number>>()
   #phase: RepairFigures['phase'] = 'comparing'
-  /** Names in the slices that differ, and in those that were listed. */
+  /** How many names are expected to differ, and how many of them were listed. */
   #names = 0
   #namesListed = 0
   #found = 0
@@ -51,11 +54,7 @@ export class RepairProgress {
   }
 
   /** Call this for each slice, before anything is copied. */
-  listed(
-    { names }: Pick<Slice, 'names'>,
-    tasks: readonly Task[],
-    listings: ReadonlyMap<string, Listing>,
-  ): void {
+  listed({ names }: Slice, tasks: readonly Task[], listings: ReadonlyMap<string, Listing>): void {
     this.#namesListed += names
     this.#found += tasks.length
     for (const task of tasks) {

@@ -4,7 +4,7 @@ import { resultOf } from '../../../src/repair/report/outcome.js'
 
 const damagedAt2 = (count: number) => new Map([['2', { count, names: new Set<string>() }]])
 const report = {
-  ...{ shard: '1', compared: 1, differing: 0, copied: 0, deleted: 0, failed: 0, revived: 0 },
+  ...{ shard: '1', compared: 1, differing: 0, lacking: 0, copied: 0, deleted: 0, failed: 0, revived: 0 },
   ...{ unreachable: [], complete: true },
 }
 

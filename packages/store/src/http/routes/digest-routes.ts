@@ -2,7 +2,8 @@
 // that has compared them all reports here which tombstones may be dropped.
 import { endUnread } from '@backpack/http-server'
 import type { FastifyInstance, FastifyRequest } from 'fastify'
-import type { DigestOptions } from '../../replication/digest/store-digests.js'
+import { nameGroupCount } from '../../replication/digest/bucket.js'
+import type { DigestOptions, DigestPage } from '../../replication/digest/store-digests.js'
 import type { Store } from '../../store.js'
 import { parsedQuery } from './read-options.js'
 import { sendLines, withHeartbeat } from './send-lines.js'
@@ -14,6 +15,8 @@ const linesBytes = 16 * 1024
 /** Each of them may hold some megabytes. */
 const responsesMax = 16
 const partsMax = 65_536
+/** A response ends after this many heartbeats, of a second each, during which no scan of the store has made progress. */
+const idleBeatsMax = 120
 
 const wholeNumber = z
   .string()
@@ -26,6 +29,8 @@ const digestQuery = z.strictObject({
   tombstonesFrom: wholeNumber.optional(),
   /** One line for all buckets together. */
   total: z.literal('1').optional(),
+  id: z.string().min(1).max(64).optional(),
+  by: z.literal('name').optional(),
 })
 
 const tombstonesQuery = z.strictObject({
@@ -38,10 +43,18 @@ const clockQuery = z.strictObject({
   now: wholeNumber,
 })
 
+const filter = z
+  .base64url()
+  .transform((text) => Buffer.from(text, 'base64url'))
+  .refine(({ length }) => length * 8 === nameGroupCount, `must have ${nameGroupCount} bits`)
+
 const listQuery = z
   .strictObject({
     before: wholeNumber,
     to: z.string().optional(),
+    names: filter.optional(),
+    buckets: filter.optional(),
+    after: z.string().optional(),
     part: wholeNumber.optional(),
     parts: wholeNumber.pipe(z.int().min(1).max(partsMax)).optional(),
   })
@@ -51,12 +64,12 @@ export function registerDigestRoutes(app: FastifyInstance, { store }: { store: S
   const responses = new OpenResponses(responsesMax)
   app.get('/-/digest', (request, reply) => {
     const query = parsedQuery(digestQuery, request)
-    const { before: beforeMs, tombstonesFrom: tombstonesFromMs } = query
+    const { before: beforeMs, tombstonesFrom: tombstonesFromMs, id, by } = query
     responses.add(reply.raw)
     return sendLines(
       reply,
-      withHeartbeat((signal) => {
-        const options = { beforeMs, tombstonesFromMs, signal }
+      whileScanning(store.digests, (signal) => {
+        const options = { beforeMs, tombstonesFromMs, id, by, signal }
         return linesOfBuckets(query.total === undefined ? store.digest(options) : totalOf(store, options))
       }),
     )
@@ -68,9 +81,12 @@ export function registerDigestRoutes(app: FastifyInstance, { store }: { store: S
     responses.add(reply.raw)
     return sendLines(
       reply,
-      withHeartbeat((signal) =>
-        linesOfPages(store.digestBucket({ ...range, bucket, beforeMs: before, signal })),
-      ),
+      whileScanning(store.digests, (signal) => {
+        const options = { ...range, bucket, beforeMs: before, signal }
+        return linesOfPages(
+          range.after === undefined ? store.digestBucket(options) : withCursors(store.digests.pages(options)),
+        )
+      }),
     )
   })
 
@@ -87,6 +103,27 @@ export function registerDigestRoutes(app: FastifyInstance, { store }: { store: S
     endUnread(request.raw, reply.raw)
     return { passedMs: store.clock.passedMs }
   })
+}
+
+/** A request may wait for other scans, and take any time. But heartbeats must not keep a client waiting for a disk that hangs. */
+export async function* whileScanning(
+  digests: { readonly steps: number },
+  make: (signal: AbortSignal) => AsyncGenerator<Buffer, void, undefined>,
+  beatsMax = idleBeatsMax,
+): AsyncGenerator<Buffer, void, undefined> {
+  let { steps } = digests
+  let idleBeats = 0
+  for await (const chunk of withHeartbeat(make)) {
+    idleBeats = chunk.length === 1 && steps === digests.steps ? idleBeats + 1 : 0
+    steps = digests.steps
+    if (idleBeats > beatsMax)
+      throw new StoreError('STORE_BUSY', 'The scan of the index logs makes no progress')
+    yield chunk
+  }
+}
+
+async function* withCursors(pages: AsyncIterable<DigestPage>): AsyncGenerator<unknown[], void, undefined> {
+  for await (const { entries, after } of pages) yield [...entries, { after }]
 }
 
 async function* totalOf(store: Store, options: DigestOptions): AsyncGenerator<unknown, void, undefined> {

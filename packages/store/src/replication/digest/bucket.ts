@@ -1,6 +1,5 @@
 // Finds the bucket of a needle in the digest: the hour of its version, and one of 16 slots for its name. Every store gets the
 // same result, whatever hash its key map uses. The functions are pure.
-import { crc32 } from 'node:zlib'
 
 export const slotsPerHour = 16
 const bucketPattern = /^(\d{1,8})-(\d{1,2})$/
@@ -8,11 +7,16 @@ const bucketPattern = /^(\d{1,8})-(\d{1,2})$/
 /** A bucket as one number that sorts by hour, then slot. */
 export type BucketNumber = number
 
-/** Returns the hash of a name. Its lowest bits choose the slot, and the bits above them choose the part of a bucket. */
-export function hashOfName(name: Uint8Array): number {
-  return crc32(name)
+/** A name belongs to the group with the number of its hash modulo this. A filter has as many bits. */
+export const nameGroupCount = 32_768
+
+/** Whether the filter has the bit for a bucket, or for the hash of a name. Without a filter, everything passes. */
+export function passes(filter: Uint8Array | undefined, value: number): boolean {
+  const bit = value & (nameGroupCount - 1)
+  return filter === undefined || ((filter[bit >>> 3] as number) & (1 << (bit & 7))) !== 0
 }
 
+/** The hash of a name is its CRC-32. Its lowest bits choose the slot, and the bits above them choose the part of a bucket. */
 export function slotOf(nameHash: number): number {
   return nameHash & (slotsPerHour - 1)
 }

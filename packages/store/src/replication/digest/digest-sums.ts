@@ -7,7 +7,7 @@
 import { storedNameBytesMax } from '@backpack/protocol'
 import type { IndexCursor } from '../../engine/volume/index-format.js'
 import { NameHash } from '../../engine/key-map/name-hash.js'
-import { formatBucket, slotsPerHour, toBucket } from './bucket.js'
+import { formatBucket, nameGroupCount, slotOf, slotsPerHour, toBucket } from './bucket.js'
 
 /** The live needles or the tombstones of one bucket. */
 export interface DigestSum {
@@ -47,36 +47,48 @@ const noSum: DigestSum = { count: 0, sum: '0'.repeat(16) }
 export class DigestSums {
   /** The fields of each hour since 1970. An hour takes 384 bytes. */
   readonly #hours = new Map<number, Uint32Array>()
+  /** The same needles by their name groups, which are numbered like buckets. */
+  readonly #nameGroups = new Map<number, Uint32Array>()
   readonly #hash = new NameHash(sumKey)
   readonly #hashed = Buffer.alloc(nameAt + storedNameBytesMax + metadataBytes)
 
   /** `deleted`: the needle is a tombstone, or a blob that has expired. Both count alike. */
-  add(cursor: IndexCursor, { hour, slot, deleted }: { hour: number; slot: number; deleted: boolean }): void {
+  add(
+    cursor: IndexCursor,
+    { hour, nameHash, deleted }: { hour: number; nameHash: number; deleted: boolean },
+  ): void {
     const { bytes, nameStart, nameEnd } = cursor
     const hashed = this.#hashed
-    cursor.copyVersion(hashed, versionAt)
+    hashed.writeUInt32LE(cursor.versionLow, versionAt)
+    hashed.writeUInt32LE(cursor.versionHigh, versionAt + 4)
     hashed.writeUInt32LE(deleted ? 0 : cursor.dataChecksum, checksumAt)
-    bytes.copy(hashed, nameAt, nameStart, nameEnd)
-    let end = nameAt + nameEnd - nameStart
+    let end = nameAt
+    // For so few bytes, a loop is faster than Buffer.copy().
+    for (let at = nameStart; at < nameEnd; at++) hashed[end++] = bytes[at] as number
     const { detailsChecksum } = cursor
     if (detailsChecksum !== 0 && !deleted) {
       hashed.writeUInt8(0, end)
       end = hashed.writeUInt32LE(detailsChecksum, end + 1)
     }
     this.#hash.hash(hashed, 0, end)
-    const fields = this.#fieldsOf(hour)
-    const at = slot * fieldsPerSlot + (deleted ? fieldsPerSum : 0)
+    const at = slotOf(nameHash) * fieldsPerSlot + (deleted ? fieldsPerSum : 0)
+    this.#addHash(fieldsOf(this.#hours, hour), at)
+    this.#addHash(fieldsOf(this.#nameGroups, (nameHash & (nameGroupCount - 1)) >>> 4), at)
+  }
+
+  #addHash(fields: Uint32Array, at: number): void {
     // The additions wrap at 32 bits, because a Uint32Array keeps only the lowest 32 bits of a number.
     fields[at] = (fields[at] as number) + 1
     fields[at + 1] = (fields[at + 1] as number) + this.#hash.high
     fields[at + 2] = (fields[at + 2] as number) + this.#hash.low
   }
 
-  /** Yields every bucket that has a needle, in order of hour and slot. */
-  *buckets(): Generator<DigestBucket, void, undefined> {
-    const hours = Float64Array.from(this.#hours.keys()).sort()
+  /** Yields every bucket or name group that has a needle, in order of hour and slot. */
+  *buckets(by?: 'name'): Generator<DigestBucket, void, undefined> {
+    const rows = by === 'name' ? this.#nameGroups : this.#hours
+    const hours = Float64Array.from(rows.keys()).sort()
     for (const hour of hours) {
-      const fields = this.#fieldsOf(hour)
+      const fields = fieldsOf(rows, hour)
       for (let slot = 0; slot < slotsPerHour; slot++) {
         const at = slot * fieldsPerSlot
         const live = sumAt(fields, at)
@@ -99,15 +111,15 @@ export class DigestSums {
     }
     return { buckets, live: sumAt(fields, 0), tombstones: sumAt(fields, fieldsPerSum) }
   }
+}
 
-  #fieldsOf(hour: number): Uint32Array {
-    let fields = this.#hours.get(hour)
-    if (fields === undefined) {
-      fields = new Uint32Array(slotsPerHour * fieldsPerSlot)
-      this.#hours.set(hour, fields)
-    }
-    return fields
+function fieldsOf(rows: Map<number, Uint32Array>, row: number): Uint32Array {
+  let fields = rows.get(row)
+  if (fields === undefined) {
+    fields = new Uint32Array(slotsPerHour * fieldsPerSlot)
+    rows.set(row, fields)
   }
+  return fields
 }
 
 function sumAt(fields: Uint32Array, at: number): DigestSum {

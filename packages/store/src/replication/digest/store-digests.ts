@@ -1,29 +1,22 @@
 // Makes digests of a store and lists the names behind them. The nodes of a shard compare these to find what a node lacks.
 import { formatChecksum } from '@backpack/protocol'
+import { randomBytes } from 'node:crypto'
 import { StoreError } from '../../errors.js'
 import type { IndexCursor } from '../../engine/volume/index-format.js'
 import type { KeyMap } from '../../engine/key-map/key-map.js'
 import type { DamagedNeedles } from '../../engine/volume/damaged-needles.js'
+import type { Place } from '../../engine/volume/needle-location.js'
 import type { Volume } from '../../engine/volume/volume.js'
 import type { VolumeSet } from '../../engine/volume/volume-set.js'
-import {
-  type BucketNumber,
-  hashOfName,
-  parseBucket,
-  partOf,
-  slotOf,
-  slotsPerHour,
-  toBucket,
-} from './bucket.js'
+import { type BucketNumber, parseBucket, partOf, passes, slotOf, slotsPerHour, toBucket } from './bucket.js'
 import {
   currentNeedles,
   type CurrentNeedles,
   type CurrentNeedlesContext,
 } from '../../engine/index-scan/current-needles.js'
 import { type DigestBucket, DigestSums, type DigestTotal } from './digest-sums.js'
+import { ScanLock } from './scan-lock.js'
 import { hourOf, VolumeHours } from './volume-hours.js'
-
-const waitingMax = 16
 
 export interface DigestOptions {
   /** Only versions from before this time are included, in ms since 1970. */
@@ -46,6 +39,27 @@ export interface DigestListOptions extends Omit<DigestOptions, 'tombstonesFromMs
   readonly parts?: number | undefined
 }
 
+export interface ComparisonOptions extends DigestOptions {
+  /** Identifies a comparison. After its total, its further requests are served from the same scan. */
+  readonly id?: string | undefined
+  /** Sums the needles by name group instead of by bucket. */
+  readonly by?: 'name' | undefined
+}
+
+export interface PageOptions extends DigestListOptions {
+  /** Filters of 32,768 bits. See passes(). */
+  readonly names?: Uint8Array | undefined
+  readonly buckets?: Uint8Array | undefined
+  /** The cursor of a page. Empty: the listing starts at the beginning. */
+  readonly after?: string | undefined
+}
+
+export interface DigestPage {
+  readonly entries: DigestEntry[]
+  /** The cursor from which the listing continues. It is valid until the store closes. */
+  readonly after: string
+}
+
 /** The fields of a needle that replicas compare. */
 export interface DigestEntry {
   readonly name: string
@@ -59,21 +73,25 @@ export interface DigestEntry {
 }
 
 export interface StoreDigestsContext {
-  readonly share?: CurrentNeedlesContext['share']
+  readonly time: Readonly<Record<'refill' | 'maintenance', CurrentNeedlesContext['share']>>
   readonly volumes: VolumeSet
   readonly keyMap: KeyMap
   readonly damaged: DamagedNeedles
   readonly clock: { readonly passedMs: number }
 }
 
-/** A request that waits this long for another scan is refused, because its response should begin within a second. */
-const waitMsMax = 500
+/** Since the last use. A replicator that waits for the digest of a sibling repeats its request for the total meanwhile. */
 const cachedMsMax = 60_000
+const versionMsEnd = 2 ** 48
 
 export class StoreDigests {
   readonly hours = new VolumeHours()
+  /** Grows while any scan makes progress. */
+  steps = 0
   readonly #context: StoreDigestsContext
-  readonly #scanLock = new ScanLock({ waitMsMax })
+  readonly #scanLock = new ScanLock()
+  /** After a restart, the directory may be another one, in which a cursor would skip needles. */
+  readonly #run = randomBytes(8).toString('hex')
   #cached: { readonly key: string; readonly sums: DigestSums; readonly timer: NodeJS.Timeout } | undefined
   #closed = false
 
@@ -81,20 +99,29 @@ export class StoreDigests {
     this.#context = context
   }
 
-  async *digest(options: DigestOptions): AsyncGenerator<DigestBucket, void, undefined> {
-    const cached = this.#cached
-    this.#forget()
-    const sums = cached?.key === keyOf(options) ? cached.sums : await this.#sums(options)
-    yield* sums.buckets()
+  async *digest(options: ComparisonOptions): AsyncGenerator<DigestBucket, void, undefined> {
+    const cached = this.#cachedFor(options)
+    // Without an ID, a second request may belong to a later comparison.
+    if (cached !== undefined && options.id === undefined) this.#forget()
+    yield* (cached ?? (await this.#sums(options))).buckets(options.by)
   }
 
-  /** If nodes differ in their totals, their digests are requested next. So the sums are cached for the next digest. */
-  async total(options: DigestOptions): Promise<DigestTotal> {
+  /** If nodes differ in their totals, their digests are requested next. So the sums are cached for these requests. */
+  async total(options: ComparisonOptions): Promise<DigestTotal> {
+    const cached = options.id === undefined ? undefined : this.#cachedFor(options)
+    if (cached !== undefined) return cached.total()
     this.#forget()
     const sums = await this.#sums(options)
+    this.#forget()
     const timer = setTimeout(() => this.#forget(), cachedMsMax).unref()
     this.#cached = { key: keyOf(options), sums, timer }
     return sums.total()
+  }
+
+  #cachedFor(options: ComparisonOptions): DigestSums | undefined {
+    if (this.#cached?.key !== keyOf(options)) return undefined
+    this.#cached.timer.refresh()
+    return this.#cached.sums
   }
 
   #forget(): void {
@@ -104,18 +131,18 @@ export class StoreDigests {
 
   async #sums({ beforeMs, tombstonesFromMs = 0, signal }: DigestOptions): Promise<DigestSums> {
     const sums = new DigestSums()
-    await this.#scanLock.take()
+    await this.#scanLock.take(signal)
     try {
       const wanted = (cursor: IndexCursor) => cursor.versionMs < beforeMs
       const isDeleted = deletedBefore(beforeMs, this.#context)
-      for (const volume of this.#context.volumes.living()) {
-        for await (const { cursor, places } of this.#scan(volume, wanted, signal)) {
+      for (const volume of ascending(this.#context.volumes)) {
+        for await (const { cursor, places } of this.#scan(volume, wanted, { beforeMs, signal })) {
           for (const place of places) {
             cursor.at = place
             const { versionMs } = cursor
             const deleted = isDeleted(cursor)
             if (deleted && versionMs < tombstonesFromMs) continue
-            sums.add(cursor, { hour: hourOf(versionMs), slot: slotOf(hashUnder(cursor)), deleted })
+            sums.add(cursor, { hour: hourOf(versionMs), nameHash: cursor.nameChecksum, deleted })
           }
         }
       }
@@ -126,38 +153,56 @@ export class StoreDigests {
   }
 
   async *list(options: DigestListOptions): AsyncGenerator<DigestEntry[], void, undefined> {
-    const { beforeMs, signal, part = 0, parts = 1 } = options
+    for await (const { entries } of this.pages(options)) yield entries
+  }
+
+  /** Lists in order of volume and offset. Throws INVALID_OPTIONS for a cursor from before a restart. */
+  async *pages(options: PageOptions): AsyncGenerator<DigestPage, void, undefined> {
+    const { beforeMs, signal, names, buckets, part = 0, parts = 1 } = options
+    const after = this.#placeOf(options.after)
     const from = bucketOf(options.bucket)
     const to = bucketOf(options.to ?? options.bucket)
     const fromHour = Math.floor(from / slotsPerHour)
     const toHour = Math.floor(to / slotsPerHour)
     const wanted = (cursor: IndexCursor) => {
       if (cursor.versionMs >= beforeMs) return false
+      if (cursor.volumeId === after.volumeId && cursor.offsetBytes <= after.offsetBytes) return false
       const hour = hourOf(cursor.versionMs)
       if (hour < fromHour || hour > toHour) return false
-      const hash = hashUnder(cursor)
+      const hash = cursor.nameChecksum
       const bucket = toBucket(hour, slotOf(hash))
       if (bucket < from || bucket > to) return false
-      return partOf(hash, parts) === part
+      return passes(names, hash) && passes(buckets, bucket) && partOf(hash, parts) === part
     }
-    await this.#scanLock.take()
+    await this.#scanLock.take(signal)
     let scanning = true
     try {
-      for (const volume of this.#context.volumes.living()) {
+      for (const volume of ascending(this.#context.volumes, after.volumeId)) {
         if (!this.hours.mayHold(volume, { fromHour, toHour })) continue
-        for await (const needles of this.#scan(volume, wanted, signal)) {
+        for await (const needles of this.#scan(volume, wanted, { beforeMs, signal })) {
           const entries = entriesOf(needles, deletedBefore(beforeMs, this.#context))
+          needles.cursor.at = needles.places.at(-1) as number
           // The caller may be slow, so other scans run meanwhile.
           this.#scanLock.release()
           scanning = false
-          yield entries
-          await this.#scanLock.takeAgain()
+          yield { entries, after: `${this.#run}.${volume.id}.${needles.cursor.offsetBytes}` }
+          await this.#scanLock.takeAgain(signal)
           scanning = true
         }
       }
     } finally {
       if (scanning) this.#scanLock.release()
     }
+  }
+
+  #placeOf(cursor = ''): Place {
+    if (cursor === '') return { volumeId: 0, offsetBytes: -1 }
+    const [, run, volumeId, offsetBytes] = /^(\w+)\.(\d{1,10})\.(\d{1,15})$/.exec(cursor) ?? []
+    if (run === this.#run) return { volumeId: Number(volumeId), offsetBytes: Number(offsetBytes) }
+    throw new StoreError(
+      'INVALID_OPTIONS',
+      'The cursor is not from this run of the store. Start the listing again',
+    )
   }
 
   /** Ends running scans with STORE_CLOSED. */
@@ -169,19 +214,22 @@ export class StoreDigests {
   async *#scan(
     volume: Volume,
     wanted: (cursor: IndexCursor) => boolean,
-    signal: AbortSignal | undefined,
+    { beforeMs, signal }: DigestOptions,
   ): AsyncGenerator<CurrentNeedles, void, undefined> {
+    // A periodic comparison omits the latest versions. One of all versions runs because a node may lack copies, or somebody waits.
+    const share = this.#context.time[beforeMs < versionMsEnd ? 'maintenance' : 'refill']
     const hours = this.hours.watch(volume)
     const seen = (cursor: IndexCursor) => {
       hours.note(cursor.versionMs)
       return wanted(cursor)
     }
     const throwIfStopped = () => {
+      this.steps++
       if (this.#closed) throw new StoreError('STORE_CLOSED', 'The store is closed')
       signal?.throwIfAborted()
     }
     try {
-      yield* currentNeedles({ ...this.#context, throwIfStopped }, volume, seen)
+      yield* currentNeedles({ ...this.#context, share, throwIfStopped }, volume, seen)
     } catch (error) {
       // The file of the log may have been closed during the scan. Then STORE_CLOSED or the reason of the signal is the right
       // error.
@@ -211,10 +259,6 @@ function bucketOf(text: string): BucketNumber {
   )
 }
 
-function hashUnder(cursor: IndexCursor): number {
-  return hashOfName(cursor.bytes.subarray(cursor.nameStart, cursor.nameEnd))
-}
-
 function entriesOf(
   { cursor, places }: CurrentNeedles,
   isDeleted: (cursor: IndexCursor) => boolean,
@@ -233,53 +277,15 @@ function entriesOf(
   })
 }
 
-function keyOf({ beforeMs, tombstonesFromMs = 0 }: DigestOptions): string {
-  return `${beforeMs} ${tombstonesFromMs}`
+function keyOf({ beforeMs, tombstonesFromMs = 0, id = '' }: ComparisonOptions): string {
+  return `${beforeMs} ${tombstonesFromMs} ${id}`
 }
 
-/** Allows only one scan of the index logs at a time. Two at once would each take as long as both together. */
-class ScanLock {
-  readonly #waitMsMax: number
-  readonly #waiting: (() => void)[] = []
-  #taken = false
-
-  constructor({ waitMsMax }: { waitMsMax: number }) {
-    this.#waitMsMax = waitMsMax
+/** Includes volumes that are added meanwhile. Compaction moves a current needle only to a higher ID, so a scan cannot miss it. */
+function* ascending(volumes: VolumeSet, firstId = 0): Generator<Volume, void, undefined> {
+  for (let id = firstId, lastId = firstId; id <= lastId; id++) {
+    const volume = volumes.get(id)
+    if (volume !== undefined) yield volume
+    if (id === lastId) for (const other of volumes.living()) lastId = Math.max(lastId, other.id)
   }
-
-  /** Waits for its turn. Throws STORE_BUSY if the wait or the queue gets too long. The caller ends the turn with release(). */
-  async take(): Promise<void> {
-    if (!this.#taken) {
-      this.#taken = true
-      return
-    }
-    if (this.#waiting.length >= waitingMax) throw busy()
-    await new Promise<void>((resolve, reject) => {
-      const wake = () => {
-        clearTimeout(timer)
-        resolve()
-      }
-      const timer = setTimeout(() => {
-        this.#waiting.splice(this.#waiting.indexOf(wake), 1)
-        reject(busy())
-      }, this.#waitMsMax)
-      this.#waiting.push(wake)
-    })
-  }
-
-  /** Like take(), for a scan that has already begun. It waits as long as it takes. */
-  async takeAgain(): Promise<void> {
-    if (this.#taken) await new Promise<void>((resolve) => this.#waiting.push(resolve))
-    this.#taken = true
-  }
-
-  release(): void {
-    const next = this.#waiting.shift()
-    if (next === undefined) this.#taken = false
-    else next()
-  }
-}
-
-function busy(): StoreError {
-  return new StoreError('STORE_BUSY', 'Another digest is being computed')
 }

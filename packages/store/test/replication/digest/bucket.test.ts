@@ -1,8 +1,8 @@
 // Stores of different releases compare their digests, so what is pinned here must never change.
+import { crc32 } from 'node:zlib'
 import { describe, expect, test } from 'vitest'
 import {
   formatBucket,
-  hashOfName,
   parseBucket,
   partOf,
   slotOf,
@@ -21,13 +21,13 @@ const deleted = { ...record, tombstone: true, dataChecksum: 0 }
 describe('bucket', () => {
   test('slots are the low bits of the CRC-32 of the name', () => {
     const names = ['a', 'pets/cat.jpg', '\u{1f408}', 'x'.repeat(1024)]
-    expect(names.map((name) => slotOf(hashOfName(Buffer.from(name))))).toEqual([3, 7, 14, 3])
+    expect(names.map((name) => slotOf(crc32(Buffer.from(name))))).toEqual([3, 7, 14, 3])
   })
 
   test('parts of a bucket are of about equal size', () => {
     const counts = new Array<number>(10).fill(0)
     for (let number = 0; number < 160_000; number++) {
-      const hash = hashOfName(Buffer.from(`photo-${number}.jpg`))
+      const hash = crc32(Buffer.from(`photo-${number}.jpg`))
       if (slotOf(hash) === 7) (counts[partOf(hash, 10)] as number)++
     }
     expect(Math.min(...counts)).toBeGreaterThan(850)
