@@ -28,6 +28,7 @@ import { type Generation, pickGeneration, readGenerations } from './generations.
 import { listGenerations } from './list-generations.js'
 import { type BackupContents, bucketsOf, readManifest, totalsOf, writeManifest } from './manifest.js'
 import { type Target, targetShape, withTarget } from './open-target.js'
+import { oneAtATime, readingInTurns, restoreInParallel } from './restore-in-parallel.js'
 import { findUnfinished, placeStores, removeAllButVolumes } from './restore-places.js'
 import { turnEventsOff, withoutAlerts } from './drill.js'
 import { directoryFiles } from './volumes/directory-files.js'
@@ -152,30 +153,27 @@ async function restore(
     const names = await placeStores(contents, disks)
     const storePaths = names.map((name) => resolve(directory, name))
     for (const path of destinations) await removeAllButVolumes(path, storePaths)
-    const { finished, onFinished } = await openCheckpoint(directory)
+    const { finished, onFinished } = await openCheckpoint(directory, claims)
     let resumedBytes = 0
-    const segments = new SegmentFiles(target.files, { signal: claimed })
+    const files = disks.length > 1 && !target.isOffSite ? readingInTurns(target.files) : target.files
     const stores: ShardStore[] = []
     const backupMs = Date.parse(createdAt)
-    for (const [at, shard] of contents.shards.entries()) {
+    await restoreInParallel(storePaths, claimed, async (at, stopped) => {
+      const shard = contents.shards[at] as BackupContents['shards'][number]
       const name = names[at] as string
       const storeUuid = await restoreStore(resolve(directory, name), {
-        segments,
-        signal: claimed,
+        segments: new SegmentFiles(files, { signal: stopped }),
+        signal: stopped,
         onBrokenSegment,
         finished,
-        onFinished(fingerprint) {
-          // After a long pause, another restore may have finished here, and its directory must not look unfinished again.
-          for (const claim of claims) claim.confirm()
-          return onFinished(fingerprint)
-        },
+        onFinished,
         onResumed: (bytes) => (resumedBytes += bytes),
         volumes: shard.stores.flatMap(({ volumes }) => volumes),
         history: contents.damage.length === 0 && shard.history ? { ...shard.history, backupMs } : undefined,
         onBytes: (bytes) => progress.advance(bytes / 2),
       })
-      stores.push({ shardId: shard.id, directory: name, storeUuid })
-    }
+      stores[at] = { shardId: shard.id, directory: name, storeUuid }
+    })
     for (const claim of claims) claim.confirm()
     const original = inheritOptions(contents.startOptions, { directory, isRestored: true })
     const inherited = drill && original ? withoutAlerts(original) : original
@@ -239,13 +237,17 @@ function describeHeld(generations: readonly Generation[], picked: BackupContents
 }
 
 /** Returns the volumes that interrupted restores have finished, and a function that adds one to them durably. */
-async function openCheckpoint(directory: string) {
+async function openCheckpoint(directory: string, claims: readonly Claim[]) {
   const files = directoryFiles(directory)
   const manifest = await readManifest(files)
   const finished = new Set(manifest?.state === 'restoring' ? manifest.finished : [])
-  const onFinished = (fingerprint: string) => {
-    finished.add(fingerprint)
-    return writeManifest(files, { state: 'restoring', finished: [...finished] })
-  }
+  const inTurn = oneAtATime()
+  const onFinished = (fingerprint: string) =>
+    inTurn(() => {
+      // After a long pause, another restore may have finished here, and its directory must not look unfinished again.
+      for (const claim of claims) claim.confirm()
+      finished.add(fingerprint)
+      return writeManifest(files, { state: 'restoring', finished: [...finished] })
+    })
   return { finished, onFinished }
 }
