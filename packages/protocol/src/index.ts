@@ -144,10 +144,14 @@ export {
 } from './names/hosts.js'
 export {
   entryOffsets,
+  isPendingEntry,
   numberInEntry,
   type PackedHead,
   type PackedPage,
+  packPending,
+  pendingAttributes,
   unknownAttributes,
+  unpackPending,
   versionInEntry,
 } from './names/packed-page.js'
 export { historyGapTarget, type HistoryPeriod, type HistoryReport } from './history-bounds.js'

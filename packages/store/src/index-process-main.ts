@@ -4,9 +4,9 @@ import { messageOf } from '@backpack/protocol'
 import { IndexKeeper } from './indexes/index-keeper.js'
 import {
   batchedPerTurn,
-  type IndexNote,
   type IndexRequest,
   type IndexResponse,
+  type ProcessMessage,
   type SentRequest,
 } from './indexes/index-messages.js'
 import type { IndexKind, IndexName } from './indexes/index-kind.js'
@@ -22,7 +22,7 @@ const keepers = new Map<number, IndexKeeper<unknown, unknown>>()
 const end = () => process.kill(process.pid, 'SIGKILL')
 const send = batchedPerTurn(sendNow)
 
-function sendNow(messages: (IndexResponse | IndexNote)[], onSent: () => void = () => undefined): void {
+function sendNow(messages: ProcessMessage[], onSent: () => void = () => undefined): void {
   process.send?.(messages, undefined, undefined, onSent)
 }
 
@@ -37,8 +37,12 @@ async function start(): Promise<void> {
     for (const { id, indexId, request } of requests) {
       if (request.kind === 'open') {
         const onFailure = (reason: string) => send({ indexId, reason, missing: false })
+        const onPending = () => send({ pendingIndexId: indexId })
         const kind = kinds[request.orders.name]
-        keepers.set(indexId, new IndexKeeper({ ...request.orders, kind, Level: ClassicLevel, onFailure }))
+        keepers.set(
+          indexId,
+          new IndexKeeper({ ...request.orders, kind, Level: ClassicLevel, onFailure, onPending }),
+        )
       }
       const respond = (about: Outcome) => send({ id, status: keepers.get(indexId)?.status, ...about })
       handle(indexId, request).then(respond, (error: unknown) => respond({ error: messageOf(error) }))

@@ -232,6 +232,6 @@ export class StoreWriters {
     await this.tails.close()
     const note = (err: unknown) => this.#log.error({ err }, 'closed unfinished')
     await Promise.all(this.all.map((writer) => writer.close().catch(note)))
-    await Promise.all([this.names.index.close(), this.changes.index.close()])
+    await Promise.all([this.names.close(), this.changes.index.close()])
   }
 }

@@ -154,12 +154,14 @@ export async function hasFinishedStart(directory: string): Promise<boolean> {
   return (await readStoreStats(directory)).every(
     // A small store has no change index until it is asked for earlier versions.
     ({ nameIndex, changeIndex }) =>
-      nameIndex.state === 'ready' && ['ready', 'off'].includes(changeIndex?.state ?? 'off'),
+      nameIndex.state === 'ready' &&
+      nameIndex.attributes === undefined &&
+      ['ready', 'off'].includes(changeIndex?.state ?? 'off'),
   )
 }
 
 interface StoreStats {
-  readonly nameIndex: { readonly state: string }
+  readonly nameIndex: { readonly state: string; readonly attributes?: object }
   /** Version 1.5.0 has none. */
   readonly changeIndex?: { readonly state: string }
   readonly volumes: readonly { readonly indexBytes: number; readonly garbageBytes?: number }[]

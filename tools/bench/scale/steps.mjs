@@ -201,7 +201,7 @@ async function untilIndexed(node, report) {
     if (nameIndex.state !== 'ready') continue
     // A listing waits for the last few blocks.
     await node.send('-/names?limit=1')
-    return peakBytes
+    if (!('attributes' in (await node.stats()).nameIndex)) return peakBytes
   }
 }
 

@@ -19,6 +19,7 @@ import {
   hasEntry,
   keysOf,
   keySpaces,
+  noEntry,
   overflowKey,
   scopeOf,
   withChecksum,
@@ -108,11 +109,12 @@ export class ChangeWriter implements TableWriter {
     })
     // LevelDB finds and inserts keys faster if they come in order.
     const names = [...byName.keys()].sort()
-    const entries = await this.#reader.entriesOf(names)
-    return names.map((name, at) => ({
+    const known = names.filter((name) => this.checkpoints.seenNames?.add(name) !== true)
+    const entries = new Map((await this.#reader.entriesOf(known)).map((entry, at) => [known[at], entry]))
+    return names.map((name) => ({
       name,
       given: byName.get(name) ?? [],
-      before: entries[at] as ChangeEntry,
+      before: entries.get(name) ?? noEntry,
     }))
   }
 

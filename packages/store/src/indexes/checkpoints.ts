@@ -5,6 +5,7 @@ import type { ClassicLevel } from 'classic-level'
 import fs from 'node:fs/promises'
 import { join } from 'node:path'
 import { crc32 } from 'node:zlib'
+import { SeenNames } from './seen-names.js'
 import { removeStaleLock } from './stale-lock.js'
 
 /** The first byte of the keys. */
@@ -19,10 +20,10 @@ const keySpaces = {
 const writeBufferBytes = { min: 4 * 1024 * 1024, share: 1 / 16 }
 const stateKey = Buffer.of(keySpaces.state)
 const checksumBytes = 4
-const binary = { keyEncoding: 'buffer', valueEncoding: 'buffer' } as const
+export const binary = { keyEncoding: 'buffer', valueEncoding: 'buffer' } as const
 
 type Database = ClassicLevel<Buffer | string, Buffer | string>
-type Batch = ReturnType<Database['batch']>
+export type Batch = ReturnType<Database['batch']>
 
 /** How far the index log of a volume was read. */
 export interface Mark {
@@ -61,6 +62,8 @@ export class IndexDamaged extends Error {
 export class Checkpoints {
   readonly database: Database
   readonly marks = new Map<number, Mark>()
+  /** Set from the creation of the index until it has caught up or is closed. Every name that gets an entry must be added. */
+  seenNames: SeenNames | undefined
   #state: { readonly volumeIdMax: number }
   #lastWrite = 0n
 
@@ -91,6 +94,7 @@ export class Checkpoints {
       // LevelDB follows the umask, which a library must not change. The directory protects the files that it creates later.
       await Promise.all(['.', ...(await fs.readdir(path))].map((name) => closeToOthers(join(path, name))))
       await checkpoints.#read()
+      if (checkpoints.#lastWrite === 0n) checkpoints.seenNames = new SeenNames(logBytes)
       return checkpoints
     } catch (error) {
       await database.close()
@@ -142,7 +146,8 @@ export class Checkpoints {
       await this.#readChain()
       this.#state = decodeJson(stateKey, state) as { volumeIdMax: number }
     }
-    for await (const [key, value] of this.database.iterator<Buffer, Buffer>(rangeOf(keySpaces.mark)))
+    const marks = { ...rangeOf(keySpaces.mark), gte: markKey(1) }
+    for await (const [key, value] of this.database.iterator<Buffer, Buffer>(marks))
       this.marks.set(key.readUInt32BE(1), decodeJson(key, value) as Mark)
   }
 
@@ -170,13 +175,14 @@ function writeKey(number: bigint): Buffer {
   return key
 }
 
-function markKey(volumeId: number): Buffer {
+/** No volume has the id 0. An index may use the keys that begin like its mark. */
+export function markKey(volumeId: number): Buffer {
   const key = Buffer.of(keySpaces.mark, 0, 0, 0, 0)
   key.writeUInt32BE(volumeId, 1)
   return key
 }
 
-function encodeJson(key: Buffer, value: object): Buffer {
+export function encodeJson(key: Buffer, value: object): Buffer {
   const bytes = Buffer.from(`${JSON.stringify(value)}    `)
   const end = bytes.length - checksumBytes
   bytes.writeUInt32BE(crc32(bytes.subarray(0, end), crc32(key)), end)
@@ -184,7 +190,7 @@ function encodeJson(key: Buffer, value: object): Buffer {
 }
 
 /** Throws IndexDamaged. */
-function decodeJson(key: Buffer, bytes: Buffer): unknown {
+export function decodeJson(key: Buffer, bytes: Buffer): unknown {
   const end = bytes.length - checksumBytes
   if (end < 0 || crc32(bytes.subarray(0, end), crc32(key)) !== bytes.readUInt32BE(end))
     throw new IndexDamaged('The index is damaged')

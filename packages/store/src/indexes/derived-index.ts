@@ -25,7 +25,7 @@ const restartMs = { shared: 250, first: 1_000, again: 10_000 }
 const statusMsMax = 1_000
 const catchUpMsMax = 5_000
 
-export interface IndexContext extends Pick<StoreContext, 'options' | 'uuid' | 'volumes' | 'disk'> {
+export interface IndexContext extends Pick<StoreContext, 'options' | 'uuid' | 'volumes' | 'disk' | 'jobs'> {
   readonly space: SpaceGuard
   readonly syncer: VolumeSyncer
 }
@@ -45,6 +45,8 @@ export interface IndexDescription<Query> {
   readonly emptyQuery: Query
   /** If this text of a volume differs from the last run, the index is rebuilt. */
   readonly stateOf?: (volume: Volume) => string
+  /** See KeeperContext. */
+  readonly onPending?: () => void
 }
 
 export class DerivedIndex<Query, Result> {
@@ -224,6 +226,7 @@ export class DerivedIndex<Query, Result> {
     const indexProcess = this.#isIsolated ? new IndexProcess(file) : IndexProcess.shared(file, name)
     this.#worker = new IndexWorker(indexProcess, orders, {
       isDiskSlow: () => disk.isSlow,
+      onPending: this.#description.onPending,
       onNote: ({ reason, missing }) => {
         if (missing) {
           this.#missing = reason

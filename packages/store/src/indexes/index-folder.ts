@@ -83,7 +83,12 @@ async function openPresent<Query, Result>(
   if (text !== identityText(folder)) return undefined
   const paths = tablePaths(folder)
   const check = await TableCheck.prepare(paths)
-  const table = await folder.kind.open({ ...folder, path: paths.level, logBytes: logBytesOf(volumes) })
+  const table = await folder.kind.open({
+    ...folder,
+    volumes,
+    path: paths.level,
+    logBytes: logBytesOf(volumes),
+  })
   try {
     await check.verify(verifiedAtStartBytes)
     return { table, check }
@@ -102,7 +107,7 @@ async function makeTable<Query, Result>(
   await disown(path)
   const { level, unchecked } = tablePaths(folder)
   for (const directory of [level, unchecked]) await fs.rm(directory, { recursive: true, force: true })
-  const table = await folder.kind.open({ ...folder, path: level, logBytes: logBytesOf(volumes) })
+  const table = await folder.kind.open({ ...folder, volumes, path: level, logBytes: logBytesOf(volumes) })
   try {
     await table.checkpoints.addVolumes(volumes)
     await replaceFile(nodeDiskFiles, {

@@ -10,6 +10,7 @@ import {
   type OpenFolder,
   openFolder,
 } from './index-folder.js'
+import type { WorkFigures } from './index-kind.js'
 import { IndexLocation } from './index-location.js'
 
 /** A query waits for at most this much of the index logs, which takes about a second. When more is missing, it is refused. */
@@ -31,11 +32,17 @@ export interface IndexStatus {
   /** The fraction of the index logs that is in the index, from 0 to 1. */
   readonly progress: number
   readonly reason?: string | undefined
+  /** The progress in bytes. Absent if the index is ready, or not open. */
+  readonly logBytes?: WorkFigures | undefined
+  /** The photos whose ETags and dates the name index reads after its build. Absent if none is left. Listings are slower until then. */
+  readonly attributes?: WorkFigures | undefined
 }
 
 export interface KeeperContext<Query, Result> extends FolderOptions<Query, Result> {
   /** Called with each new reason why the index cannot proceed, or is rebuilt. */
   readonly onFailure: (reason: string) => void
+  /** Called when the index begins to have pending attributes, or has opened with some. */
+  readonly onPending?: () => void
 }
 
 /** A caller that waits until these index logs have been read up to the given offsets. */
@@ -43,6 +50,8 @@ interface Waiter {
   readonly ends: Map<number, number>
   /** Set if the volume is about to be removed. From then on, on the clock of performance.now(), the caller gets false. */
   readonly leavingUntilMs: number | undefined
+  /** The loop calls it before it resolves the waiter. */
+  readonly change?: () => Promise<void>
   resolve(isDone: boolean): void
   reject(error: unknown): void
 }
@@ -64,6 +73,7 @@ export class IndexKeeper<Query, Result> {
   #isCalled = false
   #startsAgain = false
   #isShort = false
+  #hasPending = false
   /** Set while an index that is not essential leaves the last free space of a full disk to deletes. */
   #awaitsRoom = false
   #failure: { readonly reason: string; readonly atMs: number } | undefined
@@ -77,6 +87,13 @@ export class IndexKeeper<Query, Result> {
   }
 
   get status(): IndexStatus {
+    const state = this.#state
+    const logBytes = state.state === 'ready' ? undefined : this.#open?.follower.logBytes
+    const attributes = this.#open?.table.attributes
+    return { ...state, ...(logBytes && { logBytes }), ...(attributes && { attributes }) }
+  }
+
+  get #state(): IndexStatus {
     const { behindBytes = Number.POSITIVE_INFINITY, progress = 0 } = this.#open?.follower ?? {}
     if (this.#failure !== undefined) return { state: 'behind', progress, reason: this.#failure.reason }
     if (this.#isStopped) return { state: 'behind', progress, reason: 'The disk is full up to its reserve' }
@@ -130,7 +147,8 @@ export class IndexKeeper<Query, Result> {
     const table = this.#open?.table
     if (table === undefined || table.sweeper?.mustRestore === true || this.#startsAgain) return undefined
     try {
-      const result = await table.query(query, { isShort: this.#isShort })
+      const inTurn = (change: () => Promise<void>) => this.#change(table, change)
+      const result = await table.query(query, { isShort: this.#isShort, inTurn })
       if (table.sweeper?.hasWork === true) this.#call()
       return result
     } catch (error) {
@@ -179,6 +197,27 @@ export class IndexKeeper<Query, Result> {
     })
   }
 
+  #change(table: OpenIndex<Query, Result>['table'], work: () => Promise<void>): Promise<void> {
+    return new Promise((resolve, reject) => {
+      const change = async () =>
+        this.#open?.table === table ? work() : reject(new Error('The index was opened again'))
+      this.#waiters.push({
+        ends: new Map(),
+        leavingUntilMs: undefined,
+        change,
+        resolve: () => resolve(),
+        reject,
+      })
+      this.#call()
+    })
+  }
+
+  #notePending(): void {
+    const hadPending = this.#hasPending
+    this.#hasPending = this.#open?.table.attributes !== undefined
+    if (this.#hasPending && !hadPending) this.#context.onPending?.()
+  }
+
   #call(): void {
     this.#isCalled = true
     const isResting = this.#failure !== undefined && performance.now() < this.#failure.atMs + retryMs - 1
@@ -218,9 +257,11 @@ export class IndexKeeper<Query, Result> {
     await follower.follow([...this.#volumes.values()])
     if (table.sweeper?.hasWork === true) await table.sweeper.step()
     await this.#settle(follower)
+    this.#notePending()
     const next = this.#wanted(follower) ?? (this.#isStopped ? undefined : follower.next())
     const isReleasing = this.#waiters.some(({ leavingUntilMs }) => leavingUntilMs !== undefined)
     if (next !== undefined) await follower.read(next, () => !this.#isCalled && !isReleasing)
+    else table.checkpoints.seenNames = undefined
     if (this.#waiters.length === 0) await check.verify(1)
     return next === undefined && !isReleasing && table.sweeper?.hasWork !== true && check.isDone
   }
@@ -277,6 +318,7 @@ export class IndexKeeper<Query, Result> {
   async #settle(follower: LogFollower): Promise<void> {
     for (const waiter of [...this.#waiters]) {
       const { ends, leavingUntilMs } = waiter
+      await waiter.change?.()
       const ids = [...ends.keys()]
       let isDone = !ids.some((id) => follower.isBehind(id, ends.get(id)))
       if (leavingUntilMs !== undefined) for (const id of ids) isDone &&= await this.#forget(id, follower)

@@ -17,6 +17,20 @@ export interface IndexKind<Query, Result> {
 export interface TableOptions extends DatabaseOptions {
   /** `DIR/volumes` */
   readonly volumesPath: string
+  /** Where each volume ends now. */
+  readonly volumes: readonly { readonly id: number; readonly endBytes: number }[]
+}
+
+export interface WorkFigures {
+  readonly done: number
+  readonly total: number
+}
+
+export interface QueryContext {
+  /** Whether the disk is full up to its reserve. */
+  readonly isShort: boolean
+  /** Makes a change between the other changes to the index. Rejects if the index has been closed meanwhile. */
+  readonly inTurn: (change: () => Promise<void>) => Promise<void>
 }
 
 /** The changes to an open index. They come one at a time. */
@@ -29,8 +43,9 @@ export interface TableWriter {
 }
 
 export interface IndexTable<Query, Result> extends TableWriter {
-  /** `isShort`: the disk is full up to its reserve. */
-  query(query: Query, options: { readonly isShort: boolean }): Promise<Result>
+  query(query: Query, context: QueryContext): Promise<Result>
+  /** See IndexStatus. */
+  readonly attributes?: WorkFigures | undefined
   readonly sweeper?: TableSweeper
 }
 

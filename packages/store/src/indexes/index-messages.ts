@@ -47,6 +47,13 @@ export interface IndexNote {
   readonly missing: boolean
 }
 
+/** The index has begun to have pending attributes. */
+export interface PendingNote {
+  readonly pendingIndexId: number
+}
+
+export type ProcessMessage = IndexResponse | IndexNote | PendingNote
+
 /** Returns a function that collects the messages of one turn of the event loop, and sends them together. */
 export function batchedPerTurn<Message>(send: (messages: Message[]) => void): (message: Message) => void {
   const waiting: Message[] = []

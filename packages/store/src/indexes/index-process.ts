@@ -8,6 +8,7 @@ import {
   type IndexNote,
   type IndexRequest,
   type IndexResponse,
+  type ProcessMessage,
   type SentRequest,
 } from './index-messages.js'
 import type { IndexName } from './index-kind.js'
@@ -43,6 +44,7 @@ export interface ProcessEnd {
 export interface IndexOwner {
   isDiskSlow(): boolean
   onNote(note: IndexNote): void
+  readonly onPending?: (() => void) | undefined
   /** Not called after leave(). */
   onEnd(end: ProcessEnd): void
 }
@@ -91,7 +93,7 @@ export class IndexProcess {
   constructor(file: string, threads?: number) {
     const child = forkWorker(file, [], { threads })
     this.#child = child
-    child.on('message', (messages: readonly (IndexResponse | IndexNote)[]) => this.#receive(messages))
+    child.on('message', (messages: readonly ProcessMessage[]) => this.#receive(messages))
     child.on('error', (error) => this.#refuseRequests(error, []))
     this.#keepAlive()
     this.#exited = new Promise((resolve) => {
@@ -140,13 +142,14 @@ export class IndexProcess {
     if (this.#child.connected) this.#child.send(requests, () => undefined)
   }
 
-  #receive(messages: readonly (IndexResponse | IndexNote)[]): void {
+  #receive(messages: readonly ProcessMessage[]): void {
     this.#heardAtTick = this.#tick
     for (const message of messages) {
       if ('id' in message) {
         this.#inFlight.get(message.id)?.resolve(message)
         this.#inFlight.delete(message.id)
-      } else
+      } else if ('pendingIndexId' in message) this.#owners.get(message.pendingIndexId)?.onPending?.()
+      else
         for (const [indexId, owner] of this.#owners)
           if ((message.indexId ?? indexId) === indexId) owner.onNote(message)
     }

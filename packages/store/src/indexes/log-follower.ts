@@ -1,11 +1,10 @@
 // Reads the index logs of a store from the position that an index has reached, and adds their records to it.
 import { join } from 'node:path'
 import { nodeDiskFiles } from '../engine/disk/disk-files.js'
-import { blockHeaderBytes, type IndexPiece } from '../engine/volume/index-format.js'
 import { IndexLogReader } from '../engine/volume/index-log-reader.js'
 import { indexFileName } from '../engine/volume/volume-file.js'
 import type { KnownVolume } from './index-folder.js'
-import type { TableWriter } from './index-kind.js'
+import type { TableWriter, WorkFigures } from './index-kind.js'
 
 /** A store that has grown slowly has one record in each block. Blocks are joined up to this many records, so that they share a write. */
 const recordsPerWrite = 2_000
@@ -56,6 +55,10 @@ export class LogFollower {
     return this.#logBytes - this.#readBytes
   }
 
+  get logBytes(): WorkFigures {
+    return { done: this.#readBytes, total: this.#logBytes }
+  }
+
   /** From 0 to 1. */
   get progress(): number {
     return this.#logBytes === 0 ? 1 : this.#readBytes / this.#logBytes
@@ -84,7 +87,7 @@ export class LogFollower {
       const known = this.#table.checkpoints.marks.get(volumeId)?.coversToBytes ?? 0
       if (place === undefined && known > 0) await reader.skip((_from, toBytes) => toBytes > known)
       while (reader.validBytes < logBytes) {
-        const piece = await readBlocks(reader, logBytes)
+        const piece = await reader.nextBlocks({ endBytes: logBytes, recordsMin: recordsPerWrite })
         if (piece === undefined)
           throw new Error(`The index log of volume ${volumeId} is damaged. The next start repairs it`)
         const { coversToBytes, validBytes: atBytes } = reader
@@ -108,7 +111,8 @@ export class LogFollower {
     const file = await nodeDiskFiles.open(this.#pathOf(volumeId), 'r')
     try {
       const reader = await IndexLogReader.open(file, place?.coversToBytes, place?.atBytes)
-      for (let piece = await readBlocks(reader); piece !== undefined; piece = await readBlocks(reader)) {
+      const next = () => reader.nextBlocks({ recordsMin: recordsPerWrite })
+      for (let piece = await next(); piece !== undefined; piece = await next()) {
         await this.#table.forget(piece, volumeId)
         this.#forgotten.set(volumeId, { atBytes: reader.validBytes, coversToBytes: reader.coversToBytes })
         if (performance.now() > untilMs) return false
@@ -133,22 +137,4 @@ export class LogFollower {
   #pathOf(volumeId: number): string {
     return join(this.#directory, indexFileName(volumeId))
   }
-}
-
-/** Returns the records of the next blocks that begin before `endBytes`, or undefined if there is no valid block. */
-async function readBlocks(
-  reader: IndexLogReader,
-  endBytes = Number.POSITIVE_INFINITY,
-): Promise<IndexPiece | undefined> {
-  const blocks: Buffer[] = []
-  let count = 0
-  while (count < recordsPerWrite && reader.validBytes < endBytes) {
-    const startBytes = reader.validBytes + blockHeaderBytes
-    const piece = await reader.next()
-    if (piece === undefined) break
-    blocks.push(Buffer.from(piece.bytes.subarray(piece.start, piece.start + reader.validBytes - startBytes)))
-    count += piece.count
-  }
-  if (blocks.length === 0 || reader.superblock === undefined) return undefined
-  return { format: reader.superblock.format, bytes: Buffer.concat(blocks), start: 0, count }
 }

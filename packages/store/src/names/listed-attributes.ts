@@ -1,6 +1,6 @@
 // The attributes of objects and parts that listings show: the ETag for S3, and an imported date. Index logs have no metadata, so they
-// are read from the needle, once, when its record is indexed. The values are kept as they are: coordinators interpret them.
-import { attributeHeaders, unknownAttributes } from '@backpack/protocol'
+// are read from the needle, once. The values are kept as they are: coordinators interpret them.
+import { attributeHeaders, pendingAttributes, unknownAttributes } from '@backpack/protocol'
 import type { DiskFile } from '../engine/disk/disk-files.js'
 import { readAt } from '../engine/disk/whole-io.js'
 import { versionMs } from '../engine/volume/blob-version.js'
@@ -31,6 +31,10 @@ export function mayHaveAttributes(record: IndexRecord): boolean {
     metadataPlaceOf(record).paddedBytes >= lineBytesMin &&
     withAttributes.test(record.name.toString('latin1', 0, prefixBytes))
   )
+}
+
+export function isUnread(attributes: string): boolean {
+  return attributes === pendingAttributes || attributes === unknownAttributes
 }
 
 /** Splits records into runs whose metadata is read with one call. Only tiny objects are that close. */
@@ -105,7 +109,7 @@ function valueIn(lines: string, lineStart: string): string {
 
 /** The field of a line of a listing, with its comma. A line lacks it if the attributes are unknown, as in earlier versions. */
 export function attributesField(name: string, attributes: string): string {
-  if (attributes === unknownAttributes || !withAttributes.test(name)) return ''
+  if (isUnread(attributes) || !withAttributes.test(name)) return ''
   const [etag, modified] = attributes.split('\n')
   return `,"attributes":${JSON.stringify({ etag: etag || undefined, modified: modified || undefined })}`
 }

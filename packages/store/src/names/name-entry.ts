@@ -28,7 +28,7 @@ export interface NameEntry extends NeedleRank {
   /** For a hidden entry, the last volume that has the needle. The entry is removed with that volume. 0 for a listed entry. */
   readonly volumeId: number
   /** See listed-attributes.ts. Empty if there are none. */
-  readonly attributes: string
+  attributes: string
 }
 
 export function isListed({ volumeId }: NameEntry): boolean {

@@ -1,9 +1,16 @@
 // The name index on disk: a LevelDB with an entry for each name.
+import { pendingAttributes } from '@backpack/protocol'
 import type { ClassicLevel } from 'classic-level'
 import { hasExpired } from '../engine/volume/blob-metadata.js'
 import { compareRank } from '../engine/volume/blob-version.js'
-import { IndexCursor, type IndexPiece, type IndexRecord, isErased } from '../engine/volume/index-format.js'
-import { mayHaveAttributes } from './listed-attributes.js'
+import {
+  IndexCursor,
+  type IndexPiece,
+  type IndexRecord,
+  isErased,
+  recordsOf,
+} from '../engine/volume/index-format.js'
+import { isUnread, mayHaveAttributes } from './listed-attributes.js'
 import {
   decodeEntry,
   encodeEntry,
@@ -13,8 +20,9 @@ import {
   keySpaces,
   type NameEntry,
 } from './name-entry.js'
+import { PendingRanges, type VolumeRange } from './pending-ranges.js'
 import { RecentDeletes } from './recent-deletes.js'
-import { Checkpoints, type Mark } from '../indexes/checkpoints.js'
+import { type Batch, Checkpoints, type Mark } from '../indexes/checkpoints.js'
 
 export type NameDatabase = ClassicLevel<Buffer, Buffer>
 
@@ -23,9 +31,17 @@ interface TableState {
   readonly versionMax: string
   /** No entry among the expired ones has a later expiry. 0 if there are none. */
   readonly expiredToSeconds: number
+  /** See PendingRanges. Releases up to 1.5.0 do not write it. */
+  readonly pendingTotal?: number
 }
 
-type NameBatch = ReturnType<Checkpoints['database']['batch']>
+/** The attributes of the needles in a range. */
+export interface ReadAttributes {
+  readonly range: VolumeRange
+  /** Their index records, in format 2. */
+  readonly records: Buffer
+  readonly attributes: readonly string[]
+}
 
 interface WriteOptions {
   readonly marks?: readonly (readonly [number, Mark])[]
@@ -34,7 +50,7 @@ interface WriteOptions {
 
 interface Change {
   readonly record: IndexRecord
-  entry: NameEntry
+  readonly entry: NameEntry
   readonly revives: boolean
 }
 
@@ -46,6 +62,7 @@ const writeBufferBytesMax = 64 * 1024 * 1024
 export class NameTable {
   readonly checkpoints: Checkpoints
   readonly database: NameDatabase
+  readonly pending: PendingRanges
   readonly recentDeletes = new RecentDeletes()
   /** False until a name is deleted. Listings then need not search for hidden entries. */
   mayHaveHidden = false
@@ -55,7 +72,8 @@ export class NameTable {
   private constructor(checkpoints: Checkpoints) {
     this.checkpoints = checkpoints
     this.database = checkpoints.database as NameDatabase
-    const { versionMax, expiredToSeconds } = checkpoints.state as TableState
+    const { versionMax, expiredToSeconds, pendingTotal = 0 } = checkpoints.state as TableState
+    this.pending = new PendingRanges(pendingTotal)
     this.#versionMax = BigInt(versionMax)
     this.#expiredToSeconds = expiredToSeconds
   }
@@ -68,6 +86,7 @@ export class NameTable {
     try {
       const hidden = { gte: Buffer.of(keySpaces.hidden), lt: Buffer.of(keySpaces.hidden + 1), limit: 1 }
       table.mayHaveHidden = (await table.database.keys(hidden).all()).length > 0
+      await table.pending.load(table.checkpoints)
       return table
     } catch (error) {
       await table.database.close()
@@ -79,18 +98,21 @@ export class NameTable {
     return this.#expiredToSeconds
   }
 
-  /**
-   * Applies some records of the volume's index log, and the mark after them. Returns false if `read` has left needles out. Then the
-   * mark stays, and the next call with this piece does the rest.
-   */
-  async apply(piece: IndexPiece, volumeId: number, mark: Mark, read?: AttributesReader): Promise<boolean> {
+  /** Applies some records of the volume's index log, and the mark after them. The attributes that `read` leaves out become pending. */
+  async apply(piece: IndexPiece, volumeId: number, mark: Mark, read?: AttributesReader): Promise<void> {
     const changed = new Map<string, Change>()
     let versionMax = this.#versionMax
     const records = recordsIn(piece)
-    const stored = await this.#findAll(records.filter(({ version }) => version <= this.#versionMax))
-    for (const record of records) {
-      const { name, version } = record
-      const text = name.toString('latin1')
+    const texts = records.map(({ name }) => name.toString('latin1'))
+    const { seenNames } = this.checkpoints
+    const stored = await this.#findAll(
+      records.filter(
+        ({ version }, at) => seenNames?.add(texts[at] as string) !== true && version <= this.#versionMax,
+      ),
+    )
+    for (const [at, record] of records.entries()) {
+      const { version } = record
+      const text = texts[at] as string
       const present = changed.get(text)?.entry ?? stored.get(record)
       const entry = entryOf(record, volumeId)
       if (version > versionMax) versionMax = version
@@ -100,9 +122,9 @@ export class NameTable {
       if (!isListed(entry)) this.mayHaveHidden = true
       changed.set(text, { record, entry, revives })
     }
-    const unread = read === undefined ? [] : await addAttributes([...changed.values()], read)
-    for (const { record } of unread) changed.delete(record.name.toString('latin1'))
+    const unread = read === undefined ? [] : await setAttributes([...changed.values()], read)
     const batch = this.checkpoints.database.batch()
+    if (unread.length > 0) this.pending.add(batch, { ...rangeOf(unread), volumeId, entries: unread.length })
     for (const {
       record: { name },
       entry,
@@ -114,9 +136,26 @@ export class NameTable {
       else if (revives) batch.del(keyOf(keySpaces.hidden, name))
       if (!isListed(entry) && this.#expiredToSeconds !== 0) batch.del(keyOf(keySpaces.expired, name))
     }
-    const isWhole = unread.length === 0
-    await this.#write(batch, { marks: isWhole ? [[volumeId, mark]] : [], versionMax })
-    return isWhole
+    await this.#write(batch, { marks: [[volumeId, mark]], versionMax })
+  }
+
+  /** Completes the entries that still belong to these needles. */
+  async addAttributes({ range, records: bytes, attributes }: ReadAttributes): Promise<void> {
+    const records = recordsOf({ format: 2, bytes, start: 0, count: attributes.length })
+    const batch = this.checkpoints.database.batch()
+    for (const space of [keySpaces.listed, keySpaces.expired]) {
+      if (space === keySpaces.expired && this.#expiredToSeconds === 0) continue
+      const keys = records.map(({ name }) => keyOf(space, name))
+      const values = await this.database.getMany(keys)
+      for (const [at, key] of keys.entries()) {
+        const value = values[at]
+        const entry = value && decodeEntry(key, value)
+        if (entry && isUnread(entry.attributes) && compareRank(entry, records[at] as IndexRecord) === 0)
+          batch.put(key, encodeEntry(key, { ...entry, attributes: attributes[at] as string }))
+      }
+    }
+    this.pending.remove(batch, range)
+    await this.#write(batch)
   }
 
   /** Takes those of these listed entries that have expired out of listings. They must be the current ones. */
@@ -179,6 +218,7 @@ export class NameTable {
   async #findAll(records: readonly IndexRecord[]): Promise<Map<IndexRecord, NameEntry>> {
     const newest = new Map<IndexRecord, NameEntry>()
     for (const space of [keySpaces.hidden, keySpaces.listed, keySpaces.expired]) {
+      if (space === keySpaces.hidden && !this.mayHaveHidden) continue
       if (space === keySpaces.expired && this.#expiredToSeconds === 0) continue
       const keys = records.map(({ name }) => keyOf(space, name))
       const values = await this.database.getMany(keys)
@@ -193,30 +233,40 @@ export class NameTable {
   }
 
   async #write(
-    batch: NameBatch,
+    batch: Batch,
     { marks = [], versionMax = this.#versionMax }: WriteOptions = {},
   ): Promise<void> {
-    const state: TableState = { versionMax: String(versionMax), expiredToSeconds: this.#expiredToSeconds }
+    const state: TableState = {
+      versionMax: String(versionMax),
+      expiredToSeconds: this.#expiredToSeconds,
+      pendingTotal: this.pending.total,
+    }
     await this.checkpoints.write(batch, { marks, state })
     this.#versionMax = versionMax
   }
 }
 
 /** Returns the changes whose needles were not read. */
-async function addAttributes(changes: readonly Change[], read: AttributesReader): Promise<Change[]> {
+async function setAttributes(changes: readonly Change[], read: AttributesReader): Promise<Change[]> {
   const wanted = changes.filter(({ record, entry }) => isListed(entry) && mayHaveAttributes(record))
   const found = wanted.length === 0 ? [] : await read(wanted.map(({ record }) => record))
-  for (const [at, attributes] of found.entries()) {
-    const change = wanted[at] as Change
-    change.entry = { ...change.entry, attributes }
-  }
+  for (const [at, change] of wanted.entries()) change.entry.attributes = found[at] ?? pendingAttributes
   return wanted.slice(found.length)
 }
 
-/** A tombstone that compaction has moved is noted in its new volume. */
+function rangeOf(changes: readonly Change[]): Omit<VolumeRange, 'volumeId'> {
+  const range = { fromBytes: Number.POSITIVE_INFINITY, toBytes: 0 }
+  for (const { record } of changes) {
+    range.fromBytes = Math.min(range.fromBytes, record.offsetBytes)
+    range.toBytes = Math.max(range.toBytes, record.offsetBytes + record.lengthBytes)
+  }
+  return range
+}
+
+/** A tombstone that compaction has moved is noted in its new volume. Unread attributes are read from the new copy of a photo. */
 function replaces(entry: NameEntry, present: NameEntry): boolean {
   const order = compareRank(entry, present)
-  return order > 0 || (order === 0 && entry.volumeId > present.volumeId)
+  return order > 0 || (order === 0 && (entry.volumeId > present.volumeId || isUnread(present.attributes)))
 }
 
 /** Omits damage and erased needles. */

@@ -1,5 +1,12 @@
 // Writes a page of names as text. The worker does that, so that the store only passes it on.
-import { entryOffsets, msOfVersion, numberInEntry, type PackedHead, versionInEntry } from '@backpack/protocol'
+import {
+  entryOffsets,
+  msOfVersion,
+  numberInEntry,
+  type PackedHead,
+  packPending,
+  versionInEntry,
+} from '@backpack/protocol'
 import { attributesField } from './listed-attributes.js'
 import type { NamePage } from './name-page.js'
 
@@ -9,9 +16,12 @@ export type PageFormat =
   | { readonly kind: 'packed'; readonly sum: number | undefined }
 
 export function textOfPage({ page, unchangedMs }: NamePage, prefix: string, format: PageFormat): string {
-  if (format.kind === 'packed')
-    return `${headLine({ sum: format.sum, unchangedMs })}${JSON.stringify(page)}\n`
-  return page.entries.map((entry, at) => lineOf(prefix + (page.names[at] as string), entry)).join('')
+  if (format.kind === 'lines')
+    return page.entries.map((entry, at) => lineOf(prefix + (page.names[at] as string), entry)).join('')
+  const packed = packPending(page)
+  // Without the sum, the siblings send their pages too, which may have the attributes.
+  const sum = packed.pending === undefined ? format.sum : undefined
+  return `${headLine({ sum, unchangedMs })}${JSON.stringify(packed)}\n`
 }
 
 export function headLine(head: PackedHead): string {

@@ -3,7 +3,6 @@ import { keysOf, type OldServerShape, readStoreStats } from '@backpack/test-clus
 import { commonTemporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { expectedFailures } from './expected-failures.js'
 import { countNames, type Counts, Site } from './site.js'
 import { allTasks, table } from './table.js'
 import type { Task } from './tasks.js'
@@ -95,15 +94,12 @@ export function compareSizes(shape: OldServerShape, stages: readonly Task['stage
   })
 
   for (const { title, stage, prepare, allow } of allTasks().filter((task) => stages.includes(task.stage))) {
-    const isExpected = expectedFailures.has(title)
-    test(isExpected ? `${title} (expected to grow)` : title, async () => {
+    test(title, async () => {
       const [small, large] = await onBoth(async (site) => site.measure(await prepare(site)))
       if (stage === 'restarting') await onBoth((site) => site.finishStart())
       const figures = countNames.map((name) => `${name} ${small[name]} → ${large[name]}`).join(', ')
       console.log(`${title}: ${figures}`)
-      const grown = grownCounts(small, large, allow?.(more))
-      if (isExpected) expect(grown, `Remove it from expected-failures.ts: ${figures}`).not.toEqual([])
-      else expect(grown, figures).toEqual([])
+      expect(grownCounts(small, large, allow?.(more)), figures).toEqual([])
     })
   }
 }

@@ -38,7 +38,7 @@ export const credentials = { accessKeyId: 'app', secretAccessKey: 'the secret of
 const pausedJobs = [
   ...['scrub', 'compaction', 'erasure', 'variant-compaction', 'variant-erasure', 'mass-deletions'],
   ...['bucket-usage', 'bucket-checks', 'lifecycle', 'multipart-maintenance', 'part-erasure'],
-  'change-index-check',
+  ...['change-index-check', 'name-attributes'],
 ]
 const quietMs = 20
 const startMsMax = 600_000
@@ -103,7 +103,8 @@ export class Site {
   /** Waits for the indexes and any comparison that follows a start. No further comparison begins by itself. */
   async finishStart(): Promise<void> {
     await this.request('GET', '/photos?max-keys=1')
-    const isFinished = () => hasFinishedStart(this.directory)
+    const isFinished = () =>
+      this.#order({ run: 'name-attributes' }).then(() => hasFinishedStart(this.directory))
     await until(
       async () => (await isFinished()) || sleep(100).then(() => false),
       'the start has finished',

@@ -209,6 +209,7 @@ export const table: Readonly<Record<string, Entry>> = {
   'job origins': bytes(),
   'job bucket-usage': names(),
   'job change-index-check': names(),
+  'job name-attributes': names(),
   'job lifecycle': names(),
   'job repair-scheduling': names(),
   // The first run after a start, which has no earlier reading to continue.

@@ -297,7 +297,7 @@ export const restart: Task = {
 export const startWithoutNames: Task = {
   name: 'a start without a name index does not read each photo',
   stage: 'restarting',
-  allow: ({ volumes }) => ({ ...unlimited, childReads: 20 * volumes }),
+  allow: ({ volumes }) => ({ ...unlimited, reads: 40 * volumes, childReads: 20 * volumes }),
   async prepare(site) {
     await site.stop()
     for (const disk of site.disks) rmSync(join(disk, 'names'), { recursive: true })

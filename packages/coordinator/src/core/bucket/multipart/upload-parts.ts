@@ -329,7 +329,7 @@ async function* storedParts(
 ): AsyncGenerator<StoredPart, void, undefined> {
   const prefix = folderOfUpload(scope, uploadId)
   // A slash sorts directly after the dot that follows the number in an id.
-  const query = { prefix, needs, after: `${prefix}${digitsOf(Math.min(after, partsMax))}/` }
+  const query = { prefix, needs, attributes: true, after: `${prefix}${digitsOf(Math.min(after, partsMax))}/` }
   for await (const { name, shard, blob } of walkNames(scope, query, firstCount)) {
     const id = name.slice(prefix.length)
     if (blob !== undefined && !id.startsWith(listPrefix))

@@ -1,13 +1,21 @@
 // Lists the names of a bucket in order. A name on which the pages of the nodes do not agree is looked up.
 import type { ServerNode, Shard } from '@backpack/cluster-model'
-import { ClusterError, codeOf, entryOffsets, numberInEntry, versionInEntry } from '@backpack/protocol'
-import { parseOptions } from '@backpack/system'
+import {
+  ClusterError,
+  codeOf,
+  entryOffsets,
+  isPendingEntry,
+  numberInEntry,
+  versionInEntry,
+} from '@backpack/protocol'
+import { parseOptions, sleep } from '@backpack/system'
+import pMap from 'p-map'
 import * as z from 'zod'
 import { prefixOf, type BucketScope } from './bucket-scope.js'
 import { bucketOf } from '../../consistency/current-bucket.js'
 import type { PageOptions, PhotoPage } from './bucket.js'
 import { findName, liveIn, lookUp, versionIn } from '../../consistency/find-name.js'
-import { hasAttributes, type MergedLine, type MergedPage, readMergedPage } from './merge-pages.js'
+import { isUnknownEntry, type MergedLine, type MergedPage, readMergedPage } from './merge-pages.js'
 import type { NameQuery } from './node-pages.js'
 import { averagedShares, pageLimitsOf, sharesIn } from './page-limits.js'
 import { type BlobFacts, blobOfEntry, type LinePage, listedPhotoOfLine, type PhotoLine } from './photo-of.js'
@@ -28,6 +36,11 @@ interface VerifiedLine extends MergedLine {
 const pageLinesMax = 1_000
 /** The maximum number of lookups in flight for one listing. */
 const lookupsMax = 8_000
+/** The same for each shard if attributes are pending. Those lookups seek, and the reads of other clients wait behind them. */
+const pendingLookupsMax = 4
+/** The rest of background work after such a lookup, as a multiple of its duration. */
+const restFactor = 9
+const restMsMax = 200
 
 /** A prefix, delimiter or name in the options of a call. */
 export const textSchema = z
@@ -51,16 +64,24 @@ export function parsePageOptions(options: PageOptions): z.output<typeof pageSche
 }
 
 /** See Bucket.list(). */
-export async function listPhotos(scope: BucketScope, options: PageOptions): Promise<PhotoPage> {
-  const { prefix, lines, prefixes, next } = await listPhotoLines(scope, options)
+export async function listPhotos(
+  scope: BucketScope,
+  options: PageOptions,
+  wanted?: Pick<NameQuery, 'attributes'>,
+): Promise<PhotoPage> {
+  const { prefix, lines, prefixes, next } = await listPhotoLines(scope, options, wanted)
   return { photos: lines.map((line) => listedPhotoOfLine(prefix, line)), prefixes, next }
 }
 
 /** Like listPhotos(), for a caller that only formats the photos, and need not pay for their objects. */
-export async function listPhotoLines(scope: BucketScope, options: PageOptions): Promise<LinePage> {
+export async function listPhotoLines(
+  scope: BucketScope,
+  options: PageOptions,
+  { attributes = true }: Pick<NameQuery, 'attributes'> = {},
+): Promise<LinePage> {
   const { prefix, delimiter, after, limit } = parsePageOptions(options)
   const namespace = prefixOf(scope, 'photo')
-  const query = { prefix: namespace + prefix, delimiter, after: namespace + after }
+  const query = { prefix: namespace + prefix, delimiter, after: namespace + after, attributes }
   const found = await listLines(scope, query, limit + 1)
   await Promise.all(bucketOf(scope).shards.map((shard) => revealListing(scope.context, shard)))
   const lines: PhotoLine[] = []
@@ -98,13 +119,10 @@ async function listLines(scope: BucketScope, query: NameQuery, count: number): P
       if (count >= pageLinesMax / 2 && shares !== undefined)
         pageShares.set(bucketOf(scope), averagedShares(earlier, shares))
     }
-    const verify = verifierOf(scope, query.prefix, page)
+    const verify = verifierOf(scope, query, page)
     for (let at = 0; at < page.lines.length && found.length < count; ) {
       const end = at + Math.min(count - found.length, Math.ceil(lookupsMax / shardCount))
-      const results = page.lines.slice(at, end).map(verify)
-      const lines = results.some((result) => result instanceof Promise)
-        ? await Promise.all(results.map((result) => Promise.resolve(result)))
-        : (results as VerifiedLine[])
+      const lines = await verifyAll(page.lines.slice(at, end), verify, query, shardCount)
       for (const line of lines) if (line !== undefined) found.push(line)
       at = end
     }
@@ -127,10 +145,33 @@ export async function* walkNames(
   }
 }
 
+async function verifyAll(
+  lines: readonly MergedLine[],
+  verify: ReturnType<typeof verifierOf>,
+  { attributes = false }: NameQuery,
+  shardCount: number,
+): Promise<(VerifiedLine | undefined)[]> {
+  if (attributes === false || !lines.some(({ entry }) => isPendingEntry(entry))) {
+    const results = lines.map(verify)
+    return results.some((result) => result instanceof Promise)
+      ? Promise.all(results.map((result) => Promise.resolve(result)))
+      : (results as VerifiedLine[])
+  }
+  if (attributes === true) return pMap(lines, verify, { concurrency: pendingLookupsMax * shardCount })
+  const verified: (VerifiedLine | undefined)[] = []
+  for (const line of lines) {
+    const startedAtMs = performance.now()
+    verified.push(await verify(line))
+    const restMs = Math.min(restMsMax, restFactor * (performance.now() - startedAtMs))
+    if (isPendingEntry(line.entry)) await sleep(restMs, { signal: attributes.backgroundSignal })
+  }
+  return verified
+}
+
 /** The function returns undefined if the name is gone, and a promise only if it has to query the nodes. */
 function verifierOf(
   scope: BucketScope,
-  prefix: string,
+  { prefix, attributes = false }: NameQuery,
   { hidden, unreported }: MergedPage,
 ): (line: MergedLine) => VerifiedLine | Promise<VerifiedLine | undefined> {
   // Other buckets may be on stores of 1.1.0, where a lookup of every name would slow all listings down.
@@ -147,9 +188,11 @@ function verifierOf(
         length > 0 ? line : undefined,
       )
     }
+    const lacksAttributes = isPendingEntry(entry)
+      ? attributes !== false
+      : needsAttributes && isUnknownEntry(entry)
     // An empty needle may stand for a multipart photo. Only its headers tell.
-    const isComplete =
-      numberInEntry(entry, entryOffsets.size) > 0 && (!needsAttributes || hasAttributes(entry))
+    const isComplete = numberInEntry(entry, entryOffsets.size) > 0 && !lacksAttributes
     const isShadowed = hidden.size > 0 && (hidden.get(name) ?? '') >= versionInEntry(entry)
     if (source.dissenters.length > 0 || line.hasOlder === true || !isComplete || isShadowed) return find(line)
     if (unreported.every(({ shard }) => shard.id === source.shard.id)) return line

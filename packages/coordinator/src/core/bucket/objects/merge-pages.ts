@@ -3,8 +3,10 @@ import type { ServerNode, Shard } from '@backpack/cluster-model'
 import {
   compareCodePoints,
   entryOffsets,
+  isPendingEntry,
   type PackedPage,
   unknownAttributes,
+  unpackPending,
   versionInEntry,
 } from '@backpack/protocol'
 import { bucketOf } from '../../consistency/current-bucket.js'
@@ -71,7 +73,10 @@ function mergePages(
 ): MergedPage {
   const distinct = distinctPages([...first, ...second])
   const compare = distinct.some(({ text }) => surrogate.test(text)) ? compareCodePoints : compareCodeUnits
-  const pages = distinct.map((each) => ({ ...each, page: JSON.parse(each.text) as PackedPage }))
+  const pages = distinct.map((each) => ({
+    ...each,
+    page: unpackPending(JSON.parse(each.text) as PackedPage),
+  }))
   const [next] = pages.flatMap(({ shard, page }) => page.names[limits(shard) - 1] ?? []).sort(compare)
   const hidden = new Map<string, string>()
   const unreported = new Map<Shard, ServerNode>()
@@ -130,14 +135,17 @@ function newerOf(one: MergedLine, other: MergedLine): MergedLine {
   if (shard.id !== other.source.shard.id) return one
   return {
     ...one,
-    entry: hasAttributes(one.entry) ? one.entry : other.entry,
+    entry:
+      isUnknownEntry(one.entry) || (isPendingEntry(one.entry) && !isUnknownEntry(other.entry))
+        ? other.entry
+        : one.entry,
     source: { shard, dissenters: dissenters.filter((node) => other.source.dissenters.includes(node)) },
   }
 }
 
-/** Whether the entry has the attributes that listings show. Stores of 1.1.0 do not list them. */
-export function hasAttributes(entry: string): boolean {
-  return entry.length !== entryOffsets.attributes + 1 || !entry.endsWith(unknownAttributes)
+/** Whether the node cannot tell the attributes that listings show. Stores of 1.1.0 do not list them. */
+export function isUnknownEntry(entry: string): boolean {
+  return entry.length === entryOffsets.attributes + 1 && entry.endsWith(unknownAttributes)
 }
 
 /** The order of compareCodePoints() for names without surrogates, and faster. */

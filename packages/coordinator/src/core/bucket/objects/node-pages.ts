@@ -28,6 +28,11 @@ export interface NameQuery {
   readonly after?: string | undefined
   /** Who must respond. Default: every shard. */
   readonly needs?: 'nobody' | 'every shard' | 'every node' | undefined
+  /**
+   * Whether the caller uses the ETags for S3 or the imported dates. After a store has rebuilt its name index, they cost a seek for each name
+   * for some time. Background work gives its signal, and then rests between those seeks. Default: they may be missing.
+   */
+  readonly attributes?: boolean | { readonly backgroundSignal: AbortSignal } | undefined
 }
 
 export interface NodePage extends PackedHead {

@@ -51,13 +51,15 @@ export class EntryJudge {
   }
 
   /** Optional. An origin is listed in nearly the same order as a bucket, so one page serves many batches. */
-  async prepare(batch: readonly SourceEntry[]): Promise<void> {
+  async prepare(batch: readonly SourceEntry[], { isBackground = false } = {}): Promise<void> {
     const names = batch.flatMap((entry) => (entry.kind === 'item' ? entry.name : [])).sort()
     const [after, last] = [names[0], names.at(-1)]
     if (after === undefined || last === undefined) return
     if (this.#page !== undefined && this.#page.after <= after && last <= (this.#page.next ?? last)) return
+    const { scope, signal } = this.#comparison
+    const attributes = isBackground ? { backgroundSignal: signal } : true
     // The lookups need no name index, and report a store that fails.
-    const page = await listPhotos(this.#comparison.scope, { after }).catch(() => undefined)
+    const page = await listPhotos(scope, { after }, { attributes }).catch(() => undefined)
     this.#page = page && {
       after,
       next: page.next,

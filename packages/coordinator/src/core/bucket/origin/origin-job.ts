@@ -183,7 +183,7 @@ export class OriginJob {
         ? undefined
         : countAsProgress(pass.signal, this.#copy(pass, entry)).catch(verdictOfError)
     }
-    if (!isCounting) await pass.judge.prepare(batch)
+    if (!isCounting) await pass.judge.prepare(batch, { isBackground: true })
     const verdicts = await pMap(batch, handle, { concurrency })
     pass.signal.throwIfAborted()
     if (verdicts.some((verdict) => verdict?.state === 'left-behind'))

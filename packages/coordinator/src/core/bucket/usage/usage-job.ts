@@ -190,7 +190,7 @@ export class UsageJob {
     const { signal } = this.#job
     await this.#throttle.take(extraCost.page, signal)
     const scope = { context: this.#context, bucketName, namespace }
-    const { lines, next } = await listPhotoLines(scope, { after, limit: pageNames })
+    const { lines, next } = await listPhotoLines(scope, { after, limit: pageNames }, { attributes: false })
     let cost = lines.length
     for (const line of lines) {
       count.objects++
