@@ -161,6 +161,7 @@ export class LocalStores {
       ...settings,
       log: withStoreId(log, wanted.id),
       onFatal: (error) => this.#fail(wanted.id, error),
+      onOpening: ({ doneBytes: done, totalBytes: total }) => opening.note(title, { done, total }),
     }).finally(() => opening.end(title))
     // The setting may have changed while the store was closed. offerRetention() or the coordinator brings it.
     store.retention.expectOffer()
