@@ -22,6 +22,9 @@ const limits = {
   quickBodyBytesMax: 65_536,
 }
 
+/** Decided at each start, because the server that runs when the marker appears must still be able to stop. */
+let hasHangingJob = false
+
 // These processes serve too few requests to gain from the optimising compilers, which would take a quarter of their CPU time.
 setFlagsFromString('--no-opt')
 setFlagsFromString('--liftoff-only')
@@ -38,21 +41,20 @@ export async function shortenLimits(workspace) {
   // An earlier release refuses the limits that it does not know.
   const known = Object.fromEntries(Object.entries(limits).filter(([name]) => name in coordinatorLimits))
   const open = Coordinator.open.bind(Coordinator)
-  Coordinator.open = (/** @type {{ limits: object }} */ options) =>
-    open({ ...options, limits: { ...options.limits, ...known } })
+  Coordinator.open = (/** @type {{ limits: object, spoolDirectory?: string }} */ options) => {
+    hasHangingJob = fs.existsSync(join(options.spoolDirectory ?? '', '../.server-ballast.hangs'))
+    return open({ ...options, limits: { ...options.limits, ...known } })
+  }
 }
 
 function simulateHangingJob() {
   const { open } = fs.promises
-  // The server that runs when the marker appears must still be able to stop.
-  const isHanging = fs.existsSync(`${process.argv[3]}/.server-ballast.hangs`)
-  if (!isHanging) return
   subscribe('backpack:job', (message) => {
     const job = /** @type {import('@backpack/system').PeriodicJob} */ (message)
-    if (job.status.name === 'ballast') job.stalledMsMax = limits.failingAfterMs
+    if (job.status.name === 'ballast' && hasHangingJob) job.stalledMsMax = limits.failingAfterMs
   })
   fs.promises.open = async (path, ...rest) => {
-    while (fs.existsSync(`${String(path)}.hangs`)) await delay(100)
+    while (hasHangingJob && fs.existsSync(`${String(path)}.hangs`)) await delay(100)
     return open(path, ...rest)
   }
 }
