@@ -8,6 +8,8 @@ import { nodeDiskFiles } from '../../../store/src/engine/disk/disk-files.js'
 import { hoursAgo } from './store-nodes.js'
 
 const mebibyte = 1024 * 1024
+/** The sweep must continue from one page of differences to the next. */
+const repairLimits = { lookEveryMs: 20, sliceNamesMax: 100 }
 
 /** Counts the reads of the source's volumes, and can hold back the syncs of the target. */
 class WatchedDisks {
@@ -57,7 +59,7 @@ async function start({ clusterSecret }: Pick<LocalClusterOptions, 'clusterSecret
     await source.restart()
     disks.sourcePath = source.path
     disks.counts = { reads: 0, seeks: 0, bytes: 0, overlaps: 0, targetSyncs: 0 }
-    return cluster.replicate({ ...secret, repairEveryMs: 50, repairLimits: { lookEveryMs: 20 } })
+    return cluster.replicate({ ...secret, repairEveryMs: 50, repairLimits })
   }
   /** Checks every photo and tombstone on the target. */
   const refill = async () => {
@@ -125,7 +127,7 @@ test('photos in the trash cause no seeks, and tombstones share their syncs', asy
   await Promise.all(deleted.map((at) => source.store.delete(`p${at}`, { version: hoursAgo(1) })))
   const counts = await refill()
   expect(counts).toMatchObject({ seeks: 1, repaired: 600 })
-  expect(counts.targetSyncs).toBeLessThan(20)
+  expect(counts.targetSyncs).toBeLessThan(30)
 })
 
 test('a volume in which compaction has mixed all kinds is read in one sweep', async () => {
