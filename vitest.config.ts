@@ -1,6 +1,8 @@
 // Each project is a stage of a test command, and the stages run one after the other. CONTRIBUTING.md says which command runs what.
 import { execFileSync } from 'node:child_process'
+import { join } from 'node:path'
 import { defaultExclude, defineConfig, type TestUserConfig } from 'vitest/config'
+import './tools/setup/optimise-later.cjs'
 import { catalogue } from './tools/setup/programs.mjs'
 import { internalEntries, sourceOf } from './tools/setup/workspace.mjs'
 import { FileOrder } from './tools/testing/file-order.js'
@@ -22,6 +24,22 @@ const { BACKPACK_TEST_SEED: chosenSeed, BACKPACK_CI_RECORD: recordFolder } = pro
 /** .ci/run empties the folder unless it resumes. */
 const record = recordFolder ? new RunRecord({ root: process.cwd(), folder: recordFolder }) : undefined
 const passedEarlier = record?.passedEarlier.map(({ path }) => path) ?? []
+
+const optimiseLater = join(import.meta.dirname, 'tools/setup/optimise-later.cjs')
+/** Saves CPU time in the workers and in the processes that they start. The other stages run V8 as users do. */
+const tunedV8 = {
+  // A worker returns to the same code after minutes, and has no spare core for its garbage collector.
+  execArgv: [
+    '--no-flush-bytecode',
+    '--no-parallel-scavenge',
+    '--min-semi-space-size=32',
+    '--max-semi-space-size=32',
+  ],
+  env: {
+    BACKPACK_TEST_SEED: chosenSeed ?? '1',
+    NODE_OPTIONS: `--require ${JSON.stringify(optimiseLater)} ${process.env['NODE_OPTIONS'] ?? ''}`,
+  },
+}
 
 /** The mutation tests use these settings too. Timeouts only end tests that hang. */
 export const sharedSettings = {
@@ -106,9 +124,11 @@ function stagesOf(mode: string): TestUserConfig[] {
     ]
   }
   return [
-    { name: 'quick', include: [`${tests}/*.test.ts`], exclude: notQuick },
-    { name: 'slow', include: [`${tests}/*.slow.test.ts`] },
-    { name: 'timed', include: [`${tests}/*.timed.test.ts`], maxWorkers: 1 },
+    { ...tunedV8, name: 'quick', include: [`${tests}/*.test.ts`], exclude: notQuick },
+    { ...tunedV8, name: 'slow', include: [`${tests}/*.slow.test.ts`] },
+    // These files mostly wait, and one core is enough for each.
+    { name: 'timed', include: ['{packages/*,tools}/test/**/*.timed.test.ts'], maxWorkers: 2 },
+    { name: 'timed-cluster', include: ['test-cluster/test/**/*.timed.test.ts'], maxWorkers: 1 },
   ]
 }
 
@@ -117,6 +137,8 @@ function project(stage: TestUserConfig, position: number) {
     env: { BACKPACK_TEST_SEED: chosenSeed ?? '1' },
     setupFiles: ['tools/testing/file-setup.ts'],
     maxWorkers: sharingWorkers,
+    // Later stages and runs reuse the transformed sources. The mutants must not, because their edits are not in the key.
+    experimental: { fsModuleCache: true },
     sequence: { groupOrder: position + 1 },
   }
   const exclude = [...(stage.exclude ?? defaultExclude), ...passedEarlier]

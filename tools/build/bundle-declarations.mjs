@@ -27,9 +27,14 @@ export async function bundleDeclarations(entries) {
     files: entries.map(([, source]) => resolve(source)),
   }
   writeFileSync(join(outDir, 'tsconfig.json'), JSON.stringify(config))
-  execFileSync(process.execPath, [findToolScript('tsc', 'typescript'), '--project', outDir], {
-    stdio: 'inherit',
-  })
+  // Each further thread would resolve the same types again.
+  execFileSync(
+    process.execPath,
+    [findToolScript('tsc', 'typescript'), '--project', outDir, '--singleThreaded'],
+    {
+      stdio: 'inherit',
+    },
+  )
   const bundle = await rolldown({
     cwd: outDir,
     input: Object.fromEntries(entries.map(([name, source]) => [name, declarationOf(source)])),

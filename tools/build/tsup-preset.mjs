@@ -4,6 +4,7 @@
 import { copyFileSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { workspaceRoot } from '../setup/commands.mjs'
+import '../setup/optimise-later.cjs'
 import { readManifest } from '../setup/workspace.mjs'
 import { bundleDeclarations } from './bundle-declarations.mjs'
 import { directImports } from './direct-imports.mjs'

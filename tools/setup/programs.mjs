@@ -205,25 +205,32 @@ export function findMissing(names) {
  * @param {readonly string[]} names
  */
 export async function installPrograms(names) {
-  const packages = findMissing(names).flatMap(debianPackages)
-  const asRoot = packages.length === 0 || isMissing('apt-get') ? undefined : findWayToRoot()
-  if (asRoot !== undefined) {
-    const command = [...asRoot, 'sh', join(workspaceRoot, 'tools/setup/install-debian.sh'), ...packages]
-    await attempt(`Installing Debian's ${packages.join(', ')} (no service is started)`, command)
-  }
+  const missing = findMissing(names)
+  const needingDebian = missing.filter((name) => debianPackages(name).length > 0)
+  const debianInstalled = installDebian(needingDebian.flatMap(debianPackages))
   const setUp = async (/** @type {string} */ name) => {
     const { setup = [] } = programOf(name)
     const canSetUp = setup[0] !== undefined && !isMissing(setup[0]) && debianPackages(name).length === 0
-    if (canSetUp) await attempt(`Setting up ${name}`, setup)
+    // An earlier step may have installed it: the last release has two names.
+    if (canSetUp && findMissing([name]).length > 0) await attempt(`Setting up ${name}`, setup)
   }
   // Those that use the same installer run one after the other, because they share its cache.
-  const missing = findMissing(names)
   const installerOf = (/** @type {string} */ name) => programOf(name).setup?.[0]
   const setUpAll = async (/** @type {string | undefined} */ installer) => {
-    for (const name of missing.filter((each) => installerOf(each) === installer)) await setUp(name)
+    const group = missing.filter((each) => installerOf(each) === installer)
+    if (group.some((name) => needingDebian.includes(name))) await debianInstalled
+    for (const name of group) await setUp(name)
   }
   await Promise.all([...new Set(missing.map(installerOf))].map(setUpAll))
-  return findMissing(names)
+  return findMissing(missing)
+}
+
+/** @param {readonly string[]} packages */
+async function installDebian(packages) {
+  const asRoot = packages.length === 0 || isMissing('apt-get') ? undefined : findWayToRoot()
+  if (asRoot === undefined) return
+  const command = [...asRoot, 'sh', join(workspaceRoot, 'tools/setup/install-debian.sh'), ...packages]
+  await attempt(`Installing Debian's ${packages.join(', ')} (no service is started)`, command)
 }
 
 /** As installPrograms(), but throws SetupError if something is still missing. @param {readonly string[]} names */

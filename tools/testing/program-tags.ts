@@ -23,6 +23,10 @@ export function missingProgramsOf(file: string): string[] {
 export const programTags: Plugin = {
   name: 'program-tags',
   enforce: 'pre',
+  configureVitest({ experimental_defineCacheKeyGenerator: defineCacheKey }) {
+    // The result for a test file depends on what is installed, so it is never cached.
+    defineCacheKey(({ id }) => (id.endsWith('.test.ts') ? false : undefined))
+  },
   transform(_code, file) {
     if (!file.endsWith('.test.ts')) return undefined
     const others = programsOf(file).filter((name) => !quickPrograms.includes(name))

@@ -34,7 +34,7 @@ interface Loaded {
 /** Node records which scripts ran when coverage is enabled. */
 async function loadedBy(command: string, ...args: string[]): Promise<Loaded> {
   const directory = temporaryDirectory()
-  await runCommand(command, args, { env: { NODE_V8_COVERAGE: directory } })
+  await runCommand(command, args, { env: { NODE_V8_COVERAGE: directory, NODE_OPTIONS: '' } })
   const files = readdirSync(directory).flatMap((name) => {
     const { result } = JSON.parse(readFileSync(join(directory, name), 'utf8')) as {
       result: readonly { url: string }[]

@@ -22,6 +22,9 @@ const { stdin, stdout } = process
 
 const requireFile = createRequire(import.meta.url)
 const pollMs = 1
+/** A test that repeats a command is polling. Without a growing pause, it would keep a core busy for the whole wait. */
+const pauseMsPerRepeat = 50
+const pauseMsMax = 400
 requireFile('./shifted-clock.cjs')
 
 /** @param {Order} order */
@@ -84,7 +87,13 @@ class Text extends Writable {
   }
 }
 
+let previous = { line: '', repeats: 0, endedAtS: 0 }
 for await (const line of createInterface({ input: stdin })) {
+  const repeats = line === previous.line ? previous.repeats + 1 : 0
+  const idleMs = Math.max(0, process.uptime() - previous.endedAtS) * 1000
+  const pauseMs = Math.min(pauseMsMax, repeats * pauseMsPerRepeat) - idleMs
+  if (pauseMs > 0) await new Promise((resolve) => setTimeout(resolve, pauseMs))
   const response = await run(/** @type {Order} */ (JSON.parse(line)))
+  previous = { line, repeats, endedAtS: process.uptime() }
   stdout.write(`${JSON.stringify(response)}\n`)
 }

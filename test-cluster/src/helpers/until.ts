@@ -1,4 +1,7 @@
-const pollMs = 5
+/** The pause grows with the time waited, so that a long wait leaves the CPU to other tests. */
+const pauseMsPerS = 10
+const pauseMsMin = 5
+const pauseMsMax = 25
 
 /**
  * Resolves when `holds` is true. Rejects after `limitMs`, with the last error of `holds` as its cause. The limit only guards
@@ -10,7 +13,7 @@ export async function until(
   limitMs = 60_000,
 ): Promise<void> {
   // Tests may freeze or advance Date and performance.now(), but not this clock.
-  const deadlineS = process.uptime() + limitMs / 1000
+  const startS = process.uptime()
   let cause: unknown
   while (true) {
     try {
@@ -18,7 +21,9 @@ export async function until(
     } catch (error) {
       cause = error
     }
-    if (process.uptime() > deadlineS) throw new Error(`Waited ${limitMs} ms in vain until ${what}`, { cause })
-    await new Promise((resolve) => setTimeout(resolve, pollMs))
+    const waitedS = process.uptime() - startS
+    if (waitedS > limitMs / 1000) throw new Error(`Waited ${limitMs} ms in vain until ${what}`, { cause })
+    const pauseMs = Math.min(pauseMsMax, pauseMsMin + Math.floor(waitedS * pauseMsPerS))
+    await new Promise((resolve) => setTimeout(resolve, pauseMs))
   }
 }
