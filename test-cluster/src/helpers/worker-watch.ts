@@ -18,6 +18,8 @@ type Resource = Timer | Delay | Socket | Server | ChildProcess
 
 /** The list is cleared of resources that no longer exist whenever it has grown by this many. */
 const pruneEvery = 10_000
+/** Most intervals are cleared sooner. */
+const lastingMs = 500
 const ownFrame = /helpers\/worker-watch\.ts/
 const foreignFrame = /node_modules|node:|<anonymous>\)/
 /**
@@ -104,10 +106,18 @@ export class WorkerWatch {
   }
 
   #watchTimers(): void {
+    const { setTimeout: setUnwatchedTimeout } = timers
+    // An interval may last as long as the process, so its Error must go. Turning the stack into text is slow, and seldom needed.
+    const releaseError = (timer: Timer): void => {
+      const origin = this.#origins.get(timer)
+      if (origin instanceof Error) this.#origins.set(timer, timer._destroyed ? '' : (origin.stack ?? ''))
+    }
     const watched = {
       setTimeout: observe(timers.setTimeout, (timer: Timer) => this.#add(timer)),
-      // Turning a stack into text is slow, but an interval may last as long as the process.
-      setInterval: observe(timers.setInterval, (timer: Timer) => this.#add(timer, new Error().stack)),
+      setInterval: observe(timers.setInterval, (timer: Timer) => {
+        this.#add(timer)
+        setUnwatchedTimeout(releaseError, lastingMs, timer).unref()
+      }),
     }
     for (const holder of [timers, globalThis]) Object.assign(holder, watched)
     const { setTimeout: wait } = timerPromises
