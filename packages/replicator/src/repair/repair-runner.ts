@@ -243,6 +243,7 @@ export class RepairRunner {
     if (!dryRun) this.#report(report, tombstones.outdated)
     if (isWhole(report)) await kind.onNodesEqual?.()
     const isInterrupted = () => signal.aborted || !leadership.held()
+    if (!isInterrupted()) progress.copied()
     // A move releases no tombstones. Otherwise each round would look up all its photos in the other shards again.
     const isMoving = movingBucketOf(this.#options.watch.snapshot, shard) !== undefined
     const safeBeforeMs = isMoving ? 0 : Math.max(0, Math.min(beforeMs, tombstones.clockMs) - keepTombstonesMs)

@@ -64,6 +64,12 @@ export class RepairProgress {
     }
   }
 
+  /** Call this when the copying has ended. The comparison with other shards follows, and must not look like a copy that stands still. */
+  copied(): void {
+    this.#meter.note(this.#done(), this.#done())
+    this.#phase = 'comparing'
+  }
+
   figures(): RepairFigures {
     const done = this.#done()
     const isPartly = this.#namesListed > 0 && this.#namesListed < this.#names

@@ -43,4 +43,6 @@ test('estimates the rest from what was found so far', () => {
   const { phase, done, total, restMs } = progress.figures()
   expect({ phase, done, total }).toEqual({ phase: 'copying', done: 3, total: 20 })
   expect(restMs).toBeGreaterThanOrEqual(0)
+  progress.copied()
+  expect(progress.figures()).toMatchObject({ phase: 'comparing', restMs: 0 })
 })
