@@ -131,7 +131,10 @@ export async function openServer(options: ServerOptions): Promise<OpenServer> {
       options: { ...serving, clusterSecret: daemon.clusterSecret },
     }
     closers.push(() => coordinator.close())
-    if (member === undefined && !isCommand) closers.push(() => replicator.stopRepairs())
+    if (member === undefined && !isCommand)
+      closers.push(
+        async () => void (await Promise.allSettled([replicator.stopRepairs(), coordinator.close()])),
+      )
     coordinator.exportMetrics(async () => [...(await stores.metrics()), await replicator.metrics()])
     // The watch may not have seen the stores that were added a moment ago, and they would be stopped.
     if (member !== undefined) await untilCurrent(tree, watch)

@@ -88,7 +88,7 @@ async function* readLog(volumesPath: string, volumeId: number, note: NoteNeedle)
   let readBytes = 0
   try {
     const reader = await IndexLogReader.open(file)
-    for (let piece = await reader.next(); piece !== undefined; piece = await reader.next()) {
+    for (let piece = await reader.nextBlocks(); piece !== undefined; piece = await reader.nextBlocks()) {
       cursor.visitAll(piece, ({ damage, bytes, nameStart, nameEnd }) => {
         if (!damage) note(bytes.toString('utf8', nameStart, nameEnd), needleAt(cursor))
       })

@@ -114,7 +114,7 @@ async function forEachRecord({ path }: FileOfStore, visit: (cursor: IndexCursor)
   try {
     const reader = await IndexLogReader.open(file)
     const cursor = new IndexCursor()
-    for (let chunk = await reader.next(); chunk !== undefined; chunk = await reader.next()) {
+    for (let chunk = await reader.nextBlocks(); chunk !== undefined; chunk = await reader.nextBlocks()) {
       cursor.visitAll(chunk, visit)
     }
   } finally {

@@ -140,7 +140,7 @@ export class TableLoad {
   /** The first pass. */
   gather(cursor: IndexCursor): void {
     const { nameStart } = cursor
-    this.#hash.hash(cursor.bytes, nameStart, cursor.nameEnd)
+    this.#hash.hash(cursor.bytes, nameStart, cursor.nameEnd, cursor.view)
     const index = this.#hash.high >>> segmentShift
     const count = (this.#batchCounts[index] as number)++
     const at = (index * this.#room + count) * 3
@@ -191,8 +191,8 @@ export class TableLoad {
   #compete(cursor: IndexCursor, pass: Pass): void {
     const { volumeId, offsetBytes } = cursor
     if (!this.#contestedPlaces.mayBeIn(volumeId, offsetBytes, offsetBytes + 1)) return
-    const { bytes, nameStart, nameEnd } = cursor
-    this.#hash.hash(bytes, nameStart, nameEnd)
+    const { bytes, nameStart, nameEnd, view } = cursor
+    this.#hash.hash(bytes, nameStart, nameEnd, view)
     const index = this.#hash.high >>> segmentShift
     const ranks = pass.leaders[index]
     if (ranks === undefined) return
@@ -200,7 +200,7 @@ export class TableLoad {
     const contestedAt = slotOf(contested, this.#hash.low)
     if (contested.words[contestedAt + 2] === 0) return
     const second = this.#secondHash
-    second.hash(bytes, nameStart, nameEnd)
+    second.hash(bytes, nameStart, nameEnd, view)
     const at = (contestedAt / wordsPerSlot) * leader.words
     const hasLeader = contested.words[contestedAt + 1] !== 0
     if (

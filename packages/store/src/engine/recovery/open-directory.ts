@@ -11,6 +11,7 @@ import { replaceFile } from '../disk/replace-file.js'
 import { StoreError } from '../../errors.js'
 import { hashKeyBytes } from '../key-map/name-hash.js'
 import { erasureLogName } from '../volume/erasure-log.js'
+import { sharedWindow } from '../volume/index-log-reader.js'
 import { decodeSuperblock, superblockBytes } from '../volume/superblock.js'
 import type { Volume } from '../volume/volume.js'
 import { indexFileName, volumeFilePattern } from '../volume/volume-file.js'
@@ -160,13 +161,14 @@ export async function recoverVolumes(
   const volumes: Volume[] = []
   const reports: RecoveryReport[] = []
   const names = (await fs.readdir(directory)).filter((name) => volumeFilePattern.test(name)).sort()
+  const window = names.length > 1 ? sharedWindow() : undefined
   try {
     for (const name of names) {
       if (await isUnborn(directory, name)) {
         if (options.writable) await options.files.remove(join(directory, name))
         continue
       }
-      const { volume, report } = await recoverVolume(join(directory, name), options)
+      const { volume, report } = await recoverVolume(join(directory, name), { ...options, window })
       volumes.push(volume)
       reports.push(report)
     }

@@ -42,6 +42,8 @@ export interface RecoverOptions {
   readonly progress?: OpeningProgress | undefined
   /** Gets each record of the volume once, in order. If the report says `indexRewritten`, it has got those of the old log instead. */
   readonly visit?: ((cursor: IndexCursor) => void) | undefined
+  /** See sharedWindow(). */
+  readonly window?: Buffer | undefined
   /** For tests. */
   readonly keptRecordsMax?: number
 }
@@ -251,23 +253,24 @@ interface OpenedIndex {
 
 async function openIndex(
   path: string,
-  { files, writable, progress, visit }: RecoverOptions,
+  { files, writable, progress, visit, window }: RecoverOptions,
 ): Promise<OpenedIndex | undefined> {
   const file = await files.open(path, writable ? 'r+' : 'r').catch(ifMissing)
   if (file === undefined) return undefined
   try {
-    const contents = await IndexLogReader.open(file, superblockBytes)
+    const contents = await IndexLogReader.open(file, superblockBytes, undefined, window)
     const damage: IndexRecord[] = []
     const cursor = new IndexCursor()
     cursor.volumeId = contents.superblock?.volumeId ?? 0
+    const note = () => {
+      if (cursor.damage) damage.push(cursor.record())
+      visit?.(cursor)
+    }
     let readBytes = 0
     for (let piece = await contents.nextBlocks(); piece !== undefined; piece = await contents.nextBlocks()) {
       progress?.noteRecovered(contents.validBytes - readBytes)
       readBytes = contents.validBytes
-      cursor.visitAll(piece, () => {
-        if (cursor.damage) damage.push(cursor.record())
-        visit?.(cursor)
-      })
+      cursor.visitAll(piece, note)
     }
     return { file, sizeBytes: await file.size(), contents, damage }
   } catch (error) {

@@ -200,6 +200,10 @@ export class IndexCursor {
     return next
   }
 
+  get view(): DataView {
+    return this.#view
+  }
+
   get nameStart(): number {
     return this.at + this.#headerBytes
   }

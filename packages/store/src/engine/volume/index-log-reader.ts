@@ -18,6 +18,8 @@ import { type Superblock, superblockBytes } from './superblock.js'
 
 const blockBytesMax = 8 * 1024 * 1024
 const readWindowBytes = 4 * 1024 * 1024
+/** The largest block that a store writes fits. */
+const sharedWindowBytes = 1280 * 1024
 const joinedRecordsMin = 1_000
 
 const searchBytesMax = 64 * 1024 * 1024
@@ -48,6 +50,11 @@ export interface IndexSurvey {
   readonly brokenInside: boolean
 }
 
+/** Memory for readers that follow each other. With a new buffer for each log, garbage collection takes a quarter of a pass. */
+export function sharedWindow(): Buffer {
+  return Buffer.allocUnsafe(sharedWindowBytes)
+}
+
 /** Reads a log block by block. It stops at the first byte that is not valid. */
 export class IndexLogReader {
   readonly #file: DiskFile
@@ -68,26 +75,28 @@ export class IndexLogReader {
   private constructor(
     file: DiskFile,
     superblock: Superblock | undefined,
-    { coversFromBytes, windowBytes }: { coversFromBytes: number; windowBytes: number },
+    { coversFromBytes, window }: { coversFromBytes: number; window: Buffer },
   ) {
     this.#file = file
-    this.#window = Buffer.allocUnsafe(windowBytes)
+    this.#window = window
     this.#view = viewOf(this.#window)
     this.superblock = superblock
     this.validBytes = superblock === undefined ? 0 : indexHeaderBytes
     this.coversToBytes = coversFromBytes
   }
 
-  /** `fromBytes` is where a block begins. */
+  /** `fromBytes` is where a block begins. `shared` is from sharedWindow(). */
   static async open(
     file: DiskFile,
     coversFromBytes = 0,
     fromBytes = indexHeaderBytes,
+    shared?: Buffer,
   ): Promise<IndexLogReader> {
     const superblock = decodeIndexHeader(await readAt(file, 0, indexHeaderBytes))
     const leftBytes = (await file.size()) - fromBytes
     const windowBytes = Math.min(readWindowBytes, Math.max(blockHeaderBytes, leftBytes))
-    const reader = new IndexLogReader(file, superblock, { coversFromBytes, windowBytes })
+    const window = shared?.subarray(0, windowBytes) ?? Buffer.allocUnsafe(windowBytes)
+    const reader = new IndexLogReader(file, superblock, { coversFromBytes, window })
     if (superblock !== undefined) reader.validBytes = fromBytes
     return reader
   }

@@ -173,16 +173,17 @@ export class IndexLog {
 
   /**
    * Calls `visit` for every record in order, flushed or not. The cursor is valid only during the call. Where nothing is wanted, most
-   * records are left out.
+   * records are left out. `window` is from sharedWindow().
    */
   async forEach(
     visit: (cursor: IndexCursor) => void,
     volumeId: number,
     isWanted?: WantedRange,
+    window?: Buffer,
   ): Promise<void> {
     const cursor = new IndexCursor()
     cursor.volumeId = volumeId
-    for await (const piece of this.pieces(isWanted)) cursor.visitAll(piece, visit)
+    for await (const piece of this.pieces(isWanted, undefined, window)) cursor.visitAll(piece, visit)
   }
 
   /** Returns the record of the needle at this offset. It reads the whole log. */
@@ -206,12 +207,16 @@ export class IndexLog {
   }
 
   /** Yields the records in pieces, for readers that pause in between. The bytes are valid until the next piece. */
-  async *pieces(isWanted?: WantedRange, share?: DiskShare): AsyncGenerator<IndexPiece, void, undefined> {
+  async *pieces(
+    isWanted?: WantedRange,
+    share?: DiskShare,
+    window?: Buffer,
+  ): AsyncGenerator<IndexPiece, void, undefined> {
     // Nothing in a removed volume is needed.
     if (this.#isLeft && this.#closed !== undefined) return
     this.#readers++
     try {
-      yield* this.#pieces(isWanted, share)
+      yield* this.#pieces(isWanted, share, window)
     } finally {
       this.#readers--
       this.#closeReplaced()
@@ -219,12 +224,16 @@ export class IndexLog {
     }
   }
 
-  async *#pieces(isWanted?: WantedRange, share?: DiskShare): AsyncGenerator<IndexPiece, void, undefined> {
+  async *#pieces(
+    isWanted?: WantedRange,
+    share?: DiskShare,
+    window?: Buffer,
+  ): AsyncGenerator<IndexPiece, void, undefined> {
     await this.#flushing
     const pending = this.#pending.map(({ bytes }) => bytes)
     const sizeBytes = this.#sizeBytes
     if (this.#file !== undefined) {
-      const reader = await IndexLogReader.open(inTurns(this.#file, share))
+      const reader = await IndexLogReader.open(inTurns(this.#file, share), 0, indexHeaderBytes, window)
       while (true) {
         // Later blocks were written after the call began. Their records are among the pending ones.
         const piece = await reader.nextBlocks({ endBytes: sizeBytes, isWanted })

@@ -12,7 +12,7 @@ export function rangeCrc32(view: DataView, start: number, end: number): number {
     return crc32(new Uint8Array(view.buffer, view.byteOffset + start, end - start))
   const remainders = table
   let crc = -1
-  let at = start
+  let at = start | 0
   for (; at + 8 <= end; at += 8) {
     const low = crc ^ view.getInt32(at, true)
     const high = view.getInt32(at + 4, true)

@@ -6,6 +6,7 @@ import type { DiskFiles } from '../disk/disk-files.js'
 import { StoreError } from '../../errors.js'
 import { DamagedNeedles } from './damaged-needles.js'
 import { type IndexCursor, isErased } from './index-format.js'
+import { sharedWindow } from './index-log-reader.js'
 import type { NeedleLocation } from './needle-location.js'
 import { superblockBytes, type WriterName } from './superblock.js'
 import { Volume } from './volume.js'
@@ -177,9 +178,11 @@ export class VolumeSet {
       this.highestVersionMs = Math.max(this.highestVersionMs, cursor.versionMs)
       visit(cursor)
     }
+    const window = sharedWindow()
     for (const { id, index } of this.all()) {
       const isWanted = places && ((from: number, to: number) => places.mayBeIn(id, from, to))
-      if (isWanted?.(0, Number.POSITIVE_INFINITY) !== false) await index.forEach(visitNeedle, id, isWanted)
+      if (isWanted?.(0, Number.POSITIVE_INFINITY) !== false)
+        await index.forEach(visitNeedle, id, isWanted, window)
       onLog?.(index.sizeBytes)
     }
   }
