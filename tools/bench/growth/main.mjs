@@ -7,6 +7,7 @@ import { rowOptions, runBench, wholeNumber } from '../run-bench.mjs'
 import { buildEngineParts, loadEngineParts } from '../store/engine/build-parts.mjs'
 import { medianOf } from '../store/measure/interleave.mjs'
 import { compare, single } from '../store/report/row.mjs'
+import { measureRepairs } from './repair.mjs'
 import { openSite } from './site.mjs'
 /** @import { Site } from './site.mjs' */
 /** @import { Line } from '../types.js' */
@@ -59,7 +60,7 @@ const tasks = {
   },
 }
 
-const rows = { restart: true, memory: true, ...tasks, wipe: true, alarm: true }
+const rows = { restart: true, memory: true, ...tasks, repair: true, wipe: true, alarm: true }
 const flags = {
   only: Object.keys(rows).join(','),
   small: '300000',
@@ -104,7 +105,8 @@ Bytes read include the page cache and sockets, but not the files that LevelDB ma
   }),
   async measure(context) {
     const { only, small, large, wiped, runs, blockRecords, say } = context
-    const fixture = loadEngineParts(await buildEngineParts(context.work)).oldServer
+    const parts = loadEngineParts(await buildEngineParts(context.work))
+    const fixture = parts.oldServer
     /** @type {Line[]} */
     const lines = []
     /** @type {Map<string, Cost[]>} */
@@ -141,6 +143,7 @@ Bytes read include the page cache and sockets, but not the files that LevelDB ma
           if (theirs === undefined) ofSmall.set(key, ours)
           else lines.push(...linesOf({ key, work, goal: { most: 2 } }, { ours, theirs }, `${small} photos`))
         }
+        if (only.includes('repair')) await measureRepairs(site, parts, report)
         if (only.includes('wipe') && photos === large) lines.push(...(await compareWipes(site, wiped)))
         await site.stop()
         site.mark(true)

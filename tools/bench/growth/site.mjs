@@ -37,6 +37,7 @@ export async function openSite({ work, say, checkout, fixture }, shape) {
   const site = {
     shape,
     fixture,
+    directory,
     /** When an earlier run last changed the photos. */
     usedAtMs: statSync(marker, { throwIfNoEntry: false })?.mtimeMs ?? 0,
     /** @param {boolean} isReusable */

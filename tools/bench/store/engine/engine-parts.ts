@@ -10,4 +10,5 @@ export { nodeDiskFiles } from '../../../../packages/store/src/engine/disk/disk-f
 export { needleLength } from '../../../../packages/store/src/engine/volume/needle-format.js'
 export { indexFileName, volumeFileName } from '../../../../packages/store/src/engine/volume/volume-file.js'
 export { encodeSuperblock, superblockBytes } from '../../../../packages/store/src/engine/volume/superblock.js'
+export { Secret, signDaemonRequest } from '@backpack/protocol'
 export * as oldServer from '../../../../test-cluster/src/helpers/old-server.js'
