@@ -182,7 +182,12 @@ export async function openCore(options: ResolvedOptions, closers: Closer[]): Pro
     jobs,
   })
   const orphans = new OrphanCopies({ nodes, health, limits, log, jobs })
-  const readRepair = new ReadRepair({ queue: queueLink, log, waitMs: limits.readRepairAfterMs })
+  const readRepair = new ReadRepair({
+    queue: queueLink,
+    incompleteNodes,
+    log,
+    waitMs: limits.readRepairAfterMs,
+  })
   const origins: Origins = new Origins(() => context)
   const context: CoreContext = {
     tree,

@@ -10,6 +10,8 @@ const copiesMax = 1_000
 
 export interface ReadRepairContext {
   readonly queue: Pick<QueueLink, 'push'>
+  /** A repair fills these in the order of the source's disk. A task would cost that disk a seek, outside the refill's share. */
+  readonly incompleteNodes: { has(nodeId: string): Promise<boolean> }
   readonly log: DaemonLog
   /** An upload may still be in flight to the node. */
   readonly waitMs: number
@@ -52,11 +54,12 @@ export class ReadRepair {
   }
 
   async #push(): Promise<void> {
-    const { queue, log } = this.#context
+    const { queue, incompleteNodes, log } = this.#context
     const tasks = this.#waiting
     this.#waiting = new Map()
     this.#queued = tasks
     try {
+      for (const [key, { to }] of tasks) if (await incompleteNodes.has(to)) tasks.delete(key)
       // While the queue is unreachable, the next read or the next repair finds them.
       if (tasks.size > 0 && (await queue.push([...tasks.values()])))
         log.info({ copies: tasks.size }, 'reads found copies missing or damaged, and new ones are queued')

@@ -6,6 +6,7 @@ import { BlobHandle } from '../../engine/blob/blob-handle.js'
 import { infoOfNeedle } from '../../engine/blob/blob-info.js'
 import type { DownloadMemory } from '../../engine/blob/download-memory.js'
 import { openReplaced } from '../../engine/blob/open-replaced.js'
+import type { DiskTime } from '../../engine/disk/disk-time.js'
 import type { StoreClock } from '../../engine/store-clock.js'
 import type { StoreRetention } from '../../engine/store-retention.js'
 import { encodeName } from '../../engine/volume/blob-name.js'
@@ -21,8 +22,8 @@ import { formatHint, type LocationHint } from './location-hint.js'
 
 /** Each holds its memory until its client has read it. Further pages wait. */
 const pagesAtOnce = 2
-/** About so many headers are read concurrently. */
-const needlesAtOnce = 128
+/** About so many headers are read concurrently. Each costs a seek, for which the reads of clients wait. */
+const needlesAtOnce = { usual: 32, inTurn: 6 }
 
 export interface StoreHistoryContext {
   readonly volumes: VolumeSet
@@ -33,6 +34,7 @@ export interface StoreHistoryContext {
     page(query: HistoryQuery, throwIfStopped: () => void): Promise<Changes>
     needlesOf(name: string): Promise<readonly KnownNeedle[]>
   }
+  readonly disk: { readonly time: DiskTime }
   readonly finder: BlobFinder
   readonly retention: StoreRetention
   readonly clock: Pick<StoreClock, 'dueUntilMs'>
@@ -126,7 +128,7 @@ export class StoreHistory {
   }
 
   async *#lines(query: HistoryQuery, throwIfStopped: () => void): AsyncGenerator<Buffer, void, undefined> {
-    const { volumes, changes, retention, clock } = this.#context
+    const { volumes, changes, retention, clock, disk } = this.#context
     const { bytesMax } = query
     const scannedAtMs = Date.now()
     const { keepDeletedMs } = retention
@@ -159,8 +161,10 @@ export class StoreHistory {
     }
     let last = query.after ?? ''
     let sentBytes = 0
-    for (const batch of batchesOf(names)) {
-      const described = await Promise.all(batch.map(describe))
+    for (const batch of batchesOf(names, disk.time)) {
+      const read = () => Promise.all(batch.map(describe))
+      // An alarm or a rewind waits for it, so it gets the larger share.
+      const described = await (disk.time.areClientsWaiting ? disk.time.refill.run(read) : read())
       // The headers of a closed store cannot be read, which must not look like damage.
       throwIfStopped()
       // After a move, the page ends early: the next page has the new locations of all remaining names.
@@ -202,13 +206,13 @@ export class StoreHistory {
   }
 }
 
-function* batchesOf(names: readonly ChangedName[]): Generator<ChangedName[]> {
+function* batchesOf(names: readonly ChangedName[], time: DiskTime): Generator<ChangedName[]> {
   let batch: ChangedName[] = []
   let needles = 0
   for (const name of names) {
     batch.push(name)
     needles += name.needles.length
-    if (needles < needlesAtOnce) continue
+    if (needles < (time.areClientsWaiting ? needlesAtOnce.inTurn : needlesAtOnce.usual)) continue
     yield batch
     ;[batch, needles] = [[], 0]
   }

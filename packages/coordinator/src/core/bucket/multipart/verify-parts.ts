@@ -82,7 +82,7 @@ async function* sampledPhotos(
   }
   for (const photos of [
     photosOfRandomUploads(scope, Math.floor(size / 2)),
-    listedPhotos(scope, { namesMax: sampledNamesMax }),
+    listedPhotos(scope, { namesMax: (await mayLackNames(scope)) ? size : sampledNamesMax }),
   ]) {
     for await (const photo of photos) {
       if (seen.size === size + alsoNames.length) return
@@ -90,6 +90,17 @@ async function* sampledPhotos(
       seen.add(photo.name)
     }
   }
+}
+
+/** Whether a node is being filled or is about to be. Each listed name that it lacks would cost its sibling a seek. */
+async function mayLackNames(scope: BucketScope): Promise<boolean> {
+  const { incompleteNodes, currentCopies } = scope.context
+  for (const shard of bucketOf(scope).shards)
+    for (const node of shard.nodes) {
+      if (currentCopies.of(shard) !== undefined && !currentCopies.isRequired(node)) return true
+      if (await incompleteNodes.has(node.id)) return true
+    }
+  return false
 }
 
 async function* photosOfRandomUploads(scope: BucketScope, count: number): AsyncGenerator<Candidate> {
