@@ -41,17 +41,17 @@ export const startCluster = (shardCount) => async (place, scope) => {
 
 /**
  * `backpack start`, with one copy unless `options` add more.
- * @param {Parameters<Start>[0] & { options?: readonly string[] }} settings @param {Parameters<Start>[1]} scope
+ * @param {Parameters<Start>[0] & { options?: readonly string[], env?: object }} settings @param {Parameters<Start>[1]} scope
  */
-export async function startOneProcess({ work, checkout, options = [] }, scope) {
+export async function startOneProcess({ work, checkout, options = [], env: given }, scope) {
   const port = await freePort()
   const args = [programIn(checkout), 'start', work, '--port', String(port)]
-  const env = { BACKPACK_ACCESS_KEY: user, BACKPACK_SECRET_KEY: token, BACKPACK_BUCKET: bucket }
+  const env = { ...given, BACKPACK_ACCESS_KEY: user, BACKPACK_SECRET_KEY: token, BACKPACK_BUCKET: bucket }
   const child = startServer(process.execPath, [...args, ...options], { env })
   scope.defer(child.stop)
   const label = 'backpack start'
   await waitUntilReady(child, label, async () => child.output().includes('Ctrl-C stops it'), startMsMax)
-  return { port, pids: [child.pid], label, stop: child.stop }
+  return { port, pids: [child.pid], label, stop: child.stop, child }
 }
 
 /** The options of `backpack start` for shards with a copy on each of `copies` disks. @param {string[]} paths @param {number} copies */
