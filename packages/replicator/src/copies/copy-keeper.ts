@@ -36,6 +36,13 @@ export interface CopyKeeperContext extends JoinContext {
   readonly onNeed: (shardId: string) => void
 }
 
+interface RepairJoin {
+  /** False if the record of the shard begins with this repair. */
+  readonly hasCurrentSource: boolean
+  /** Call it if the repair has made all nodes equal. */
+  finish(): Promise<void>
+}
+
 /** A reachable node whose sums differ. */
 interface Lag {
   tasks: number
@@ -108,8 +115,8 @@ export class CopyKeeper {
     return this.#toRepair.has(shardId)
   }
 
-  /** Call it before a repair of all versions, and call the result if that has made all nodes equal. A failure only delays the nodes. */
-  async beginRepair(shard: Shard, epochs: ShardEpochs): Promise<(() => Promise<void>) | undefined> {
+  /** Call it before a repair of all versions. A failure only delays the nodes. */
+  async beginRepair(shard: Shard, epochs: ShardEpochs): Promise<RepairJoin | undefined> {
     const { tree, watch } = this.#context
     this.#toRepair.delete(shard.id)
     if (!keepsCopyRecord(watch.snapshot)) return undefined
@@ -119,12 +126,15 @@ export class CopyKeeper {
       if (join === undefined || (await hasOlderRelease(tree, watch.snapshot))) return undefined
       const begun = epochs.begin()
       const finish = await beginJoins(this.#context, { joins: [join], planned, signal })
-      return () =>
-        this.#attempt(async (later) => {
-          if (!(await epochs.areUnchanged(shard.nodes, begun, later))) return
-          await this.#sendGaps(join, planned, later)
-          await finish([join])
-        })
+      return {
+        hasCurrentSource: shardCopiesOf(planned, shard) !== undefined,
+        finish: () =>
+          this.#attempt(async (later) => {
+            if (!(await epochs.areUnchanged(shard.nodes, begun, later))) return
+            await this.#sendGaps(join, planned, later)
+            await finish([join])
+          }),
+      }
     })
   }
 

@@ -171,6 +171,11 @@ export class ShardEpochs {
     return this.#having(unverifiedProblem)
   }
 
+  /** Whether a node was wiped or restored, and is not complete again yet. */
+  hasLostNode(): boolean {
+    return this.#having('emptied').size + this.unverified().size > 0
+  }
+
   /** Call it before a comparison, and pass the result to settle(). */
   begin(): BegunRepair {
     const begun = new Map<string, { run: string; healed: string }>()

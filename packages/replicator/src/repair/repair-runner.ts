@@ -166,7 +166,7 @@ export class RepairRunner {
     const { queue, nodes } = this.#options
     for (const { id } of reachable) await queue.beginRepair(id)
     const begun = leadership.epochs.begin()
-    const makeCurrent = await this.#copies.beginRepair(shard, leadership.epochs)
+    const join = await this.#copies.beginRepair(shard, leadership.epochs)
     let isSettled = false
     const onNodesEqual = async () => {
       for (const node of reachable) {
@@ -177,8 +177,11 @@ export class RepairRunner {
         await sendHistoryGap(nodes, node, { holders }, leadership.signal)
         await queue.endRepair(node.id)
       }
-      await makeCurrent?.()
+      // If this process died in between, the next leader would find a current node that counts as wiped, and take its entry away.
+      const settlesFirst = join?.hasCurrentSource === true && leadership.epochs.hasLostNode()
+      if (!settlesFirst) await join?.finish()
       isSettled = await leadership.epochs.settle(begun)
+      if (settlesFirst && isSettled) await join.finish()
     }
     const mayHaveMissed = isRequested || leadership.epochs.unverified().size > 0
     const kind = { beforeMs: versionMsEnd, isRequested, mayHaveMissed, onNodesEqual }

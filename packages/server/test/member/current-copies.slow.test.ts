@@ -3,7 +3,7 @@
 // The rules of docs/design/protocol.md#current-copies, one timeline each. The history checks combine them at random.
 import { type ClusterTree, openTree, readCopyRecord, treePaths } from '@backpack/cluster-model'
 import { Coordinator } from '@backpack/coordinator/internal'
-import { namespaceOf, pathOfName, Secret } from '@backpack/protocol'
+import { namespaceOf, pathOfName, Secret, verifiedVerdict } from '@backpack/protocol'
 import { HttpNodeClient } from '@backpack/store-client'
 import { PartitionProxy } from '@backpack/test-cluster/partition-proxy'
 import { sharedServers } from '@backpack/test-cluster/shared-servers'
@@ -229,6 +229,31 @@ test('a restored machine is not current, and does not make an outdated one curre
   await one.untilOnDisk([])
   expect(await states()).toEqual(['new', 'outdated'])
   for (const { client } of [one, two]) expect(await client.get('/photos/new')).toBe(503)
+})
+
+test('a restored machine becomes current only after its repair is recorded, because the leader may die in between', async () => {
+  const { one, two, states, untilCurrent } = await twoMachines()
+  await two.stop()
+  cpSync(two.disk, `${two.disk}.snapshot`, { recursive: true })
+  await one.put('missed')
+  await two.start()
+  await untilCurrent()
+  await two.stop()
+  rmSync(two.disk, { recursive: true })
+  renameSync(`${two.disk}.snapshot`, two.disk)
+
+  const statesAtVerdict: string[][] = []
+  const post = Reflect.get(HttpNodeClient.prototype, 'post')
+  const spy = vi.spyOn(HttpNodeClient.prototype, 'post')
+  onTestFinished(() => spy.mockRestore())
+  spy.mockImplementation(async function (this: HttpNodeClient, ...request) {
+    if (request[1].includes(`verdict=${verifiedVerdict}&`)) statesAtVerdict.push(await states())
+    return post.apply(this, request)
+  })
+  await two.start()
+  await expect.poll(() => statesAtVerdict[0]).toBeDefined()
+  expect(statesAtVerdict[0]).toEqual(['current', 'new'])
+  await untilCurrent()
 })
 
 test('healthy requests do not touch the record, and need no further lookup', async () => {
