@@ -32,16 +32,19 @@ test('a shard is not compared repeatedly if a store rejects the result', async (
   const nodes = await startNodes(2)
   const { start, openTree } = await begin(nodes)
   const client = openClient()
-  const refusing: Pick<NodeClient, 'getStream' | 'getJson' | 'post' | 'delete' | 'lookUp'> = {
-    lookUp: (...given) => client.lookUp(...given),
-    getStream: (...given) => client.getStream(...given),
-    getJson: (...given) => client.getJson(...given),
-    delete: (...given) => client.delete(...given),
-    post: (node, target, signal) =>
-      target.startsWith(lineageTarget)
-        ? Promise.reject(new Error('No space left on device'))
-        : client.post(node, target, signal),
-  }
+  const refusing: Pick<NodeClient, 'getStream' | 'getJson' | 'post' | 'delete' | 'lookUp' | 'peek' | 'head'> =
+    {
+      peek: (...given) => client.peek(...given),
+      head: (...given) => client.head(...given),
+      lookUp: (...given) => client.lookUp(...given),
+      getStream: (...given) => client.getStream(...given),
+      getJson: (...given) => client.getJson(...given),
+      delete: (...given) => client.delete(...given),
+      post: (node, target, signal) =>
+        target.startsWith(lineageTarget)
+          ? Promise.reject(new Error('No space left on device'))
+          : client.post(node, target, signal),
+    }
   const { reports } = start(await openTree(), {
     nodes: refusing,
     limits: { retryMsMin: neverMs, retryMsMax: neverMs },

@@ -39,7 +39,7 @@ export function openKeeper(storePath: string, path: string, logBytes?: number) {
     const lines = await keeper.query({ query: pageQueryOf(options), format: { kind: 'lines' } })
     return lines === undefined
       ? undefined
-      : parseLines(lines).map((entry) => ('name' in entry ? entry.name : entry.prefix))
+      : parseLines(lines as string).map((entry) => ('name' in entry ? entry.name : entry.prefix))
   }
   return { keeper, list, follow, failures }
 }
