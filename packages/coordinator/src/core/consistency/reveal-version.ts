@@ -107,6 +107,9 @@ interface MissingCopy extends RevealedVersion {
 /** For a node that has an older version. Waits no longer than a writer would, and not at all for a node that is outdated anyway. */
 async function awaitArrival(context: ConsistencyContext, copy: MissingCopy): Promise<boolean> {
   const { currentCopies, limits } = context
+  // A node that is being refilled lacks most photos. It loses its mark instead of delaying each read, and joins after the refill.
+  if (currentCopies.record.stores[copy.node.id]?.state !== 'current' && !isYoung(context, copy.version))
+    return false
   const startedAtMs = performance.now()
   let isQueued = false
   for (let waitMs = 1; currentCopies.isRequired(copy.node); waitMs = Math.min(2 * waitMs, pollMsMax)) {
