@@ -157,7 +157,7 @@ class ReplicaSync {
     const { listings } = page
     const found = compareNames(shard.id, listings, await this.#droppersIn(listings))
     const tasks: Task[] = []
-    for (const task of this.#withoutRevived(found)) {
+    for (const task of this.#withoutRevived(found, page)) {
       const { op, version = '', path, to } = task
       const mayHaveDropped =
         op === 'delete' &&
@@ -198,9 +198,12 @@ class ReplicaSync {
 
   /**
    * A photo that is older than the tombstones that were dropped, and that only outdated nodes have, was deleted meanwhile if these
-   * nodes are unverified. Otherwise it may have been stored manually, and is copied.
+   * nodes are unverified. Otherwise it may have been stored manually, and is copied. So is one that is only damaged on the target.
    */
-  *#withoutRevived(tasks: Iterable<Task>): Generator<Task, void, undefined> {
+  *#withoutRevived(
+    tasks: Iterable<Task>,
+    { isUnreadable }: DifferencePage,
+  ): Generator<Task, void, undefined> {
     const { tombstones: { droppedBeforeMs = 0, outdated } = {}, unverified } = this.#options
     if (droppedBeforeMs === 0) {
       yield* tasks
@@ -215,7 +218,9 @@ class ReplicaSync {
         continue
       }
       const wasDeleted =
-        outdated?.has(task.to) === false && from.every((id) => unverified?.nodeIds.has(id) === true)
+        outdated?.has(task.to) === false &&
+        !isUnreadable(task.to, nameOfPath(path) ?? path) &&
+        from.every((id) => unverified?.nodeIds.has(id) === true)
       if (!wasDeleted) {
         this.#revived++
         yield task

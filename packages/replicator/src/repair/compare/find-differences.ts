@@ -12,7 +12,7 @@ import { compareNeedles, type Listing } from './compare-names.js'
 import type { ListedNeedle } from './digest-lines.js'
 import { fingerprintOf, FingerprintSet } from './fingerprint-set.js'
 import { listNeedles } from './list-needles.js'
-import { lookUpNeedles, type NeedleLookup, type PresentNeedle } from './look-up-needles.js'
+import { type LookedUp, lookUpNeedles, type NeedleLookup, tombstoneOf } from './look-up-needles.js'
 import { damaged, type DigestQuery } from './query-digests.js'
 import type { ComparedNodes, SelectedGroups } from './select-groups.js'
 
@@ -37,6 +37,8 @@ export interface DifferencePage {
   readonly names: number
   /** By node ID, for compareNames(). The first listing is that of the source, in the order of its volumes. */
   readonly listings: ReadonlyMap<string, Listing>
+  /** Whether the node's listing lacks the name only because its needle may be damaged. */
+  readonly isUnreadable: (nodeId: string, name: string) => boolean
 }
 
 interface Candidate {
@@ -73,8 +75,8 @@ class PartSearch {
     for (const node of nodes) {
       if (this.#sets.get(node.id)?.pending === 0) continue
       for await (const candidates of this.#candidatesOf(node)) {
-        const listings = await this.#confirm(node, candidates)
-        if (this.#mayUse(node)) yield { names: candidates.length, listings }
+        const page = await this.#confirm(node, candidates)
+        if (this.#mayUse(node)) yield page
       }
     }
   }
@@ -119,9 +121,9 @@ class PartSearch {
     return siblings.filter(({ id }) => (this.#sets.get(id)?.handle(fingerprint) ?? 'absent') === 'absent')
   }
 
-  async #confirm(source: ServerNode, candidates: readonly Candidate[]): Promise<Map<string, Listing>> {
+  async #confirm(source: ServerNode, candidates: readonly Candidate[]): Promise<DifferencePage> {
     const { query, reachable, leaveOut } = this.#search
-    const present = new Map<string, ReadonlyMap<string, PresentNeedle>>()
+    const present = new Map<string, ReadonlyMap<string, LookedUp>>()
     const lookUp = async (node: ServerNode) => {
       if (this.#selected.empty.has(node.id)) return
       const unlisted = candidates.filter(({ others }) => others.includes(node)).map(({ needle }) => needle)
@@ -142,20 +144,26 @@ class PartSearch {
         if (typeof state === 'object') listings.get(id)?.set(needle.name, state)
       }
     }
-    return listings
+    const isUnreadable = (nodeId: string, name: string) => present.get(nodeId)?.get(name) === 'unreadable'
+    return { names: candidates.length, listings, isUnreadable }
   }
 
   /** What the node counts as having. 'later': it has listed a newer needle, so the name is handled in that node's turn. */
   #judge(
     { id }: ServerNode,
     listed: ListedNeedle,
-    present: PresentNeedle | undefined,
+    present: LookedUp | undefined,
   ): ListedNeedle | 'later' | undefined {
-    if (present === undefined) return undefined
+    if (present === undefined || present === 'unreadable') return undefined
     const set = this.#sets.get(id)
     if (compareNeedles(present, listed) <= 0) {
       set?.handle(fingerprintOf(present))
       return present
+    }
+    if (set !== undefined && present.expires === true) {
+      if (set.has(fingerprintOf(tombstoneOf(present)))) return 'later'
+      // It cannot wait for its node's turn. Once it has expired, it is listed with another fingerprint, and would count as a new write.
+      if (present.hasExpired === true || set.handle(fingerprintOf(present)) !== 'absent') return present
     }
     if (set?.has(fingerprintOf(present)) === true) return 'later'
     const isDeleted = present.tombstone || present.hasExpired === true

@@ -1,6 +1,6 @@
 // Asks a node what it has now in place of needles that it did not list. A name that it does not know costs it no disk read.
 import type { ServerNode } from '@backpack/cluster-model'
-import { codeOf, pathOfName } from '@backpack/protocol'
+import { codeOf, detailOf, pathOfName } from '@backpack/protocol'
 import { checksumOfEtag, type HeadResult, type NodeClient } from '@backpack/store-client'
 import { sleep } from '@backpack/system'
 import pMap from 'p-map'
@@ -24,22 +24,27 @@ export interface PresentNeedle extends ListedNeedle {
    * of its version. A copy of it checks that clock before it deletes anything.
    */
   readonly hasExpired?: boolean
+  /** It has an expiry time, which may have passed. */
+  readonly expires?: boolean
 }
 
-/** The node's needles by name, without those that it may be unable to read. Throws NODE_AWAY, NODE_REFUSED and the signal's reason. */
+/** 'unreadable': the node knows the name, but may be unable to read its needle. */
+export type LookedUp = PresentNeedle | 'unreadable'
+
+/** The node's needles by name. Throws NODE_AWAY, NODE_REFUSED and the signal's reason. */
 export async function lookUpNeedles(
   lookup: NeedleLookup,
   node: ServerNode,
   unlisted: readonly ListedNeedle[],
-): Promise<Map<string, PresentNeedle>> {
+): Promise<Map<string, LookedUp>> {
   const { nodes, signal } = lookup
-  const found = new Map<string, PresentNeedle>()
+  const found = new Map<string, LookedUp>()
   const equal: string[] = []
   const read = async (needle: ListedNeedle) => {
-    const present = needleOf(needle.name, await head(lookup, node, needle.name))
+    const present = await head(lookup, node, needle.name)
     if (present === undefined) return
     found.set(needle.name, present)
-    if (compareNeedles(present, needle) === 0) equal.push(needle.name)
+    if (present !== 'unreadable' && compareNeedles(present, needle) === 0) equal.push(needle.name)
   }
   for (let start = 0; start < unlisted.length; start += peeksAtOnce) {
     signal.throwIfAborted()
@@ -55,17 +60,22 @@ export async function lookUpNeedles(
   if (equal.length === 0) return found
   // Either such a needle has just arrived, or the node has omitted it because its data is damaged. Its header does not show which.
   const { isKnown, damaged } = await queryTombstoneTime(nodes, node, signal)
-  if (!isKnown || damaged.count > 0) for (const name of equal) found.delete(name)
+  if (!isKnown || damaged.count > 0) for (const name of equal) found.set(name, 'unreadable')
   return found
 }
 
-async function head({ nodes, signal }: NeedleLookup, node: ServerNode, name: string): Promise<HeadResult> {
+async function head(
+  { nodes, signal }: NeedleLookup,
+  node: ServerNode,
+  name: string,
+): Promise<LookedUp | undefined> {
   for (let attempt = 1; ; attempt++) {
     try {
-      return await nodes.head(node, pathOfName(name), signal)
+      return needleOf(name, await nodes.head(node, pathOfName(name), signal))
     } catch (error) {
       // A good copy replaces a needle that cannot be read. The store itself rejects a copy that is older.
-      if (codeOf(error) === 'NODE_REFUSED') return { outcome: 'missing' }
+      if (codeOf(error) === 'NODE_REFUSED')
+        return detailOf(error, 'status') === 500 ? 'unreadable' : undefined
       if (attempt === attemptsMax) throw error
       await sleep(retryMs, { signal })
     }
@@ -75,11 +85,17 @@ async function head({ nodes, signal }: NeedleLookup, node: ServerNode, name: str
 function needleOf(name: string, result: HeadResult): PresentNeedle | undefined {
   if (result.outcome === 'found') {
     const { version, etag, detailsChecksum: details } = result.blob
-    return { name, version, checksum: checksumOfEtag(etag) ?? '', tombstone: false, details }
+    const expires = result.blob.expiresAtMs !== undefined
+    return { name, version, checksum: checksumOfEtag(etag) ?? '', tombstone: false, details, expires }
   }
   if (result.outcome === 'missing' || result.version === undefined) return undefined
   const { version, ended } = result
   return ended === true
-    ? { name, version, checksum: '', tombstone: false, hasExpired: true }
-    : { name, version, checksum: '00000000', tombstone: true }
+    ? { name, version, checksum: '', tombstone: false, hasExpired: true, expires: true }
+    : tombstoneOf({ name, version })
+}
+
+/** How a store lists a tombstone, and a blob that has expired. */
+export function tombstoneOf({ name, version }: Pick<ListedNeedle, 'name' | 'version'>): ListedNeedle {
+  return { name, version, checksum: '00000000', tombstone: true }
 }

@@ -3,9 +3,10 @@ import { ClusterError } from '@backpack/protocol'
 import { printedRandom } from '@backpack/test-cluster/seeded-random'
 import type { StoreNode } from '@backpack/test-cluster/store-node'
 import { subscribe, unsubscribe } from 'node:diagnostics_channel'
+import { open } from 'node:fs/promises'
 import { Readable } from 'node:stream'
 import { text } from 'node:stream/consumers'
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { differenceIn } from '../../../src/repair/report/outcome.js'
 import { type SyncOptions, syncReplicas } from '../../../src/repair/sync-replicas.js'
 import { contentsOf, hoursAgo, openClient, plainCopies, startNodes } from '../store-nodes.js'
@@ -187,4 +188,49 @@ test('a tombstone that the digests omit deletes its photo, which is copied nowhe
   const { repair, tasks } = setUp(nodes)
   await repair({ tombstones: { droppedBeforeMs: Date.now(), canBeLeftOut: true, outdated: new Set() } })
   expect(tasks).toMatchObject([{ op: 'delete', to: '1' }])
+})
+
+test.each([
+  ['before the listings', 1],
+  ['before its lookup', 2],
+  ['after its lookup', 3],
+])('a photo that expires %s still replaces the older version on the fullest node', async (_, listing) => {
+  const nodes = await startNodes(2)
+  await fill(nodes.slice(0, 1), 3, () => moved)
+  const expiresAtMs = Date.now() + 120_000
+  await nodes[1]!.store.put('n0', photo, { version: hoursAgo(1), expiresAtMs })
+  // A store would not trust a clock that has jumped.
+  vi.spyOn(nodes[1]!.store.clock, 'passedMs', 'get').mockImplementation(() => Date.now())
+  onTestFinished(() => void vi.useRealTimers())
+  let listings = 0
+  const { repair, tasks } = setUp(nodes, ({ target, read }) => {
+    if (isListing(target) && ++listings === listing) vi.setSystemTime(expiresAtMs + 2_000)
+    return read()
+  })
+  expect(await repair()).toMatchObject({ complete: true, failed: 0 })
+  expect(tasks.filter(({ path }) => path === '/n0')).toMatchObject([{ to: '1' }])
+})
+
+test.each([
+  ['header', 20],
+  ['data', 500],
+])('an old backup keeps a photo whose %s is damaged on the sibling, and repairs it', async (_, damagedAt) => {
+  const nodes = await startNodes(2)
+  const [sibling, restored] = nodes as [StoreNode, StoreNode]
+  const data = Buffer.alloc(1_000, 'x')
+  await fill(nodes, 1, () => moved)
+  for (const { store } of nodes) await store.put('damaged', data, { version: moved })
+  await restored.store.put('deleted', photo, { version: moved })
+  const { location } = (await sibling.store.head('damaged'))!
+  const file = await open(`${sibling.path}/volumes/00000001.volume`, 'r+')
+  await file.write('????', location.offsetBytes + damagedAt)
+  await file.close()
+  await expect(sibling.store.get('damaged')).rejects.toMatchObject({ code: 'BLOB_DAMAGED' })
+  const forget = vi.fn<SyncOptions['copyTask']>(async () => 'done')
+  await setUp(nodes).repair({
+    tombstones: { droppedBeforeMs: Date.now(), canBeLeftOut: true, outdated: new Set(['2']) },
+    unverified: { nodeIds: new Set(['2']), forget },
+  })
+  expect(forget.mock.calls.map(([{ path }]) => path)).toEqual(['/deleted'])
+  expect((await sibling.store.get('damaged'))?.data).toEqual(data)
 })
