@@ -1,3 +1,4 @@
+import { Store } from '@backpack/store'
 import { runHosted } from '@backpack/test-cluster/command-host'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { until } from '@backpack/test-cluster/until'
@@ -49,4 +50,28 @@ test('status follows a start through the opening of its disk and the build of it
   vi.restoreAllMocks()
   await starting
   await expect.poll(() => readOpening(directory)).toBeUndefined()
+})
+
+test('disks open together, and a start that fails at one of them leaves no other open', async () => {
+  const disks = [temporaryDirectory(), temporaryDirectory()] as const
+  const options = { directory: temporaryDirectory(), disks }
+  await (await started(options)).close()
+  await using locking = await Store.open({ path: disks[0], reserveBytes: 0 })
+  await expect(started(options)).rejects.toMatchObject({ code: 'DIRECTORY_LOCKED' })
+  await locking.close()
+
+  const opening = new Set<string>()
+  let openedAlone = false
+  const files: DiskFiles = {
+    ...nodeDiskFiles,
+    async syncDirectory(path) {
+      for (const disk of disks) if (path.startsWith(disk)) opening.add(disk)
+      await until(() => opening.size !== 1 || openedAlone, 'both disks are opening').catch(
+        () => (openedAlone = true),
+      )
+      return nodeDiskFiles.syncDirectory(path)
+    },
+  }
+  await started({ ...options, store: { files } as StoreSettings })
+  expect([opening.size, openedAlone]).toEqual([2, false])
 })

@@ -3,6 +3,7 @@ import type { ServerNode, Shard } from '@backpack/cluster-model'
 import {
   ClusterError,
   codeOf,
+  detailOf,
   entryOffsets,
   isPendingEntry,
   numberInEntry,
@@ -151,7 +152,7 @@ async function verifyAll(
   { attributes = false }: NameQuery,
   shardCount: number,
 ): Promise<(VerifiedLine | undefined)[]> {
-  if (attributes === false || !lines.some(({ entry }) => isPendingEntry(entry))) {
+  if (attributes === false || !lines.some(({ entry }) => isUnread(entry))) {
     const results = lines.map(verify)
     return results.some((result) => result instanceof Promise)
       ? Promise.all(results.map((result) => Promise.resolve(result)))
@@ -163,7 +164,7 @@ async function verifyAll(
     const startedAtMs = performance.now()
     verified.push(await verify(line))
     const restMs = Math.min(restMsMax, restFactor * (performance.now() - startedAtMs))
-    if (isPendingEntry(line.entry)) await sleep(restMs, { signal: attributes.backgroundSignal })
+    if (isUnread(line.entry)) await sleep(restMs, { signal: attributes.backgroundSignal })
   }
   return verified
 }
@@ -180,6 +181,14 @@ function verifierOf(
     const live = liveIn(await findName(scope, prefix + name))
     return live && { name, entry, source: { shard: live.shard, dissenters: [] }, blob: live.blob }
   }
+  const unlessNewer = (line: MergedLine) => {
+    const { name, entry, source } = line
+    if (unreported.every(({ shard }) => shard.id === source.shard.id)) return line
+    const lookups = unreported
+      .filter(({ shard }) => shard.id !== source.shard.id)
+      .map(({ node }) => mayHaveNewer(scope, node, prefix + name, versionInEntry(entry)))
+    return Promise.all(lookups).then((results) => (results.includes(true) ? find(line) : line))
+  }
   return (line) => {
     const { name, entry, source } = line
     if (entry === '') {
@@ -188,19 +197,25 @@ function verifierOf(
         length > 0 ? line : undefined,
       )
     }
-    const lacksAttributes = isPendingEntry(entry)
-      ? attributes !== false
-      : needsAttributes && isUnknownEntry(entry)
+    const isWanted = attributes !== false && isUnread(entry)
+    const lacksAttributes = needsAttributes && (isWanted || isUnknownEntry(entry))
     // An empty needle may stand for a multipart photo. Only its headers tell.
     const isComplete = numberInEntry(entry, entryOffsets.size) > 0 && !lacksAttributes
     const isShadowed = hidden.size > 0 && (hidden.get(name) ?? '') >= versionInEntry(entry)
     if (source.dissenters.length > 0 || line.hasOlder === true || !isComplete || isShadowed) return find(line)
-    if (unreported.every(({ shard }) => shard.id === source.shard.id)) return line
-    const lookups = unreported
-      .filter(({ shard }) => shard.id !== source.shard.id)
-      .map(({ node }) => mayHaveNewer(scope, node, prefix + name, versionInEntry(entry)))
-    return Promise.all(lookups).then((results) => (results.includes(true) ? find(line) : line))
+    if (!isWanted) return unlessNewer(line)
+    return find(line).catch((error: unknown) => {
+      // The index vouches for the name, so one damaged photo need not fail the listing.
+      const code = detailOf((error as Error).cause, 'code')
+      if (code !== 'BLOB_DAMAGED' && code !== 'READ_FAILED') throw error
+      return unlessNewer(line)
+    })
   }
+}
+
+/** Whether the attributes are pending, or could not be read. The entries of stores of 1.1.0 have no details checksum. */
+function isUnread(entry: string): boolean {
+  return isPendingEntry(entry) || (isUnknownEntry(entry) && numberInEntry(entry, entryOffsets.details) !== 0)
 }
 
 function mayHaveNewer(
