@@ -1,7 +1,15 @@
 // @module-tag redis
 // @module-tag zookeeper
 // The rules of docs/design/protocol.md#current-copies, one timeline each. The history checks combine them at random.
-import { type ClusterTree, openTree, readCopyRecord, treePaths } from '@backpack/cluster-model'
+import {
+  changeCopyRecord,
+  type ClusterTree,
+  openTree,
+  planJoining,
+  planMissedWrite,
+  readCopyRecord,
+  treePaths,
+} from '@backpack/cluster-model'
 import { Coordinator } from '@backpack/coordinator/internal'
 import { namespaceOf, pathOfName, Secret, verifiedVerdict } from '@backpack/protocol'
 import { HttpNodeClient } from '@backpack/store-client'
@@ -91,7 +99,7 @@ async function twoMachines({ shards = 1 } = {}) {
     await client.close()
   }
 
-  return { one, two, tree, states, untilCurrent, coordinator, deleteOnlyOn }
+  return { cluster, nodesOf, one, two, tree, states, untilCurrent, coordinator, deleteOnlyOn }
 }
 
 test('a machine that has missed writes serves nothing alone, and is current again under load', async () => {
@@ -197,6 +205,33 @@ test('a read does not reveal a failed delete before the other machine has it, or
   await two.start()
   await untilCurrent()
   await two.untilOnDisk([])
+})
+
+test('a read does not wait for a joining machine that lacks an old version, and removes its mark', async () => {
+  const { cluster, nodesOf, one, two, tree, coordinator } = await twoMachines()
+  const { shards, buckets } = await cluster.snapshot()
+  const [shard, source, joining] = [shards.get('1')!, nodesOf(one)[0]!, nodesOf(two)[0]!]
+  const getStream = Reflect.get(HttpNodeClient.prototype, 'getStream')
+  const spy = vi.spyOn(HttpNodeClient.prototype, 'getStream')
+  onTestFinished(() => spy.mockRestore())
+  spy.mockImplementation(async function (this: HttpNodeClient, ...request) {
+    if (request[1].includes('digest')) throw Object.assign(new Error('no repair'), { code: 'NODE_AWAY' })
+    return getStream.apply(this, request)
+  })
+  await using client = new HttpNodeClient({ clusterSecret: new Secret(secret) })
+  const path = pathOfName(`${namespaceOf(buckets.get('photos')!, 'photo')}lacking`)
+  const version = `${(Date.now() - 120_000).toString(16).padStart(12, '0')}0000`
+  const empty = { sizeBytes: 0, checksum: '00000000', contentType: undefined }
+  await client.put(source, path, Buffer.alloc(0), { ...empty, version })
+  const begun = await changeCopyRecord(tree, (record) => {
+    const stores = planMissedWrite(record, { shard, nodes: [source] }, Date.now())!
+    return planJoining({ ...record, stores }, [{ shard, nodes: [joining] }])
+  })
+  const reader = await coordinator()
+
+  // A reader that waited would get the photo copied, and keep the mark.
+  expect(await reader.get('lacking')).toBe('')
+  expect((await readCopyRecord(tree)).stores[joining.id]?.joining).not.toBe(begun.revision)
 })
 
 test('a restored machine is not current, and does not make an outdated one current', async () => {
