@@ -49,6 +49,7 @@ async function findEarlierPhotos(
   const { namespaces, unlistedShards } = await surveyNamespaces(snapshot, {
     clusterSecret,
     timeoutMs: surveyTimeoutMs,
+    waitsForIndexes: true,
   })
   const unused = namespaces.filter(({ bucket }) => bucket === undefined)
   const [own, second] = unused.filter(({ namespace }) => isNamespaceFor(name, namespace))

@@ -2,6 +2,7 @@
 import { type ClusterSnapshot, programFor } from '@backpack/cluster-model'
 import type { Secret } from '@backpack/protocol'
 import { HttpNodeClient, queryNamespaces } from '@backpack/store-client'
+import { ProgressDeadline } from '@backpack/system'
 
 export interface StoredNamespace {
   readonly namespace: string
@@ -21,18 +22,22 @@ export interface SurveyOptions {
   readonly clusterSecret: Secret | undefined
   /** Default: 3 s. */
   readonly timeoutMs?: number | undefined
+  /** Whether the timeout begins again while the build of a name index makes progress. */
+  readonly waitsForIndexes?: boolean
 }
 
 export async function surveyNamespaces(
   { shards, buckets }: Pick<ClusterSnapshot, 'shards' | 'buckets'>,
-  { clusterSecret, timeoutMs = 3_000 }: SurveyOptions,
+  { clusterSecret, timeoutMs = 3_000, waitsForIndexes = false }: SurveyOptions,
 ): Promise<NamespaceSurvey> {
-  await using client = new HttpNodeClient({ clusterSecret })
+  await using client = new HttpNodeClient({ clusterSecret, idleMs: timeoutMs })
+  using deadline = new ProgressDeadline(timeoutMs)
+  if (waitsForIndexes) deadline.follow(deadline.signal)
   const all = [...shards.values()]
   const { holders, unlisted } = await queryNamespaces(
     client,
     all.flatMap(({ nodes }) => nodes),
-    timeoutMs,
+    deadline.signal,
   )
   const owners = new Map([...buckets.values()].map(({ name, namespace }) => [namespace, name]))
   return {

@@ -1,12 +1,17 @@
 // Queries all stores of a cluster before its buckets change: which features they support, and which namespaces they hold.
 import { detailOf, namespaceInName, photoNamespacesPrefix } from '@backpack/protocol'
-import { sleep } from '@backpack/system'
+import { noteProgress, sleep } from '@backpack/system'
 import { text } from 'node:stream/consumers'
 import type { NodeClient, StoreNode } from '../node-client.js'
 
 const featuresTimeoutMs = 2_000
-const indexRetryMs = 100
+const indexRetryMs = 250
 const pageLines = 1_000
+
+interface SurveyedStats {
+  readonly keyMap?: { readonly names?: number }
+  readonly nameIndex?: { readonly progress?: number }
+}
 
 /** By server id. A store that does not respond is left out. One of version 1.1.0 or earlier has no features. */
 export async function queryStoreFeatures(
@@ -28,12 +33,12 @@ export interface StoredNamespaces {
   readonly unlisted: readonly string[]
 }
 
+/** The progress of a name index that is being built is noted for the signal. */
 export async function queryNamespaces(
   client: Pick<NodeClient, 'getJson' | 'getStream'>,
   nodes: Iterable<StoreNode>,
-  timeoutMs: number,
+  signal: AbortSignal,
 ): Promise<StoredNamespaces> {
-  const signal = AbortSignal.timeout(timeoutMs)
   const { results, failed } = await queryEach(nodes, (node) => listNamespaces(client, node, signal))
   const holders = new Map<string, string[]>()
   for (const [id, namespaces] of results)
@@ -46,9 +51,10 @@ async function listNamespaces(
   node: StoreNode,
   signal: AbortSignal,
 ): Promise<string[]> {
+  const queryStats = () => client.getJson(node, '/-/stats', signal) as Promise<SurveyedStats | null>
   // A listing would make a new store start its name index.
-  const stats = (await client.getJson(node, '/-/stats', signal)) as { keyMap?: { names?: unknown } } | null
-  if (stats?.keyMap?.names === 0) return []
+  if ((await queryStats())?.keyMap?.names === 0) return []
+  let indexed = 0
   const folders: string[] = []
   while (true) {
     const prefix = photoNamespacesPrefix
@@ -62,6 +68,9 @@ async function listNamespaces(
     } catch (error) {
       if (detailOf(error, 'code') !== 'NAME_INDEX_BEHIND') throw error
       await sleep(indexRetryMs, { signal })
+      const progress = (await queryStats())?.nameIndex?.progress ?? 0
+      if (progress > indexed) noteProgress(signal)
+      indexed = Math.max(indexed, progress)
     }
   }
 }
