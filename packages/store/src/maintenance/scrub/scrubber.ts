@@ -54,7 +54,9 @@ export class Scrubber {
     const { keyMap, finder, options } = context
     this.#context = context
     this.#file = passFile(options)
-    this.#pass = this.#file.read() ?? newPass()
+    const pass = this.#file.read() ?? newPass()
+    // A time in the future comes from a wrong clock, and would stretch the pass.
+    this.#pass = { ...pass, startedAtMs: Math.min(pass.startedAtMs, Date.now()) }
     this.#passMs = passDays * dayMs
     this.#scrubContext = {
       keyMap,

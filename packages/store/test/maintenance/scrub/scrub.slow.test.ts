@@ -42,6 +42,16 @@ async function damage(path: string, name: string, atBytes: number): Promise<void
   flipBit(volumePath(path), needle.offsetBytes + atBytes, 3)
 }
 
+test('a pass that began while the clock was ahead counts as begun now', async () => {
+  const path = temporaryDirectory()
+  await (await openStore({ path })).close()
+  const pass = { startedAtMs: 2 * Date.now(), volumeId: 0, offsetBytes: 0, readBytes: 7, damagedNeedles: 0 }
+  writeFileSync(join(path, 'scrub.json'), JSON.stringify(pass))
+  const { startedAtMs, readBytes } = await scrubOf(await openStore({ path, scrubDays: never }))
+  expect(readBytes).toBe(7)
+  expect(startedAtMs).toBeLessThanOrEqual(Date.now())
+})
+
 test('a pass finds flipped bits in photos and in tombstones, and reports them', async () => {
   const path = temporaryDirectory()
   const first = await openStore({ path })
