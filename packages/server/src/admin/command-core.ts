@@ -14,9 +14,11 @@ import {
 import * as z from 'zod'
 import { clusterSecretOf, type CoreArguments, redisAccessOf } from './cluster-options.js'
 import { coordinatorUrls } from './coordinator-urls.js'
+import { figuresSchema } from './queue-access.js'
 import { requestJson } from './request-json.js'
 
 const queueTimeoutMs = 20_000
+const withTargets = figuresSchema.extend({ byTarget: z.record(z.string(), z.number()) })
 
 interface CommandCoreOptions extends Pick<CoordinatorOptions, 'spoolDirectory' | 'limits'> {
   readonly tree: ClusterTree
@@ -50,17 +52,22 @@ export async function openCommandCore(
 
 /** Sends tasks and events to the queue in the process of a running server. One of 1.2.0 has no such route, so its queue counts as unreachable. */
 function serverQueue(tree: ClusterTree, secret: Secret): TaskSink & EventSink {
+  async function send<Schema extends z.ZodType>(tasks: Parameters<typeof signTasks>[0], schema: Schema) {
+    try {
+      const snapshot = await readCluster(tree)
+      const [url] = coordinatorUrls(snapshot)
+      if (url === undefined) throw new Error('it is not running')
+      const request = { url, path: '/-/queue/tasks', body: signTasks(tasks, secret), signWith: snapshot }
+      return await requestJson(schema, { ...request, timeoutMs: queueTimeoutMs })
+    } catch (error) {
+      throw new ClusterError('QUEUE_AWAY', `The server did not queue the copies: ${messageOf(error)}`)
+    }
+  }
   return {
     async push(tasks: Parameters<typeof signTasks>[0]) {
-      try {
-        const snapshot = await readCluster(tree)
-        const [url] = coordinatorUrls(snapshot)
-        if (url === undefined) throw new Error('it is not running')
-        const request = { url, path: '/-/queue/tasks', body: signTasks(tasks, secret), signWith: snapshot }
-        await requestJson(z.object({}), { ...request, timeoutMs: queueTimeoutMs })
-      } catch (error) {
-        throw new ClusterError('QUEUE_AWAY', `The server did not queue the copies: ${messageOf(error)}`)
-      }
+      await send(tasks, z.object({}))
     },
+    // Without the figures, every disk may lag, and a rewind trusts only the history that all disks have.
+    figures: async () => (await send([], z.object({ figures: withTargets }))).figures,
   }
 }

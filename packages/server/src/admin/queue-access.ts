@@ -70,7 +70,7 @@ function coordinatorAccess(watch: ClusterWatch): QueueAccess {
   }
 }
 
-const figuresSchema = z.object({
+export const figuresSchema = z.object({
   due: z.number(),
   delayed: z.number(),
   leased: z.number(),

@@ -1,5 +1,6 @@
 // @module-tag release-1-4-0
 import { FileTree, readCopyRecord } from '@backpack/cluster-model'
+import { runHosted } from '@backpack/test-cluster/command-host'
 import { startCommand } from '@backpack/test-cluster/run-command'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { mkdirSync, renameSync, rmSync } from 'node:fs'
@@ -60,6 +61,22 @@ test('a disk that has missed writes serves only the unchanged names, while the q
   mount(a)
   await expect.poll(states).toEqual(['current', 'current'])
   expect(await read()).toEqual(['old', 404, 404, 'new', 'new'])
+  await server.stop()
+})
+
+test('after a disk was replaced, a rewind of the running server uses the history of the other disk', async () => {
+  const { directory, b, start } = await serverWithTwoDisks()
+  const time = new Date().toISOString()
+  rmSync(b, { recursive: true })
+  mkdirSync(b)
+  const server = await start()
+  expect(await server.signed.status('DELETE', '/photos/deleted')).toBe(204)
+  const run = async (...words: string[]) =>
+    expect(await runHosted('backpack', [...words, '--file', directory])).toMatchObject({ code: 0 })
+  await run('disk', 'replace', b, b)
+  await run('repair', '--watch')
+  await run('rewind', 'photos', '--to', time, '--yes')
+  expect(await server.signed.get('/photos/deleted')).toBe('old')
   await server.stop()
 })
 

@@ -162,7 +162,7 @@ function registerRoutes(app: FastifyInstance<Server>, core: Core, { draining }: 
     if (!parsed.success)
       return reply.code(400).send({ error: problemsOf(parsed.error, 'body').join('; '), code: 'BAD_REQUEST' })
     await core.queueTasks(parsed.data)
-    return {}
+    return parsed.data.tasks === '[]' ? { figures: await status.queue.figures() } : {}
   })
 }
 

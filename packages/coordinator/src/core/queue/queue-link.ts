@@ -5,7 +5,7 @@ import type { DaemonLog } from '@backpack/system'
 import type { CoordinatorLimits } from '../limits.js'
 import { TaskBatches } from './task-batches.js'
 
-export type TaskSink = Pick<ReplicationQueue, 'push'>
+export type TaskSink = Pick<ReplicationQueue, 'push'> & Partial<Pick<ReplicationQueue, 'figures'>>
 
 interface QueueLinkOptions {
   readonly limits: CoordinatorLimits
@@ -25,6 +25,7 @@ export class QueueLink {
   readonly #leases: QueueLinkOptions['leases']
   readonly #currentCopies: QueueLinkOptions['currentCopies']
   readonly #batches: TaskBatches<Task>
+  readonly #taskSink: TaskSink | undefined
   #unreachableUntilMs = 0
   #figures: QueueFigures | undefined
   #figuresAtMs = Number.NEGATIVE_INFINITY
@@ -33,6 +34,7 @@ export class QueueLink {
 
   constructor(queue: ReplicationQueue, { limits, log, leases, currentCopies, taskSink }: QueueLinkOptions) {
     this.queue = queue
+    this.#taskSink = taskSink
     this.#batches = new TaskBatches(taskSink ?? queue, limits.pushesPerBatchMax)
     this.#limits = limits
     this.#log = log
@@ -87,7 +89,7 @@ export class QueueLink {
   /** Uncached figures, for the coordinator itself. Undefined if no server responds. Never throws. */
   async queryFigures(): Promise<QueueFigures | undefined> {
     try {
-      return await this.queue.figures()
+      return await (this.#taskSink?.figures?.() ?? this.queue.figures())
     } catch {
       return undefined
     }
