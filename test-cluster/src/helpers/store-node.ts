@@ -86,6 +86,8 @@ export class StoreNode {
   /** Starts at the same port without data. */
   async restartEmpty(): Promise<void> {
     this.#path = temporaryDirectory()
+    // These hooks run in reverse order, so the store is closed before its new directory is removed.
+    onTestFinished(() => this.stop())
     await this.restart()
   }
 
