@@ -53,8 +53,8 @@ test('objects expire by prefix and tag, over several pages, and can be undeleted
   })
   const photos = coordinator.bucket('photos')
   const fillers = Array.from({ length: 510 }, (_, at) => `a/${at}`)
-  for (let at = 0; at < fillers.length; at += 102)
-    await Promise.all(fillers.slice(at, at + 102).map((name) => photos.put(name, Buffer.from('x'))))
+  for (let at = 0; at < fillers.length; at += 17)
+    await Promise.all(fillers.slice(at, at + 17).map((name) => photos.put(name, Buffer.from('x'))))
   for (const key of ['tmp/a', 'tmp2', 'a/late', 'a/other']) await ask(`PUT /photos/${key}`, { body: key })
   const lifecycle = [
     { id: 'folder', enabled: true, prefix: 'tmp/', expireAfterDays: 1 },
