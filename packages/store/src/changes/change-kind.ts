@@ -44,7 +44,7 @@ export interface ChangeResults {
   }
   readonly needles: readonly string[]
   readonly replaced: { readonly names: readonly SentName[]; readonly next: string | undefined }
-  readonly check: { readonly readBytes: number; readonly isDone: boolean }
+  readonly check: { readonly isDone: boolean }
 }
 
 export type ChangeResult = ChangeResults[keyof ChangeResults]
@@ -61,14 +61,12 @@ export const changeKind: IndexKind<ChangeQuery, ChangeResult> = {
     const stepCheck = async (): Promise<ChangeResults['check']> => {
       const steps = check ?? checkChanges(checkpoints, options.volumesPath)
       check = undefined
-      let readBytes = 0
       for (const untilMs = performance.now() + checkStepMs; performance.now() < untilMs; ) {
-        const { done, value } = await steps.next()
-        if (done === true) return { readBytes, isDone: true }
-        readBytes += value
+        const { done } = await steps.next()
+        if (done === true) return { isDone: true }
       }
       check = steps
-      return { readBytes, isDone: false }
+      return { isDone: false }
     }
     return {
       checkpoints,

@@ -19,8 +19,8 @@ import {
 import { ChangeReader, keysFrom } from './change-reader.js'
 import { type KnownNeedle, needleAt } from './known-needle.js'
 
-/** It pauses after each read, and yields the bytes of that. */
-type Steps = AsyncGenerator<number, void, undefined>
+/** It pauses after each read. */
+type Steps = AsyncGenerator<void, void, undefined>
 
 /** Adds a needle to the sum of its volume, or subtracts it. */
 type NoteNeedle = (name: string, needle: KnownNeedle) => void
@@ -62,9 +62,7 @@ async function* checkKeys(reader: ChangeReader, note: NoteNeedle): Steps {
   const add = (text: string, times: number) => (sum = (sum + Math.imul(crc32(text), times)) >>> 0)
   for (const space of Object.values(keySpaces).filter((each) => each !== keySpaces.overflow)) {
     for await (const pairs of reader.pairs(keysFrom(space))) {
-      let bytes = 0
       for (const [key, value] of pairs) {
-        bytes += key.length + value.length
         const text = hasEntry(key) ? verified(key, value) : value
         if (space === keySpaces.count) add(key, -Number(verified(key, value)))
         else add(key + text, -1)
@@ -75,7 +73,7 @@ async function* checkKeys(reader: ChangeReader, note: NoteNeedle): Steps {
         if (currentBlobOf(entry) !== undefined) add(keySpaces.count + scopeOf(name), 1)
         for (const needle of await reader.allNeedles(name, entry)) note(name, needle)
       }
-      yield bytes
+      yield
     }
   }
   if (sum !== 0) throw new IndexDamaged('The keys of the change index differ from its entries')
@@ -85,15 +83,13 @@ async function* readLog(volumesPath: string, volumeId: number, note: NoteNeedle)
   const file = await nodeDiskFiles.open(join(volumesPath, indexFileName(volumeId)), 'r')
   const cursor = new IndexCursor()
   cursor.volumeId = volumeId
-  let readBytes = 0
   try {
     const reader = await IndexLogReader.open(file)
     for (let piece = await reader.nextBlocks(); piece !== undefined; piece = await reader.nextBlocks()) {
       cursor.visitAll(piece, ({ damage, bytes, nameStart, nameEnd }) => {
         if (!damage) note(bytes.toString('utf8', nameStart, nameEnd), needleAt(cursor))
       })
-      yield reader.validBytes - readBytes
-      readBytes = reader.validBytes
+      yield
     }
   } finally {
     await file.close()
