@@ -1,6 +1,6 @@
 // One disk of two is slow or hangs, while its store still responds from memory.
 import { until } from '@backpack/test-cluster/until'
-import { expect, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
 import type { Core } from '../../../src/core/index.js'
 import { dataOf, diskCluster } from './disk-cluster.js'
 
@@ -58,6 +58,30 @@ test('a disk that hangs with the only newest version causes 503 for that name, a
   const waiting = request(hidden)
   diskOf('11').recover()
   expect(String((await waiting).body)).toBe('later')
+})
+
+test('a listing does not overlook a disk that is found to hang while the listing waits for it', async () => {
+  const { cluster, writer, fill, diskOf } = await diskCluster([2], limits)
+  const { bucket, core } = writer
+  const [name = ''] = await fill(1)
+  await bucket.list()
+  const path = `/-/b/photos/${name}`
+  await cluster.queue.push([{ op: 'copy', shard: '1', path, from: ['11'], to: '12' }])
+  const { store } = cluster.store('11')
+  await store.put(path.slice(1), Buffer.from('later'))
+  diskOf('11').hang()
+  // A page waits for the disk only while the index log is behind, which lasts less than a second.
+  const page = store.names.page.bind(store.names)
+  const getNames = vi
+    .spyOn(store.names, 'page')
+    .mockImplementation((...query) => store.get(path.slice(1)).then(() => page(...query)))
+
+  const listing = bucket.list()
+  await Promise.race([listing, until(() => getNames.mock.calls.length > 1, 'the listing asks again')])
+  expect(isSlow(core, '11')).toBe(true)
+  diskOf('11').recover()
+
+  expect((await listing).photos).toMatchObject([{ name, sizeBytes: 'later'.length }])
 })
 
 test('requests wait their turn at busy disks for longer than a node may be silent', async () => {

@@ -9,6 +9,7 @@ import {
   type PackedPage,
   unknownAttributes,
 } from '@backpack/protocol'
+import { isDiskSlow, isOutrun } from '@backpack/store-client'
 import { sleep } from '@backpack/system'
 import {
   queryShards,
@@ -65,16 +66,28 @@ export async function queryPages(
     const queriedAtMs = performance.now()
     const copiesBefore = scope.context.currentCopies.record
     let unverified: NodeResponse<NodePage>[] = []
+    const errors = new Map<string, unknown>()
     const slow = slowNodesOf(scope)
     const skipped = slow.length > 0 && needs !== 'every node' && (await maySkip(scope, slow)) ? slow : []
     const round = await withShards(scope, (shards) => {
       unverified = []
+      errors.clear()
       const isUp = (node: ServerNode) => scope.context.isUp(node) && !skipped.some(({ id }) => id === node.id)
       const context = skipped.length === 0 ? scope.context : { ...scope.context, isUp }
-      return queryShards(context, shards, pageReader(scope.context, shards, query, limits, unverified))
+      const read = pageReader(scope.context, shards, query, limits, unverified)
+      return queryShards(context, shards, (node) =>
+        read(node).catch((error: unknown) => {
+          errors.set(node.id, error)
+          throw error
+        }),
+      )
     })
+    // By now the disk is known to be slow, so the next round decides whether its siblings can list alone.
+    if ([...errors.values()].some(isOutrun) && needs === 'every shard' && performance.now() < deadlineMs)
+      continue
+    const needed = [...(skipped.length === 0 ? slow : []), ...stalledNodesOf(scope, errors)]
     const isMissed = ({ id }: ServerNode) => !round.responses.some(({ node }) => node.id === id)
-    if (needs === 'every shard' && skipped.length === 0 && slow.some(isMissed))
+    if (needs === 'every shard' && needed.some(isMissed))
       throw new ClusterError(
         'NODES_AWAY',
         'A disk that is slow or hangs may have the newest names: try again',
@@ -108,6 +121,14 @@ function slowNodesOf(scope: BucketScope): ServerNode[] {
   return bucketOf(scope).shards.flatMap(({ nodes }) =>
     nodes.filter((node) => health.disks.isAvoided(node, nodes) && isUp(node)),
   )
+}
+
+/** The nodes that have failed only because of their disks, unless the record of current copies decides. `errors` is by node id. */
+function stalledNodesOf(scope: BucketScope, errors: ReadonlyMap<string, unknown>): ServerNode[] {
+  if (errors.size === 0) return []
+  return bucketOf(scope)
+    .shards.filter((shard) => shard.nodes.length > 1 && scope.context.currentCopies.of(shard) === undefined)
+    .flatMap(({ nodes }) => nodes.filter(({ id }) => isDiskSlow(errors.get(id))))
 }
 
 /** An acknowledged write that only a slow node has is in the queue. So its siblings can list alone if no task waits for them. */
