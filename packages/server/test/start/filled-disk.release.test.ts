@@ -120,6 +120,8 @@ describe.skipIf(!canMount())('on a disk that another program has filled', () => 
     await untilBallast(...ballast)
     await first.stop()
     for (const path of ballast) truncateSync(path)
+    // The start would free the block of this file.
+    truncateSync(join(directory, 'store-1', 'incoming', 'clean-stop.json'))
     const free = fillDisk(disk.path)
 
     const { anonymous, message } = await startedCommand([directory, '--keep-deleted', '30d'], {
