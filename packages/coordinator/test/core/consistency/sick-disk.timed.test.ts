@@ -1,4 +1,5 @@
 // One disk of two is slow or hangs, while its store still responds from memory.
+import { formatVersion } from '@backpack/protocol'
 import { until } from '@backpack/test-cluster/until'
 import { expect, test, vi } from 'vitest'
 import type { Core } from '../../../src/core/index.js'
@@ -66,9 +67,9 @@ test('a listing does not overlook a disk that is found to hang while the listing
   const [name = ''] = await fill(1)
   await bucket.list()
   const path = `/-/b/photos/${name}`
-  await cluster.queue.push([{ op: 'copy', shard: '1', path, from: ['11'], to: '12' }])
   const { store } = cluster.store('11')
-  await store.put(path.slice(1), Buffer.from('later'))
+  const version = formatVersion((await store.put(path.slice(1), Buffer.from('later'))).version)
+  await cluster.queue.push([{ op: 'copy', shard: '1', path, version, from: ['11'], to: '12' }])
   diskOf('11').hang()
   // A page waits for the disk only while the index log is behind, which lasts less than a second.
   const page = store.names.page.bind(store.names)
@@ -78,7 +79,7 @@ test('a listing does not overlook a disk that is found to hang while the listing
 
   const listing = bucket.list()
   await Promise.race([listing, until(() => getNames.mock.calls.length > 1, 'the listing asks again')])
-  expect(isSlow(core, '11')).toBe(true)
+  await until(() => isSlow(core, '11'), 'the disk counts as slow')
   diskOf('11').recover()
 
   expect((await listing).photos).toMatchObject([{ name, sizeBytes: 'later'.length }])
