@@ -54,7 +54,7 @@ export class Exchange implements TransportHandler, RequestController {
   readonly request: StoreRequest
   /** Set if the request has a fence. */
   fences: StoreFences | undefined
-  /** Set before send() if the node's disk may delay the response. */
+  /** Tells whether the node's disk delays the response. Set it before send(). */
   diskWatch: DiskWatch | undefined
   readonly #handler: ResponseHandler
   readonly #silenceMsMax: number
@@ -62,7 +62,7 @@ export class Exchange implements TransportHandler, RequestController {
   /** Undefined until the request has a slot. */
   #sentAtMs: number | undefined
   #busyPeriods = 0
-  /** With a watch, a period of silence is measured in steps. */
+  /** With a watch, a period of silence is measured in steps. A pause of this process counts as one step. */
   #silentSteps = 0
   /** The last verdict of this period that explained the silence. */
   #verdict: DiskVerdict | undefined

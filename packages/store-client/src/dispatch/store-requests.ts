@@ -91,7 +91,9 @@ export class StoreRequests {
     if (load === undefined) this.#loads.set(node.url, (load = new NodeLoad(this.#slotsPerNode)))
     const exchange = new Exchange(node, request, handler, this.#silenceMsMax, load)
     const { path, signal } = request
-    if (diskTargetPattern.test(path)) exchange.diskWatch = this.#diskWatch
+    // No disk explains the silence about other targets. They get a watch without verdicts, so that their time is counted in steps too.
+    if (this.#diskWatch !== undefined)
+      exchange.diskWatch = diskTargetPattern.test(path) ? this.#diskWatch : noop
     try {
       this.#requireOpen(node)
       if (!targetPattern.test(path)) {

@@ -61,6 +61,8 @@ export interface SocketConnectionContext {
 export class SocketConnection {
   /** When the connection was opened, or became idle. */
   sinceMs = performance.now()
+  /** How often the transport has found it still connecting. */
+  connectChecks = 0
   readonly #context: SocketConnectionContext
   readonly #socket: Socket
   readonly #memory = Buffer.allocUnsafeSlow(headRoomBytes + readBytes)

@@ -99,6 +99,7 @@ export class SocketTransport implements Transport {
   }
 
   #checkTimeouts(): void {
+    for (const connection of this.#connections) if (!connection.isConnected) connection.connectChecks++
     const overdue = [...this.#connections].filter((connection) => this.#isOverdue(connection))
     // If this process was busy for that long, a connection may be established without its event having been handled yet.
     if (overdue.length > 0) setImmediate(() => this.#endOverdue(overdue))
@@ -109,6 +110,9 @@ export class SocketTransport implements Transport {
   }
 
   #isOverdue(connection: SocketConnection): boolean {
+    // A pause of this process counts as one check. It may have come before the host name was resolved.
+    if (!connection.isConnected && connection.connectChecks * checkEveryMs < this.#options.connectMs)
+      return false
     return performance.now() - connection.sinceMs >= this.#timeoutOf(connection)
   }
 

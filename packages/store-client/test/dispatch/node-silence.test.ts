@@ -1,12 +1,14 @@
 // Nodes that stall midway, slow sources, and aborted requests.
 import { DeadlineClock, deadlineMs } from '@backpack/test-cluster/deadline-clock'
 import { until } from '@backpack/test-cluster/until'
+import dns from 'node:dns'
 import { once } from 'node:events'
 import type { ServerResponse } from 'node:http'
 import { Readable } from 'node:stream'
 import { buffer } from 'node:stream/consumers'
 import { setTimeout as delay } from 'node:timers/promises'
-import { describe, expect, test } from 'vitest'
+import { describe, expect, onTestFinished, test, vi } from 'vitest'
+import { StoreRequests } from '../../src/dispatch/store-requests.js'
 import type { HttpNodeClient } from '../../src/http-node-client.js'
 import { httpNode, socketNode } from '../listening-node.js'
 import { openClient } from '../open-client.js'
@@ -183,6 +185,28 @@ test('data that a node sent while this process was busy counts', async () => {
   sendRest()
   await clock.advance(deadlineMs)
   expect((await read).toString()).toBe('helloworld')
+})
+
+test('a pause of this process before it has connected is not the silence of the node', async () => {
+  const node = await httpNode((_request, response) => response.end('{}'))
+  const limitMs = 3_000
+  const { lookup } = dns
+  const lookUpAfterPause = (_host: string, options: dns.LookupOptions, done: () => void) =>
+    void setImmediate(() => {
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, limitMs)
+      setTimeout(() => lookup('127.0.0.1', options, done), 20)
+    })
+  using _ = vi.spyOn(dns, 'lookup').mockImplementationOnce(lookUpAfterPause as never)
+  const requests = new StoreRequests({
+    connectionsPerNodeMax: 1,
+    connectMs: limitMs,
+    silenceMsMax: limitMs,
+    diskWatch: () => undefined,
+  })
+  onTestFinished(() => requests.close())
+  const named = { id: node.id, url: node.url.replace('127.0.0.1', 'localhost') }
+  const request = { method: 'GET', path: '/-/live', headers: {}, mayRepeat: 'freely' } as const
+  expect((await requests.requestWhole(named, request, 100)).status).toBe(200)
 })
 
 describe('a body to send', () => {

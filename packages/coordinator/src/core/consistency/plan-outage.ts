@@ -14,7 +14,7 @@ import {
   type ShardNodes,
 } from '@backpack/cluster-model'
 import { ClusterError, codeOf } from '@backpack/protocol'
-import { lazily } from '@backpack/system'
+import { lazily, ProgressDeadline } from '@backpack/system'
 import type { ClusterContext } from '../cluster-context.js'
 
 type OutageContext = Pick<ClusterContext, 'watch' | 'nodes' | 'health' | 'limits'>
@@ -48,11 +48,11 @@ export function planOutage(context: OutageContext, written: ShardNodes): CopyPla
 
 /** The ids of the nodes that do not respond now. */
 async function findSilent({ watch, nodes, health, limits }: OutageContext): Promise<ReadonlySet<string>> {
-  const signal = AbortSignal.timeout(limits.recheckFirstMs)
+  using deadline = new ProgressDeadline(limits.recheckFirstMs)
   const silent = new Set<string>()
   const probe = async (node: ServerNode) => {
     if (!health.isUp(node.id)) return void silent.add(node.id)
-    await nodes.getJson(node, '/-/live', signal).catch((error: unknown) => {
+    await nodes.getJson(node, '/-/live', deadline.signal).catch((error: unknown) => {
       if (codeOf(error) !== 'NODE_REFUSED') silent.add(node.id)
     })
   }

@@ -19,7 +19,7 @@ import {
   readLeaseMs,
 } from '@backpack/protocol'
 import type { NodeClient } from '@backpack/store-client'
-import { Sequence, sleep, within } from '@backpack/system'
+import { Sequence, sleep } from '@backpack/system'
 import { LRUCache } from 'lru-cache'
 import * as z from 'zod'
 import type { AllLimits } from '../limits.js'
@@ -27,6 +27,7 @@ import type { ModelVersion } from './model-version.js'
 import { copiesOf, diskReportSchema } from '../nodes/node-disks.js'
 import type { NodeHealth } from '../nodes/node-health.js'
 import { UnmatchedWrites } from './unmatched-writes.js'
+import { withinRunningTime } from './within-running-time.js'
 
 interface LeaseContext {
   readonly watch: ClusterWatch
@@ -279,7 +280,7 @@ export class ReadLeases {
         () => true,
         () => false,
       )
-    return (await within(refreshMsMax, lease.nextRefresh)) === true
+    return (await withinRunningTime(refreshMsMax, lease.nextRefresh)) === true
   }
 
   /** Call it every few seconds, so that the stores have their sums, and compare() knows of them, before a disk fails. */

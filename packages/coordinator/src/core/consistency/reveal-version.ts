@@ -7,9 +7,10 @@
 import type { ServerNode, Shard, Task } from '@backpack/cluster-model'
 import { ClusterError, codeOf, msOfVersion, namespaceInName, pathOfName } from '@backpack/protocol'
 import type { HeadResult } from '@backpack/store-client'
-import { sleep, within } from '@backpack/system'
+import { ProgressDeadline, sleep } from '@backpack/system'
 import type { ConsistencyContext } from './consistency-context.js'
 import { unread } from './name-query.js'
+import { withinRunningTime } from './within-running-time.js'
 
 export interface RevealedVersion {
   readonly shard: Shard
@@ -111,6 +112,7 @@ async function awaitArrival(context: ConsistencyContext, copy: MissingCopy): Pro
   if (currentCopies.record.stores[copy.node.id]?.state !== 'current' && !isYoung(context, copy.version))
     return false
   const startedAtMs = performance.now()
+  using deadline = new ProgressDeadline(limits.furtherCopiesMs)
   let isQueued = false
   for (let waitMs = 1; currentCopies.isRequired(copy.node); waitMs = Math.min(2 * waitMs, pollMsMax)) {
     await sleep(waitMs)
@@ -118,7 +120,7 @@ async function awaitArrival(context: ConsistencyContext, copy: MissingCopy): Pro
     if (shows(result, copy)) return true
     const tookMs = performance.now() - startedAtMs
     if (!isQueued && (result === unread || tookMs > arrivalMs)) isQueued = await queueCopy(context, copy)
-    if (result === unread || tookMs > limits.furtherCopiesMs) break
+    if (result === unread || deadline.isOver) break
   }
   return false
 }
@@ -173,7 +175,7 @@ async function lookUpSoon(
 ): Promise<HeadResult> {
   try {
     return (
-      (await within(
+      (await withinRunningTime(
         limits.furtherCopiesMs,
         model.send(() => nodes.lookUp(node, name)),
       )) ?? unread

@@ -1,7 +1,7 @@
 // Finds out which nodes are up, so that no client's request has to try a failed node. Failed nodes are probed every second,
 // the others less often.
 import type { ClusterWatch, ServerNode } from '@backpack/cluster-model'
-import { anySignal, type Jobs, type PeriodicJob } from '@backpack/system'
+import { anySignal, type Jobs, type PeriodicJob, ProgressDeadline } from '@backpack/system'
 import type { NodeClient } from '@backpack/store-client'
 import { queryNode, type NodeHealth } from './node-health.js'
 import type { CoordinatorLimits } from '../limits.js'
@@ -57,16 +57,14 @@ export class NodeProbe {
   async #probe(node: ServerNode): Promise<void> {
     const { nodes, health, limits } = this.#context
     this.#inFlight.add(node.id)
-    const deadline = new AbortController()
-    // If this process was paused, the response is read first.
-    const timer = setTimeout(() => setImmediate(() => deadline.abort()), limits.probeAnswerMs)
+    const deadline = new ProgressDeadline(limits.probeAnswerMs)
     const signal = anySignal([deadline.signal, this.#job.signal])
     try {
       await queryNode(health, node, () => nodes.getJson(node, '/-/live', signal))
     } catch {
       if (!this.#job.signal.aborted) health.noteFailure(node.id)
     } finally {
-      clearTimeout(timer)
+      deadline.stop()
       this.#inFlight.delete(node.id)
     }
   }

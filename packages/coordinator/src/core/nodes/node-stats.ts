@@ -1,6 +1,6 @@
 // Polls every node in rounds for how much it holds and how much its disk can take. Adds the uploads of this coordinator since
 // then, so that limits also hold between two rounds.
-import { anySignal, type Jobs, type PeriodicJob } from '@backpack/system'
+import { anySignal, type Jobs, type PeriodicJob, ProgressDeadline } from '@backpack/system'
 import type { ClusterWatch, ServerNode } from '@backpack/cluster-model'
 import type { NodeClient } from '@backpack/store-client'
 import pMap from 'p-map'
@@ -154,8 +154,8 @@ export class NodeStats {
 
   async #query(node: ServerNode): Promise<NodeFigures | undefined> {
     const { nodes, health, clock, limits } = this.#context
-    const deadline = new AbortController()
-    const timer = setTimeout(() => deadline.abort(), limits.statsAnswerMs)
+    // Writes leave out a node that misses this deadline, so a pause of this process must not count.
+    const deadline = new ProgressDeadline(limits.statsAnswerMs)
     const signal = anySignal([deadline.signal, this.#job.signal])
     const meanwhile = { bytes: 0, blobs: 0 }
     this.#storedMeanwhile.set(node.id, meanwhile)
@@ -179,7 +179,7 @@ export class NodeStats {
       this.#missed(node.id)
       return undefined
     } finally {
-      clearTimeout(timer)
+      deadline.stop()
       this.#storedMeanwhile.delete(node.id)
     }
   }

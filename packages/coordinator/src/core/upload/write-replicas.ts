@@ -11,6 +11,7 @@
 import type { ServerNode, Shard, Task } from '@backpack/cluster-model'
 import { blamesRequest, type BlobMetadata, ClusterError, codeOf, detailOf } from '@backpack/protocol'
 import { needsUpgrade, type ResendableBody } from '@backpack/store-client'
+import { ProgressDeadline } from '@backpack/system'
 import type { WritePlan } from '../consistency/conditional-write.js'
 import { isOutdated } from '../consistency/model-version.js'
 import type { UnconditionalWrite } from '../consistency/unconditional-write.js'
@@ -253,22 +254,23 @@ async function sendToNodes(
 ): Promise<NodeOutcome[]> {
   const startedAtMs = performance.now()
   const lateNodes = furtherMs === undefined || nodes.length === 1 ? undefined : new AbortController()
-  let timer: NodeJS.Timeout | undefined
+  // A late node is recorded as outdated, so a pause of this process must not count as its time.
+  let deadline: ProgressDeadline | undefined
   const outcomes = await Promise.all(
     nodes.map(async (node) => {
       const signal = awaited?.includes(node) === true ? undefined : lateNodes?.signal
       const outcome = await sendTo(context, node, { blob, version, expected, signal })
       if (lateNodes !== undefined && outcome.outcome !== 'failed') {
         context.stragglers.noteInTime(node.id)
-        timer ??= setTimeout(
-          () => lateNodes.abort(stragglerError()),
+        deadline ??= new ProgressDeadline(
           performance.now() - Math.max(startedAtMs, blob.arrival?.wholeAtMs ?? 0) + (furtherMs ?? 0),
+          () => lateNodes.abort(stragglerError()),
         )
       }
       return outcome
     }),
   )
-  clearTimeout(timer)
+  deadline?.stop()
   for (const outcome of outcomes) {
     if (outcome.outcome !== 'failed') continue
     if (codeOf(outcome.error) === undefined) throw outcome.error
