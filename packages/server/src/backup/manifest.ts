@@ -84,11 +84,14 @@ const contentsSchema = z.object({
   split: splitSchema.optional(),
 })
 
+const choiceSchema = z.object({ createdAt: z.iso.datetime(), at: z.string().optional() })
+
 const fileSchema = z.union([
   z.object({
     format: z.literal(format),
     state: z.enum(['empty', 'restoring']),
     finished: z.array(z.string()).optional(),
+    choice: choiceSchema.optional(),
   }),
   z.object({
     format: z.literal([format, heldFormat, splitFormat]),
@@ -103,6 +106,9 @@ export type BackupContents = z.output<typeof contentsSchema>
 /** The objects of a state that the server has lost since, without a deletion. `indexes` lists their needles. */
 export type Vanished = NonNullable<BackupContents['vanished']>
 
+/** The generation that a restore has begun, and the text of the `--at` that chose it. */
+export type RestoreChoice = z.output<typeof choiceSchema>
+
 /** 'empty': the first backup has not finished. 'restoring': this is no backup, but the directory of an unfinished restore. */
 export type Manifest =
   | {
@@ -110,6 +116,7 @@ export type Manifest =
       readonly contents?: undefined
       /** The fingerprints of the volumes that the restore has finished. */
       readonly finished?: readonly string[] | undefined
+      readonly choice?: RestoreChoice | undefined
     }
   | { readonly state: 'complete'; readonly contents: BackupContents }
 
@@ -183,7 +190,8 @@ export function totalsOf(contents: Pick<BackupContents, 'shards'>): {
 }
 
 function encode(manifest: Manifest): object {
-  if (manifest.state !== 'complete') return { format, state: manifest.state, finished: manifest.finished }
+  if (manifest.state !== 'complete')
+    return { format, state: manifest.state, finished: manifest.finished, choice: manifest.choice }
   const { state, contents: given } = manifest
   const hasGenerations = keepsHistory(given.keep) || (given.earlierCount ?? 0) > 0
   const contents = hasGenerations ? { ...given, shards: given.shards.map(hideUuids) } : given

@@ -24,10 +24,18 @@ import { checkDisks } from '../disks/check-places.js'
 import { recordOrigin } from '../directory/server-tree.js'
 import { exitCodeOfProblems, refuse, withAdvice } from './problems.js'
 import { checkDestination, type Claim, claimDirectory } from './claim-directory.js'
-import { type Generation, pickGeneration, readGenerations } from './generations.js'
+import { type Generation, readGenerations } from './generations.js'
 import { listGenerations } from './list-generations.js'
-import { type BackupContents, bucketsOf, readManifest, totalsOf, writeManifest } from './manifest.js'
+import {
+  type BackupContents,
+  bucketsOf,
+  readManifest,
+  type RestoreChoice,
+  totalsOf,
+  writeManifest,
+} from './manifest.js'
 import { type Target, targetShape, withTarget } from './open-target.js'
+import { planRestore } from './plan-restore.js'
 import { oneAtATime, readingInTurns, restoreInParallel } from './restore-in-parallel.js'
 import { findUnfinished, placeStores, removeAllButVolumes } from './restore-places.js'
 import { turnEventsOff, withoutAlerts } from './drill.js'
@@ -65,8 +73,9 @@ export async function runRestore(given: unknown, signal: AbortSignal): Promise<n
   if (directory === undefined)
     return withTarget(backup, reading, (target) => listGenerations(target, options.json, signal))
   for (const path of [directory, ...options.disk]) checkLocalPath(path)
+  const { at: atText } = parseArguments(z.object({ at: z.string().optional() }), given)
   const report = await withTarget(backup, reading, (target) =>
-    restore(target, { ...options, directory }, signal),
+    restore(target, { ...options, directory, atText }, signal),
   ).catch((error: unknown) => {
     throw withAdvice(
       error,
@@ -89,7 +98,7 @@ export async function runRestore(given: unknown, signal: AbortSignal): Promise<n
 
 async function restore(
   target: Target,
-  options: z.output<typeof schema> & { directory: string },
+  options: z.output<typeof schema> & { directory: string; atText: string | undefined },
   signal: AbortSignal,
 ) {
   const { backup, directory, skipDamaged, drill } = options
@@ -101,7 +110,8 @@ async function restore(
     isInFuture(atMs, Math.max(Date.now(), ...generations.map(({ createdAtMs }) => createdAtMs)))
   )
     throw usageError(`at: ${describeFuture(atMs, Date.now())}`)
-  const contents = pickGeneration(generations, atMs)
+  const marker = await readManifest(directoryFiles(directory))
+  const { contents, choice, note } = planRestore(generations, { at: options.atText, atMs, marker })
   const { createdAt, isSingleStore } = contents
   const disks = options.disk.map((disk) => resolve(disk))
   if (isSingleStore && disks.length > 0) throw usageError('disk: the backup is that of a single store')
@@ -139,6 +149,7 @@ async function restore(
     problems.push(`${path} is damaged or missing; ${outcome}`)
   }
   actAsOwner(directory, target.isOffSite ? disks : [backup, ...disks])
+  if (note !== undefined) printNote(note)
   const claims: Claim[] = []
   const enabled = !options.json && !options.quiet
   const progress = new Progress({ label: 'restoring', unit: 'bytes', total: sizeBytes, enabled })
@@ -147,13 +158,16 @@ async function restore(
       claims.push(await claimDirectory(path, signal))
       await findUnfinished(path)
       if (!existsSync(join(path, dataFiles.backup)))
-        await writeManifest(directoryFiles(path), { state: 'restoring' })
+        await writeManifest(directoryFiles(path), {
+          state: 'restoring',
+          ...(path === directory && { choice }),
+        })
     }
+    const { finished, onFinished } = await openCheckpoint(directory, claims, choice)
     const claimed = anySignal(claims.map((claim) => claim.signal))
     const names = await placeStores(contents, disks)
     const storePaths = names.map((name) => resolve(directory, name))
     for (const path of destinations) await removeAllButVolumes(path, storePaths)
-    const { finished, onFinished } = await openCheckpoint(directory, claims)
     let resumedBytes = 0
     const files = disks.length > 1 && !target.isOffSite ? readingInTurns(target.files) : target.files
     const stores: ShardStore[] = []
@@ -236,18 +250,23 @@ function describeHeld(generations: readonly Generation[], picked: BackupContents
   )
 }
 
-/** Returns the volumes that interrupted restores have finished, and a function that adds one to them durably. */
-async function openCheckpoint(directory: string, claims: readonly Claim[]) {
+/** Records the choice. Returns the volumes that interrupted restores have finished, and a function that adds one to them durably. */
+async function openCheckpoint(directory: string, claims: readonly Claim[], choice: RestoreChoice) {
   const files = directoryFiles(directory)
   const manifest = await readManifest(files)
-  const finished = new Set(manifest?.state === 'restoring' ? manifest.finished : [])
+  const saved = manifest?.state === 'restoring' ? manifest : undefined
+  const finished = new Set(saved?.finished)
+  const save = () => {
+    // After a long pause, another restore may have finished here, and its directory must not look unfinished again.
+    for (const claim of claims) claim.confirm()
+    return writeManifest(files, { state: 'restoring', finished: [...finished], choice })
+  }
+  if (saved?.choice?.createdAt !== choice.createdAt || saved.choice.at !== choice.at) await save()
   const inTurn = oneAtATime()
   const onFinished = (fingerprint: string) =>
     inTurn(() => {
-      // After a long pause, another restore may have finished here, and its directory must not look unfinished again.
-      for (const claim of claims) claim.confirm()
       finished.add(fingerprint)
-      return writeManifest(files, { state: 'restoring', finished: [...finished] })
+      return save()
     })
   return { finished, onFinished }
 }
