@@ -1,12 +1,19 @@
-import { changeCopyRecord, planMissedWrite, readCopyRecord } from '@backpack/cluster-model'
+import {
+  changeCopyRecord,
+  copyRecordCodec,
+  planMissedWrite,
+  readCopyRecord,
+  treePaths,
+} from '@backpack/cluster-model'
 import type { StoreNode } from '@backpack/test-cluster/store-node'
 import { until } from '@backpack/test-cluster/until'
 import { expect, test } from 'vitest'
 import { begin, snapshotOf } from './repair/loop-of-stores.js'
 import { startNodes } from './repair/store-nodes.js'
 
-test('a node that is computing its sums becomes current by them, without a full comparison', async () => {
-  const stores = await startNodes(2)
+/** A shard whose nodes are all current, and the replicator that leads it. */
+async function comparedShard(nodeCount: number) {
+  const stores = await startNodes(nodeCount)
   const { start, openTree, watch } = await begin(stores)
   const nodes = stores.map(({ id, host, port, url, path }) => ({ id, host, port, url, localDirectory: path }))
   watch.snapshot = snapshotOf({ '1': nodes })
@@ -20,17 +27,59 @@ test('a node that is computing its sums becomes current by them, without a full 
       stores.every(({ store }) => store.lineage.report().node !== undefined),
     'the first comparison has ended',
   )
+  const recordHolders = (ids: readonly string[]) => {
+    const holders = {
+      shard: watch.snapshot.shards.get('1')!,
+      nodes: nodes.filter(({ id }) => ids.includes(id)),
+    }
+    return changeCopyRecord(tree, (record) => planMissedWrite(record, holders, Date.now())!)
+  }
+  return { stores, tree, reports, isCurrent, recordHolders }
+}
 
+test('a node that is computing its sums becomes current by them, without a full comparison', async () => {
+  const { stores, reports, isCurrent, recordHolders } = await comparedShard(2)
   // The scan lasts for eight checks of half a second each. Without progress, a repair would begin after five.
   const { leases } = (stores[1] as StoreNode).store
   const report = leases.report.bind(leases)
   let scanSteps = 0
   leases.report = (after) =>
     ++scanSteps > 8 ? report(after) : { ...report(after), sums: undefined, scanSteps }
-  const holders = { shard: watch.snapshot.shards.get('1')!, nodes: nodes.slice(0, 1) }
   const repairs = reports.length
-  await changeCopyRecord(tree, (record) => planMissedWrite(record, holders, Date.now())!)
+  await recordHolders(['1'])
   await until(isCurrent, 'the node is current')
   expect(scanSteps).toBeGreaterThan(8)
   expect(reports).toHaveLength(repairs)
 })
+
+//   replicator   finds the outdated node 2 equal to its source, node 1, and is about to mark it as joining
+//   C1           writes x only to `holder`, records any other current node as outdated, and acknowledges
+//   replicator   would record node 2 as current, although it lacks x
+test.each([
+  ['reaches only the source', { current: ['1'], holder: '1' }],
+  ['makes the source outdated', { current: ['1', '3'], holder: '3' }],
+])(
+  'if a write just before a join %s, the node becomes current only with it',
+  async (_, { current, holder }) => {
+    const { stores, tree, isCurrent, recordHolders } = await comparedShard(current.length + 1)
+    const nodeOf = (nodeId: string) => stores.find(({ id }) => id === nodeId)!
+    const name = '-/b/photos/x'
+    let isWritten = false
+    let whenCurrent: Buffer | undefined
+    const set = tree.set.bind(tree)
+    tree.set = async (path, data, version) => {
+      const entry =
+        path === treePaths.currentCopies ? copyRecordCodec.decode(path, data).stores['2'] : undefined
+      if (entry?.joining !== undefined && !isWritten) {
+        isWritten = true
+        await nodeOf(holder).store.put(name, Buffer.from('acknowledged'))
+        await recordHolders([holder])
+      }
+      if (entry?.state === 'current' && !(await isCurrent())) whenCurrent = await nodeOf('2').read(name)
+      return set(path, data, version)
+    }
+    await recordHolders(current)
+    await until(isCurrent, 'the node is current')
+    expect(whenCurrent?.toString()).toBe('acknowledged')
+  },
+)

@@ -18,6 +18,8 @@ export interface Mutant {
   readonly edits: readonly Edit[]
   /** The suite that finds it, without `.test.ts`, such as `store/test/faults/crash`. */
   readonly suite: string
+  /** A pattern for the name of the test that must find it. Default: any test of the suite. */
+  readonly test?: string
 }
 
 /** What happens at the same time also decides. So one run may miss what the next one finds. */
@@ -66,7 +68,7 @@ export async function findMutant(mutant: Mutant, config: string): Promise<string
 }
 
 /** Returns why the short form of a suite fails, or undefined if it passes. */
-function meet({ title, suite }: Mutant, config: string, seed: number): Promise<string | undefined> {
+function meet({ title, suite, test }: Mutant, config: string, seed: number): Promise<string | undefined> {
   const env = {
     ...process.env,
     BACKPACK_MUTANT: title,
@@ -77,6 +79,7 @@ function meet({ title, suite }: Mutant, config: string, seed: number): Promise<s
   const [packageName = '', ...rest] = suite.split('/')
   const cwd = join(packages, packageName)
   const args = [vitest, 'run', '--root', cwd, '--config', config, '--bail', '1', `${rest.join('/')}.test.ts`]
+  if (test !== undefined) args.push('--testNamePattern', test)
   return new Promise((resolve, reject) => {
     execFile(process.execPath, args, { cwd, env }, (error, stdout, stderr) => {
       if (error === null) resolve(undefined)

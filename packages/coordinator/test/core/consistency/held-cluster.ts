@@ -1,4 +1,4 @@
-// A cluster with the open bucket `photos`, in which a test can hold back single writes and cut a coordinator off from the tree.
+// A cluster with the open bucket `photos`, in which a test can hold back single requests and cut a coordinator off from the tree.
 import { addBucket, type ClusterTree, treePaths } from '@backpack/cluster-model'
 import { ClusterError } from '@backpack/protocol'
 import { listenOnFreePort } from '@backpack/test-cluster/listen-on-free-port'
@@ -8,12 +8,13 @@ import { StoreNode } from '@backpack/test-cluster/store-node'
 import { createServer, type IncomingMessage, request as httpRequest } from 'node:http'
 import type { CoordinatorLimits } from '../../../src/core/limits.js'
 
-/** Sends the write on to its store. With 'lose' the connection breaks instead. */
+/** Sends the request on to its store. With 'lose' the connection breaks instead. */
 type Release = (fate?: 'lose') => void
 
 export async function heldCluster(shards: Record<string, string[]>, shardIds?: string[]) {
   const stores = new Map<string, StoreNode>()
   const holds = new Map<string, (release: Release) => void>()
+  const readHolds: ((read: { id: string; release: Release }) => void)[] = []
   /** The nodes that no coordinator reaches. */
   const unreachable = new Set<string>()
   /** The target of every request to a node. */
@@ -33,6 +34,8 @@ export async function heldCluster(shards: Record<string, string[]>, shardIds?: s
         )
         request.pipe(upstream.on('error', () => response.destroy()))
       }
+      const readHold = isRead(request) ? readHolds.shift() : undefined
+      if (readHold !== undefined) return readHold({ id, release })
       const hold = isWrite(request) ? holds.get(id) : undefined
       if (hold === undefined) return release()
       holds.delete(id)
@@ -58,6 +61,8 @@ export async function heldCluster(shards: Record<string, string[]>, shardIds?: s
         for (const release of held) release(fate)
       }
     },
+    /** Resolves when the next GET of an object has arrived at any node. */
+    holdRead: () => new Promise<{ id: string; release: Release }>((resolve) => readHolds.push(resolve)),
     /** What the end of a session does to the locks of a paused coordinator. */
     expireLocks: async () => {
       for (const name of (await tree.children(treePaths.nameLocks)) ?? [])
@@ -90,6 +95,10 @@ export async function heldCluster(shards: Record<string, string[]>, shardIds?: s
       return { coordinator, link, ask, status }
     },
   }
+}
+
+function isRead({ method, url }: IncomingMessage): boolean {
+  return method === 'GET' && url?.startsWith('/-/b/photos/') === true
 }
 
 function isWrite({ method, url }: IncomingMessage): boolean {

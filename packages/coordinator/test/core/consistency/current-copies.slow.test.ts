@@ -1,0 +1,117 @@
+// Each timeline ends in a stale read if one check of docs/design/protocol.md#current-copies is removed. The mutants that remove the
+// checks are in replicator/test/faults/mutants.ts.
+import { ClusterError } from '@backpack/protocol'
+import { HttpNodeClient } from '@backpack/store-client'
+import { expect, onTestFinished, test, vi } from 'vitest'
+import { twoMachines } from './two-machines.js'
+
+const storedName = '-/b/photos/x'
+
+test('a coordinator whose ZooKeeper server has lost its majority does not rely on one node', async () => {
+  const { open, reachOnly } = await twoMachines()
+  const [writer, reader] = [await open(), await open()]
+  await writer.write('old')
+  expect(await reader.read()).toBe('old')
+  await reader.zooKeeper.loseMajority()
+  reachOnly('A')
+  await writer.write('new')
+  reachOnly('B')
+  expect(await reader.read()).toBe('NODES_AWAY')
+})
+
+test('a write that misses a node is not acknowledged while a reader has a lease on the record', async () => {
+  const { open, reachOnly } = await twoMachines()
+  const [writer, reader] = [await open(), await open()]
+  await writer.write('old')
+  expect(await reader.read()).toBe('old')
+  // The reader takes its lease at the last moment, and never learns of the change.
+  writer.zooKeeper.beforeChange = async () => {
+    reachOnly('B')
+    await expect.poll(reader.read).toBe('old')
+    await reader.zooKeeper.loseMajority()
+  }
+  reachOnly('A')
+  await writer.write('new')
+  expect(await reader.read()).toBe('NODES_AWAY')
+})
+
+test('a node that has responded before it became current is queried again', async () => {
+  const { open, reachOnly, storeOf, recordBothCurrent } = await twoMachines()
+  const writer = await open()
+  reachOnly('A')
+  await writer.write('new')
+  reachOnly('B')
+  const reader = await open()
+  afterLookupAt('B', async () => {
+    const { data, info } = (await storeOf('A').get(storedName))!
+    await storeOf('B').put(storedName, data, { version: info.version })
+    await recordBothCurrent()
+    await reader.zooKeeper.untilRecordIsRead()
+  })
+  expect(await reader.read()).toBe('new')
+})
+
+test('after a read of one node has revealed a version, its sibling does not serve the older one', async () => {
+  const { open, reachOnly, storeOf, holdRead } = await twoMachines()
+  const [first, second] = [await open(), await open()]
+  await second.write('old')
+  const holding = holdRead()
+  const reading = first.read()
+  // The nodes have agreed on x. Now one of them gets a write whose coordinator dies.
+  const { id, release } = await holding
+  await storeOf(id).put(storedName, Buffer.from('new'))
+  reachOnly(id)
+  release()
+  expect(await reading).toBe('new')
+  reachOnly(id === 'A' ? 'B' : 'A')
+  expect(await second.read()).toBe('NODES_AWAY')
+})
+
+test('after a listing has revealed a name, the node that it missed does not report it as missing', async () => {
+  const { open, reachOnly, storeOf } = await twoMachines()
+  reachOnly('A')
+  const [first, second] = [await open(), await open()]
+  // After this read, the coordinator considers B down. B has never responded, so no late response changes that.
+  expect(await first.read()).toBe('missing')
+  // The coordinator of this write dies before it records B as outdated.
+  await storeOf('A').put(storedName, Buffer.from('new'))
+  expect(await first.list()).toEqual(['x'])
+  reachOnly('B')
+  expect(await second.read()).toBe('NODES_AWAY')
+})
+
+// A known defect: revealListing() assumes that every node that counts as up has sent its page. The last read returns 'missing'.
+test.fails('a node that fails only during a listing does not report a listed name as missing', async () => {
+  const { open, reachOnly, storeOf } = await twoMachines()
+  const reader = await open()
+  failListingsAt('B')
+  await storeOf('A').put(storedName, Buffer.from('new'))
+  expect(await reader.list()).toEqual(['x'])
+  reachOnly('B')
+  expect(await reader.read()).toBe('NODES_AWAY')
+})
+
+function failListingsAt(id: string): void {
+  const getNames = Reflect.get(HttpNodeClient.prototype, 'getNames')
+  const spy = vi.spyOn(HttpNodeClient.prototype, 'getNames')
+  onTestFinished(() => spy.mockRestore())
+  spy.mockImplementation(async function (this: HttpNodeClient, node, ...rest) {
+    if (node.id === id) throw new ClusterError('NODE_AWAY', 'The connection has broken')
+    return getNames.call(this, node, ...rest)
+  })
+}
+
+/** Holds back the node's next response to a lookup of x until `meanwhile` has ended. */
+function afterLookupAt(id: string, meanwhile: () => Promise<void>): void {
+  const peek = Reflect.get(HttpNodeClient.prototype, 'peek')
+  const spy = vi.spyOn(HttpNodeClient.prototype, 'peek')
+  onTestFinished(() => spy.mockRestore())
+  spy.mockImplementation(async function (this: HttpNodeClient, node, name, variantKey) {
+    const result = await peek.call(this, node, name, variantKey)
+    if (node.id === id && name === storedName) {
+      spy.mockRestore()
+      await meanwhile()
+    }
+    return result
+  })
+}

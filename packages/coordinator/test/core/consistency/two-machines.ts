@@ -1,0 +1,104 @@
+// One shard whose nodes A and B are current, and belong to two machines. No replicator runs, so only the test copies a photo.
+import * as model from '@backpack/cluster-model'
+import { ClusterError, codeOf } from '@backpack/protocol'
+import { coordinate, patientLimits } from '@backpack/test-cluster/small-cluster'
+import { until } from '@backpack/test-cluster/until'
+import { randomUUID } from 'node:crypto'
+import { text } from 'node:stream/consumers'
+import { heldCluster } from './held-cluster.js'
+
+const ids = ['A', 'B']
+const { currentCopies: recordPath, serversMap } = model.treePaths
+const limits = { ...patientLimits, nameIndexMs: 30_000, recheckFirstMs: 10_000, recheckEveryMs: 10_000 }
+
+export async function twoMachines() {
+  const { cluster, tree, stores, unreachable, holdRead } = await heldCluster({ 1: ids })
+  const servers = JSON.parse(String((await tree.get(serversMap))!.data)) as Record<string, object>
+  const machine = { cluster: randomUUID(), directory: 'store' }
+  for (const id of ids) servers[id] = { ...servers[id], machine: { ...machine, id: randomUUID() } }
+  await model.writeNode(tree, serversMap, Buffer.from(JSON.stringify(servers)))
+  // Only the queue of one server can vouch for an outdated node.
+  Object.assign(cluster.queue, { isDelivered: undefined })
+  const shard = (await model.readCluster(tree)).shards.get('1')!
+  const recordBothCurrent = async () => {
+    const both = [{ shard, nodes: shard.nodes }]
+    const begun = await model.changeCopyRecord(tree, (record) => model.planJoining(record, both))
+    await model.changeCopyRecord(tree, (record) => model.planJoined(record, begun, both))
+  }
+  await recordBothCurrent()
+  await until(
+    () => [...stores.values()].every(({ store }) => store.leases.totalSum() !== undefined),
+    'the stores have their sums',
+  )
+  return {
+    holdRead,
+    recordBothCurrent,
+    storeOf: (id: string) => stores.get(id)!.store,
+    reachOnly: (reached: string) => {
+      for (const id of ids) unreachable.add(id)
+      unreachable.delete(reached)
+    },
+    open: async () => {
+      const zooKeeper = new ZooKeeperView(tree)
+      const bucket = (await coordinate(cluster, { cluster: zooKeeper.tree, limits })).bucket('photos')
+      return {
+        zooKeeper,
+        write: (body: string) => bucket.put('x', Buffer.from(body)),
+        /** Returns the content of x, 'missing', or the code of the error. */
+        read: () => bucket.get('x').then((found) => (found ? text(found.body) : 'missing'), codeOf),
+        list: async () => (await bucket.list()).photos.map(({ name }) => name),
+      }
+    },
+  }
+}
+
+/**
+ * Shows a tree to a coordinator as its ZooKeeper server would. A real server serves old data only for a moment after it has lost its
+ * majority, and a test cannot hold that moment.
+ */
+class ZooKeeperView {
+  readonly tree: model.ClusterTree
+  /** The next change of the record of current copies waits for this function. */
+  beforeChange: (() => Promise<void>) | undefined
+  readonly #majority: model.ClusterTree
+  #oldRecord: Awaited<ReturnType<model.ClusterTree['get']>>
+  #readVersion = -1
+
+  constructor(tree: model.ClusterTree) {
+    this.#majority = tree
+    const own: Partial<model.ClusterTree> = {
+      servers: [],
+      get: async (path) => {
+        if (path !== recordPath) return tree.get(path)
+        const node = this.#oldRecord ?? (await tree.get(path))!
+        this.#readVersion = Math.max(this.#readVersion, node.version)
+        return node
+      },
+      set: async (path, data, version) => {
+        if (this.#oldRecord !== undefined) throw new ClusterError('TREE_AWAY', 'There is no majority')
+        if (path === recordPath && data.length > 0) {
+          const { beforeChange } = this
+          this.beforeChange = undefined
+          await beforeChange?.()
+        }
+        return tree.set(path, data, version)
+      },
+    }
+    this.tree = new Proxy(tree, {
+      get: (_, name: keyof model.ClusterTree): unknown => {
+        const value = own[name] ?? tree[name]
+        return typeof value === 'function' ? value.bind(tree) : value
+      },
+    })
+  }
+
+  /** From now on set() fails, and reads return the present record. */
+  async loseMajority(): Promise<void> {
+    this.#oldRecord = await this.#majority.get(recordPath)
+  }
+
+  async untilRecordIsRead(): Promise<void> {
+    const { version } = (await this.#majority.get(recordPath))!
+    await until(() => this.#readVersion >= version, 'the coordinator has read the record')
+  }
+}
