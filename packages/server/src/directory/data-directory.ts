@@ -10,9 +10,8 @@ import {
 } from '@backpack/system'
 import { growthFile } from '@backpack/coordinator/internal'
 import { type Member, readMemberFile } from '@backpack/cluster-model'
-import { parseModelCopy } from '@backpack/store-client'
 import { randomBytes } from 'node:crypto'
-import { existsSync, readdirSync, readFileSync } from 'node:fs'
+import { existsSync, readdirSync } from 'node:fs'
 import { access, readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import * as z from 'zod'
@@ -81,14 +80,6 @@ export function describeFullDisk(error: unknown, directory: string): string {
   return `The disk of ${(error as NodeJS.ErrnoException).path ?? directory} is full`
 }
 
-/** Creates the directory if it is missing. Throws START_REFUSED if it is something else than a server's. */
-export async function prepareDirectory(directory: string): Promise<void> {
-  await refuseBackupOrMigrated(directory)
-  refuseMember(directory)
-  refuseSingleStore(directory)
-  await makeDataDirectory(directory)
-}
-
 /** Throws START_REFUSED. */
 export async function refuseBackupOrMigrated(directory: string): Promise<void> {
   const has = (file: string) => existsSync(join(directory, file))
@@ -112,32 +103,9 @@ export async function refuseBackupOrMigrated(directory: string): Promise<void> {
   }
 }
 
-function refuseMember(directory: string): void {
-  const member = readMember(directory)
-  if (member === undefined) return
-  refuseStart(
-    `${directory} belongs to a cluster, and alone it would split that cluster`,
-    `Start it with --zookeeper ${member.zookeeper} --advertise ${member.machine.host} and --redis.`,
-  )
-}
-
 /** Undefined unless it is the data directory of a member. Throws TREE_DAMAGED. */
 export function readMember(directory: string): Member | undefined {
   return readMemberFile(join(directory, dataFiles.model))
-}
-
-function refuseSingleStore(directory: string): void {
-  const has = (file: string) => existsSync(join(directory, file))
-  if (!has(dataFiles.model) && has(dataFiles.store)) {
-    if (has(dataFiles.modelCopy)) refuseForeignCopy(directory)
-    refuseStart(
-      `${directory} is a single store, and as a server it would look empty`,
-      [
-        `Serve it as it is:   backpack serve ${directory}`,
-        `or make it the first store of a server:   mv ${directory} ${directory}-old && mkdir ${directory} && mv ${directory}-old ${join(directory, 'store-1')}`,
-      ].join('\n'),
-    )
-  }
 }
 
 export async function makeDataDirectory(directory: string): Promise<void> {
@@ -152,27 +120,6 @@ export function entriesOf(directory: string): string[] {
   return readdirSync(directory).filter(
     (name) => !ignored.includes(name) && !name.startsWith(`${dataFiles.backupLock}-`),
   )
-}
-
-/** With a new model, its private photos would be in an open bucket. */
-export function refuseForeignCopy(path: string): never {
-  if (isOfCluster(path))
-    refuseStart(
-      `${path} belongs to a cluster in ZooKeeper, and is not one of this machine's disks`,
-      'Start with the --zookeeper and --root of that cluster. If the disk was removed from it, its photos are outdated: give an empty directory.',
-    )
-  refuseStart(
-    `${path} has a copy of another server's photos, buckets and keys`,
-    `To add a disk, give another directory. If that server's data directory is not mounted, mount it. If it is lost: backpack takeover ${path}`,
-  )
-}
-
-function isOfCluster(path: string): boolean {
-  try {
-    return parseModelCopy(readFileSync(join(path, dataFiles.modelCopy), 'utf8'))?.nodes === null
-  } catch {
-    return false
-  }
 }
 
 /** The secret that the directory records. Throws SecretError. */

@@ -6,7 +6,8 @@ import { type Place, placeOf } from '@backpack/coordinator/internal'
 import { type DiskLocation, identifyDisk, locateDisks, sharingOf, within } from '@backpack/system'
 import { existsSync, readdirSync, realpathSync, statSync } from 'node:fs'
 import { join, resolve, sep } from 'node:path'
-import { dataFiles, entriesOf, refuseForeignCopy, refuseStart } from '../directory/data-directory.js'
+import { dataFiles, entriesOf, refuseStart } from '../directory/data-directory.js'
+import { describeForeignCopy, keepFilesAdvice, refuseForeignCopy } from '../directory/prepare-directory.js'
 import { refuseForeignReplica } from '../takeover/refuse-replaced.js'
 import { refuseMovedDisk } from './moved-disks.js'
 
@@ -66,22 +67,25 @@ export async function checkEmptyPlaces(
   const urls = places.flatMap(({ place, isLocal }) => (isLocal ? [] : place))
   for (const disk of disks) await refuseMovedDisk(disk, snapshot, directory)
   for (const disk of disks) if (existsSync(disk)) refuseNested(disk, [...taken, ...disks], directory)
-  for (const disk of disks) requireEmpty(disk, { isRegistered: idOf(disk) !== undefined })
+  for (const disk of disks) await requireEmpty(disk, { isRegistered: idOf(disk) !== undefined })
   checkDisks(disks, [directory, ...taken], { mayHaveModel: true })
   const others = new Map([...snapshot.servers].filter(([, { url }]) => !urls.includes(url)))
   const uuids = await checkReplicas(urls, { servers: others }, context)
   for (const url of urls)
     if (!(await isEmptyStore(url, context.clusterSecret)))
-      refuseStart(`The replica ${url} is not empty`, 'Start its `backpack serve` with an empty directory.')
+      refuseStart(
+        `The replica ${url} is not empty`,
+        'Keep its files, and start its `backpack serve` with another, empty directory.',
+      )
   return places.map((each) => ({ ...each, storeUuid: uuids[urls.indexOf(each.place)], id: idOf(each.place) }))
 }
 
 /** A store that was never written to counts as empty, so that an interrupted command can be repeated. */
-function requireEmpty(disk: string, { isRegistered }: { isRegistered: boolean }): void {
+async function requireEmpty(disk: string, { isRegistered }: { isRegistered: boolean }): Promise<void> {
   if (statSync(disk, { throwIfNoEntry: false })?.isDirectory() !== true) return
   const entries = entriesOf(disk)
   if (entries.length === 0) return
-  if (!isRegistered && entries.includes(dataFiles.modelCopy)) refuseForeignCopy(disk)
+  if (!isRegistered && entries.includes(dataFiles.modelCopy)) await refuseForeignCopy(disk)
   if (!entries.includes(dataFiles.store) || hasVolumes(disk))
     refuseStart(`${disk} is not empty: it has ${entries[0]}`, 'Give an empty directory on the new disk.')
 }
@@ -133,7 +137,8 @@ export function checkDisks(
         'Each copy needs an empty directory of its own.',
       )
     seen.set(realpathSync(disk), disk)
-    if (!mayHaveModel && existsSync(join(disk, dataFiles.modelCopy))) refuseForeignCopy(disk)
+    if (!mayHaveModel && existsSync(join(disk, dataFiles.modelCopy)))
+      refuseStart(describeForeignCopy(disk), keepFilesAdvice)
   }
 }
 

@@ -16,9 +16,9 @@ import {
   readAddedPlaces,
   readMember,
   readStoreIdentity,
-  refuseForeignCopy,
   refuseStart,
 } from '../directory/data-directory.js'
+import { refuseForeignCopy } from '../directory/prepare-directory.js'
 import { refuseSupersedingStore } from '../takeover/refuse-replaced.js'
 import { localStoresIn } from './local-stores.js'
 
@@ -157,7 +157,7 @@ async function checkOwnership(
   const held = await readModelCopy(to).catch(() => undefined)
   // The UUID is enough for a member, which has no takeover.
   if (typeof held !== 'object' || readMember(directory) !== undefined) return
-  if (version === undefined || compareVersions(held, version) === 'foreign') refuseForeignCopy(to)
+  if (version === undefined || compareVersions(held, version) === 'foreign') return refuseForeignCopy(to)
   await refuseSupersedingStore(to, { directory, version })
   // A store that was copied from A to B leaves an original in A, whose model never learns of B. If B is not mounted one day, an
   // option that still names A must not bring that original back.

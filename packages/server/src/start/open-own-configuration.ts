@@ -6,10 +6,10 @@ import {
   ballastBytes,
   dataFiles,
   keepClusterSecret,
-  prepareDirectory,
   readDirectorySecret,
 } from '../directory/data-directory.js'
 import { openLockedQueue, openQueueForServer } from '../directory/directory-lock.js'
+import { prepareDirectory } from '../directory/prepare-directory.js'
 import type { LocalStores } from '../disks/local-stores.js'
 import { type CopyOptions, setUpCopies, startKnownCopies } from './set-up-copies.js'
 import { applyRetention, initRetention } from './set-up-retention.js'

@@ -16,7 +16,8 @@ import { type Place, placeOf } from '@backpack/coordinator/internal'
 import { shellWord } from '@backpack/system'
 import { existsSync } from 'node:fs'
 import { join, resolve } from 'node:path'
-import { dataFiles, readStoreIdentity, refuseForeignCopy, refuseStart } from '../directory/data-directory.js'
+import { dataFiles, readStoreIdentity, refuseStart } from '../directory/data-directory.js'
+import { refuseForeignCopy } from '../directory/prepare-directory.js'
 import { addDiskShard, applyPlaces, freeServerIds, planPlaces } from '../disks/add-places.js'
 import {
   checkDisks,
@@ -210,6 +211,10 @@ async function findNewCopies(snapshot: ClusterSnapshot, options: CopyOptions) {
   const { newPlaces, warnings, recordAdded } = await planPlaceOptions(given, { directory, inUse })
   const [disks = [], replicas = []] = newPlaces
   if (disks.length + replicas.length > 0) refuseFurtherCopy(snapshot)
+  // This comes first, because another disk of a lost server may be gone.
+  for (const disk of disks)
+    if (servers.length === 0 && existsSync(join(disk, dataFiles.modelCopy)))
+      await refuseForeignCopy(disk, [...disks, join(directory, 'store-1')])
   checkDisks(disks, [directory, ...inUse])
   warnings.push(...(await warnOfRootDisk(disks.map((place) => ({ place, isLocal: true })))))
   const replicaUuids = await checkReplicas(replicas, snapshot, options)
@@ -219,7 +224,7 @@ async function findNewCopies(snapshot: ClusterSnapshot, options: CopyOptions) {
   if (servers.length === 0 && disks.length === 0) {
     disks.push(...(isDevelopment ? ['store-1', 'store-2'] : ['store-1']))
     for (const path of disks.map((disk) => join(directory, disk)))
-      if (existsSync(join(path, dataFiles.modelCopy))) refuseForeignCopy(path)
+      if (existsSync(join(path, dataFiles.modelCopy))) await refuseForeignCopy(path)
   }
   return { disks, replicas, replicaUuids, places: given.flat(), warnings, recordAdded }
 }

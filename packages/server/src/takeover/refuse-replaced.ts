@@ -14,6 +14,7 @@ import {
 import { existsSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { refuseStart } from '../directory/data-directory.js'
+import { surveyDisks } from '../directory/survey-disks.js'
 import { readIdentity } from './server-identity.js'
 import { findSuccessor } from './successor.js'
 
@@ -85,12 +86,12 @@ export async function refuseSupersedingStore(
   const held = await readModelCopy(path).catch(() => undefined)
   const order = typeof held === 'object' ? compareVersions(held, version) : undefined
   if (order === 'superseding') throw await markSuperseded(directory, path)
-  if (order === 'newer') throw restoredError(directory, path)
+  if (order === 'newer') throw restoredError(directory, path, (await surveyDisks([path])).takeoverCommand)
 }
 
 /** Serving the older model would revive the keys that were revoked since. */
-export function restoredError(directory: string, place: string): ClusterError {
-  const advice = `To keep the newer ones, run \`backpack takeover\` on that store. To keep the older ones, remove ${modelCopyFile} from the store's directory.`
+export function restoredError(directory: string, place: string, command = 'backpack takeover'): ClusterError {
+  const advice = `To keep the newer ones, run \`${command}\` on that store's machine. To keep the older ones, remove ${modelCopyFile} from the store's directory.`
   return new ClusterError(
     'START_REFUSED',
     `${place} has newer buckets and keys, so ${directory} is an outdated copy.\n${advice}`,
@@ -134,6 +135,6 @@ export async function refuseForeignReplica(
   if (order === 'older' || order === 'same') return
   refuseStart(
     `The new replica ${node.url} has ${order === 'newer' ? 'newer buckets and keys than this data directory' : "a copy of another server's photos, buckets and keys"}`,
-    'Give it an empty directory. To serve what it has instead, run `backpack takeover` on that machine.',
+    'Keep its files, and give it another, empty directory. To serve what it has instead, run `backpack takeover` on that machine.',
   )
 }

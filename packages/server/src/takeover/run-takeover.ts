@@ -33,6 +33,7 @@ import { join, resolve } from 'node:path'
 import * as z from 'zod'
 import { dataFiles, keepClusterSecret } from '../directory/data-directory.js'
 import { openServerTree, recordOrigin } from '../directory/server-tree.js'
+import { type DiskSurvey, surveyDisks } from '../directory/survey-disks.js'
 import { costOfMissedWrites, refuse } from './operator-messages.js'
 import type { ServerIdentity } from './server-identity.js'
 import {
@@ -54,6 +55,7 @@ const schema = z.object({
   directory: pathArgument,
   others: z.array(pathArgument).default([]),
   dryRun: z.boolean(),
+  force: z.boolean().default(false),
   json: z.boolean(),
 })
 
@@ -65,15 +67,20 @@ interface OpenStore {
 
 interface PlacedStore extends ShardStore {
   readonly store: Store
+  readonly ownCopy: ModelCopy
   readonly isComplete: boolean
   /** Where the old server reached it. Undefined for one of its disks. */
   readonly formerUrl: string | undefined
 }
 
 export async function runTakeover(given: unknown, signal: AbortSignal): Promise<void> {
-  const { directory, others, dryRun, json } = parseArguments(schema, given)
+  const { directory, others, dryRun, force, json } = parseArguments(schema, given)
   const directories = [directory, ...others]
   for (const each of directories) await requireCopy(each)
+  const survey = await surveyDisks(directories)
+  const objection = await findObjection(survey, directories)
+  // Scripts repeat a dry run until a disk is complete, so that only warns.
+  if (objection !== undefined && !force && !dryRun) refuse(objection.problem, objection.advice)
   if (!dryRun) for (const each of directories) actAsOwner(each, directories)
   const opened: OpenStore[] = []
   const closers: Closer[] = []
@@ -84,31 +91,65 @@ export async function runTakeover(given: unknown, signal: AbortSignal): Promise<
       // The copy may have changed until the store was locked.
       opened.push({ directory: each, store, copy: await requireCopy(each) })
     }
-    const copy = newestCopy(opened)
-    const stores = placeInShards(copy, opened)
+    const copy = chooseCopy(opened, survey)
+    const stores = placeInShards(copy, opened, survey)
     signal.throwIfAborted()
     const inherited = inheritOptions(copy.startOptions, { directory, isRestored: false })
     if (!dryRun) await takeOver(directory, { copy, stores, inherited })
     const isComplete = stores.every((store) => store.isComplete)
     const advice = adviseStart(directory, inherited)
     const missedWrites = await Promise.all(stores.map((store) => findMissedWrites(copy, store)))
+    if (objection !== undefined)
+      printNote(`Warning: ${objection.problem}.${force ? '' : `\n${objection.advice}`}`)
+    const needsForce = objection !== undefined
     if (json)
       return printJson({
         directory,
         modelChangedAtMs: copy.changedAtMs,
         isComplete,
         missedWrites,
+        needsForce,
+        unseenStores: survey.unseen,
         changed: !dryRun,
         ...advice,
       })
-    report(directory, copy, { stores, dryRun })
+    report(directory, copy, { stores, dryRun, needsForce })
     for (const missed of missedWrites) printLine(describeMissedWrites(missed))
     printLine(`${costOfMissedWrites}.`)
+    if (survey.unseen.length > 0)
+      printLine(`These stores could not be checked, and may be more recent: ${survey.unseen.join(', ')}.`)
+    printLine(
+      'Keep the files of any other disk of the old server. To reuse such a disk, see docs/server/recovery.md.',
+    )
     if (dryRun) for (const note of advice.startNotes) printLine(note)
     else printStartAdvice(advice)
   } finally {
     await closeAll(closers)
   }
+}
+
+/** Undefined unless a visible disk is known to be a better choice than one of the `directories`. */
+async function findObjection(
+  { disks, successor, takeoverCommand }: DiskSurvey,
+  directories: readonly string[],
+): Promise<{ problem: string; advice: string } | undefined> {
+  if (successor !== undefined)
+    return {
+      problem: `${successor} has already taken over from this server`,
+      advice: `Start it: ${await readStartCommand(successor)}\nTo make a second, separate server, repeat this with --force.`,
+    }
+  for (const { path, lack, shardId } of disks) {
+    if (lack === undefined || !directories.some((each) => resolve(each) === path)) continue
+    const current = disks.find(
+      (other) => other.lack === undefined && other.shardId === (shardId ?? other.shardId),
+    )
+    if (current !== undefined)
+      return {
+        problem: `${path} ${lack}, and ${current.path} is current`,
+        advice: `Run this instead: ${takeoverCommand}\nIf ${current.path} is unusable, repeat your command with --force, which serves without the missed writes.`,
+      }
+  }
+  return undefined
 }
 
 interface MissedWrites {
@@ -122,9 +163,9 @@ interface MissedWrites {
 /** The record of current copies was lost with the data directory, and a store that was unreachable has not heard that it is outdated. */
 async function findMissedWrites(
   { outdatedStores }: UsableCopy,
-  { directory, storeUuid, store }: PlacedStore,
+  { directory, storeUuid, store, ownCopy }: PlacedStore,
 ): Promise<MissedWrites> {
-  const recordedMs = outdatedStores?.[storeUuid]
+  const recordedMs = ownCopy.outdatedStores?.[storeUuid] ?? outdatedStores?.[storeUuid]
   const sinceMs = recordedMs ?? ((await store.stats()).highestVersionMs || null)
   return { directory, sinceMs, isCertain: recordedMs !== undefined }
 }
@@ -139,9 +180,11 @@ function describeMissedWrites({ directory, sinceMs, isCertain }: MissedWrites): 
 function report(
   directory: string,
   { changedAtMs }: UsableCopy,
-  { stores, dryRun }: { stores: readonly PlacedStore[]; dryRun: boolean },
+  { stores, dryRun, needsForce }: { stores: readonly PlacedStore[]; dryRun: boolean; needsForce: boolean },
 ): void {
-  printLine(`${directory} ${dryRun ? 'can become' : 'is now'} the data directory of a server.`)
+  printLine(
+    `${directory} ${dryRun ? 'can become' : 'is now'} the data directory of a server${dryRun && needsForce ? ', but only with --force' : ''}.`,
+  )
   printLine(
     `Its buckets and keys are as of ${formatTime(changedAtMs)}. If a key was revoked after that, revoke it again.`,
   )
@@ -206,6 +249,17 @@ async function takeOver(
   await recordOrigin(directory, { action: 'takeover', details })
 }
 
+/** A disk that has every photo may still have missed the revocation of a key, so the copies of the other disks count too. */
+function chooseCopy(opened: readonly OpenStore[], { disks, newest }: DiskSurvey): UsableCopy {
+  const own = newestCopy(opened)
+  const areInShards = opened.every(({ store }) =>
+    disks.some(({ uuid, shardId }) => uuid === store.uuid && shardId !== undefined),
+  )
+  return newest?.nodes && areInShards && compareVersions(newest, own) === 'newer'
+    ? { ...newest, nodes: newest.nodes }
+    : own
+}
+
 function newestCopy(stores: readonly OpenStore[]): UsableCopy {
   return stores.reduce((newest, next) => {
     const order = compareVersions(next.copy, newest.copy)
@@ -260,11 +314,15 @@ async function readStartCommand(directory: string): Promise<string> {
 }
 
 /** Refuses unless there is exactly one store for each shard. */
-function placeInShards({ nodes, incompleteStores }: UsableCopy, opened: readonly OpenStore[]): PlacedStore[] {
+function placeInShards(
+  { nodes, incompleteStores }: UsableCopy,
+  opened: readonly OpenStore[],
+  survey: DiskSurvey,
+): PlacedStore[] {
   const { servers, shards } = loadModel(nodes)
   const advice = 'Restore a backup instead: backpack restore --help'
   const placed = new Map<string, PlacedStore>()
-  for (const { directory, store } of opened) {
+  for (const { directory, store, copy: ownCopy } of opened) {
     const storeUuid = store.uuid ?? ''
     const [id = '', entry] = [...servers].find(([, server]) => server.store_uuid === storeUuid) ?? []
     const [shardId, shard] =
@@ -275,15 +333,15 @@ function placeInShards({ nodes, incompleteStores }: UsableCopy, opened: readonly
     if (twin !== undefined)
       refuse(
         `${twin.directory} and ${directory} both have shard ${shardId}`,
-        'Give one directory for each shard.',
+        `Give one directory for each shard: ${survey.takeoverCommand}`,
       )
     const { node, isUnverified } = store.lineage.report()
     const isComplete =
-      !incompleteStores.includes(storeUuid) &&
+      ![...incompleteStores, ...ownCopy.incompleteStores].includes(storeUuid) &&
       !isUnverified &&
       (shard.nodes.length === 1 || node !== undefined)
     const formerUrl = entry === undefined || entry.local !== undefined ? undefined : urlOf(entry)
-    placed.set(shardId, { id, shardId, directory, storeUuid, store, isComplete, formerUrl })
+    placed.set(shardId, { id, shardId, directory, storeUuid, store, ownCopy, isComplete, formerUrl })
   }
   const missing = [...shards].filter(([id]) => !placed.has(id))
   if (missing.length === 0) return [...placed.values()]
@@ -297,7 +355,9 @@ function placeInShards({ nodes, incompleteStores }: UsableCopy, opened: readonly
     [
       'Add a directory for each other shard. Their copies were:',
       ...places,
-      'If a shard has none left, restore a backup: backpack restore --help',
+      missing.every(([id]) => survey.disks.some(({ shardId }) => shardId === id))
+        ? `To use the most recent ones: ${survey.takeoverCommand}`
+        : 'If a shard has none left, restore a backup: backpack restore --help',
     ].join('\n'),
   )
 }

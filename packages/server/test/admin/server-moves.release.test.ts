@@ -52,7 +52,7 @@ test('the disk of another server, and the only copy of a shard, are refused', as
   const other = await run('server', 'replace', '2', one.url)
   expect(other).toMatchObject({ code: 1, stdout: '' })
   expect(other.stderr).toBe(
-    `The store at ${one.url} has the photos of server 1.\nStart it with an empty directory.\n`,
+    `The store at ${one.url} has the photos of server 1.\nKeep its files, and start it with another, empty directory.\n`,
   )
   await run('shard', 'add', '1', '2', '1gb', '--update')
   const only = await run('server', 'replace', '2', `http://127.0.0.1:${await freePort()}`)

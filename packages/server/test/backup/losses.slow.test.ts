@@ -27,7 +27,7 @@ async function withStaleDisk(): Promise<Machine> {
 async function afterTakeover() {
   const machine = await withStaleDisk()
   const directory = machine.disks[1]
-  expect(await backpack('takeover', directory)).toMatchObject({ code: 0 })
+  expect(await backpack('takeover', directory, '--force')).toMatchObject({ code: 0 })
   return {
     machine,
     directory,

@@ -79,8 +79,10 @@ test('a promotion frees a shard whose only current disk was restored from a snap
 
 test('a takeover says since when writes may be missing', async () => {
   const { disks, run } = await withOutdatedDisk()
-  expect((await backpack('takeover', disks[1], '--dry-run')).stdout).toMatch(/has received no write since 2/)
   unmount(disks[0])
+  const { stdout } = await backpack('takeover', disks[1], '--dry-run')
+  expect(stdout).toMatch(/has received no write since 2/)
+  expect(stdout).toContain(`may be more recent: ${disks[0]}.`)
   // Any run of the server tells the disk that it is outdated.
   await run('trash', 'list', 'photos')
   expect((await backpack('takeover', disks[1])).stdout).toMatch(

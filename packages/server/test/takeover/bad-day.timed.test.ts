@@ -97,6 +97,7 @@ test('each event reaches the receiver or stops the heartbeat, and the printed co
     expect(text).not.toMatch(/secret-topic|secret-check/)
 
   renameSync(config, `${config}-lost`)
+  renameSync(diskA, `${diskA}-lost`)
   await replica.stop()
   const takeover = fromManual('machines/replica', 'takeover', replica.path).replace(' --dry-run', '')
   const printed = (await run(takeover)).stdout
@@ -110,6 +111,7 @@ test('each event reaches the receiver or stops the heartbeat, and the printed co
   await until(() => receiver.heartbeats > beats, 'the heartbeat is back')
 
   renameSync(`${config}-lost`, config)
+  renameSync(`${diskA}-lost`, diskA)
   const ownPort = oldLine.replace(`--port ${port}`, '--port 0')
   const returned = await runCommand('backpack', ownPort.split(' ').slice(1), { env: oldEnvironment })
   expect(returned).toMatchObject({

@@ -147,7 +147,7 @@ async function replace(
   if (typeof newResponse === 'object' && !newResponse.isEmpty) {
     if (newResponse.node !== undefined && newResponse.node !== id) {
       throw new CliError(`The store at ${url} has the photos of server ${newResponse.node}.`, {
-        advice: 'Start it with an empty directory.',
+        advice: 'Keep its files, and start it with another, empty directory.',
       })
     }
     warnings.push(

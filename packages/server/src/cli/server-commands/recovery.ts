@@ -175,6 +175,12 @@ export const takeoverCommand: Command = {
       default: false,
       describe: 'Only check the copy and print its time; the store may be running',
     },
+    force: {
+      type: 'boolean',
+      default: false,
+      describe:
+        'Take over although another disk is more recent, and serve without the writes that only it has',
+    },
     ...jsonOption,
   },
   examples: [

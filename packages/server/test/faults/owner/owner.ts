@@ -250,20 +250,30 @@ export class Owner implements Record<StepName, (choice: number) => Promise<Permi
       await tryDrill(site, application, await restoreServer(site, target, choice, '--drill'))
   }
 
-  /** The machine is lost with all disks but one of each shard. */
+  /** The data directory is lost. The owner picks any disk of each shard. After a refusal, the owner follows its advice or insists. */
   async takeover(choice: number): Promise<Permission> {
     const { site } = this
     await this.#stopWithWaitingEvent()
     await site.mountAll()
     const shards = [...new Set(site.disks.map(({ shard }) => shard))]
-    const left = shards.flatMap(
+    let left = shards.flatMap(
       (id) =>
         pick(
           this.#fallible.filter(({ shard }) => shard === id),
           choice,
         )?.place ?? [],
     )
-    if (left.length < shards.length || (await site.run('takeover', ...left)).code !== 0) return
+    if (left.length < shards.length) return
+    const { code, stderr } = await site.run('takeover', ...left)
+    if (code !== 0) {
+      const advised = /Run this instead: backpack takeover (.*)/.exec(stderr)?.[1]?.split(' ')
+      if (advised === undefined) return
+      const insists = choice % 3 === 0
+      if (!insists) left = advised
+      const second = await site.run('takeover', ...left, ...(insists ? ['--force'] : []))
+      if (second.code !== 0 && insists) return
+      if (second.code !== 0) throw new Violation('Takeover: the advised command fails')
+    }
     await this.#moveTo(left[0]!)
     return 'anything'
   }
