@@ -182,6 +182,8 @@ export interface BucketOrigin {
   /** Of the copy in the background. */
   readonly bytesPerSecond: number
   readonly allowsPartialListings: boolean
+  /** How many files the origin has according to the last command. It replaces the highest count so far. */
+  readonly expectedFiles?: number | undefined
   /** Not set for a move that version 1.4.0 has begun. Every upload and delete of such a move supersedes the origin's file, even a later one. */
   readonly comparesDates?: boolean | undefined
   /** Set once the background copy has ended. Reads then fetch only names that the origin may not have listed. */

@@ -111,6 +111,7 @@ const originSchema = z.object({
   bytesPerSecond: z.number().min(1),
   comparesDates: z.boolean().optional(),
   allowsPartialListings: z.boolean(),
+  expectedFiles: z.int().min(0).optional(),
   copiedAtMs: z.int().optional(),
 })
 

@@ -22,6 +22,7 @@ import {
   rateArgument,
   showName,
   usageError,
+  wholeNumberArgument,
 } from '@backpack/command-line'
 import { describeOrigin, readOriginReports } from '@backpack/coordinator/core'
 import { HttpNodeClient, queryStoreFeatures } from '@backpack/store-client'
@@ -48,6 +49,7 @@ const schema = z.object({
   force: z.boolean(),
   partialListings: z.boolean(),
   rate: rateArgument.refine((rate) => rate > 0, 'must be more than 0').optional(),
+  expectFiles: wholeNumberArgument({ min: 0, max: 1e12 }).optional(),
   ...coreShape,
   ...originShape,
   ...editShape,
@@ -81,7 +83,8 @@ function checkUsage(args: Arguments): void {
     throw usageError(
       'Give a directory, s3://<bucket>/<folder>, or one of --list, --replace-conflicts and --off.',
     )
-  if (source === undefined && (args.partialListings || args.rate !== undefined || hasSourceOptions(args)))
+  const hasSettings = args.partialListings || (args.rate ?? args.expectFiles) !== undefined
+  if (source === undefined && (hasSettings || hasSourceOptions(args)))
     throw usageError(
       off
         ? 'off: it removes the origin, so leave out the options for one'
@@ -107,6 +110,7 @@ async function set({ server, args, options }: Run, source: string): Promise<void
     ...address,
     bytesPerSecond: args.rate ?? defaultOriginBytesPerSecond,
     allowsPartialListings: args.partialListings,
+    expectedFiles: args.expectFiles,
     // The versions of objects are compared with the beginning of the move, so it must not depend on the clock of this machine.
     changedAtMs: isFirst ? await (await server.core()).bucket(name).versionTimeMs() : Date.now(),
   }

@@ -100,7 +100,7 @@ export async function compareOrigin(server: Server, request: ComparisonRequest):
   } = survey
   const { unreplacedCount, uncopiedBytes, neededBytes, availableBytes } = survey
   const entries = count - hiddenCount - survey.unlisted.count
-  const problem = isPlanned ? undefined : describeShrinkage(move, { entriesMax: saved.entriesMax, entries })
+  const problem = describeShrinkage(move, { entriesMax: saved.entriesMax, entries })
   // The background copy has ended, so `status` would go on showing its older result.
   if (!isCopying && !request.dryRun && problem === undefined) {
     const totals = { total: count, totalBytes: sizeBytes, entriesMax: entries }

@@ -252,6 +252,10 @@ const originCommand: SharedCommand = {
       default: false,
       describe: 'Compare the origin with the bucket, and list what is hidden or left behind',
     },
+    'expect-files': {
+      type: 'string',
+      describe: 'With the source: accept that the origin now has only this many files',
+    },
     'replace-conflicts': {
       type: 'boolean',
       default: false,
@@ -276,7 +280,7 @@ const originCommand: SharedCommand = {
     'The move': ['prefix', 'acls', 'rate', 'partial-listings'],
     'From a directory': ['follow-links', 'exclude-hidden', 'hidden-images', 'layout', 'name-encoding'],
     'From S3': ['s3-endpoint', 's3-region', 'ignore-etags'],
-    'Finishing the move': ['list', 'replace-conflicts', 'off', 'force'],
+    'Finishing the move': ['list', 'expect-files', 'replace-conflicts', 'off', 'force'],
   },
   examples: [
     [

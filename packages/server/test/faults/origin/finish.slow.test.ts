@@ -14,8 +14,8 @@ import { encodeName, OldDirectory, oldMinio } from './old-places.js'
 import { OldSite } from './old-site.js'
 import { addObjectsBelowObjects, anywhere, inDirectory } from './untidiness.js'
 
-/** A remedy can reveal another cause: a link may turn out to be broken, or a decoded name to clash. */
-const refusalsMax = 5
+/** A remedy can reveal another cause: a link may turn out to be broken, or a decoded name to clash. Moving files out lowers the count. */
+const refusalsMax = 6
 const origin = ['bucket', 'origin', 'photos']
 const firstSeed = printedRandom('moves').seed
 const seeds =

@@ -101,7 +101,7 @@ test('reads fetch what the bucket has never had, and its own state wins', async 
   await run('bucket', 'origin', 'photos', old)
   await expect.poll(status).toMatch(/has left 2 files behind .*\n.*Symbolic links: 2, such as link/)
   for (const name of ['link', 'up']) rmSync(join(old, name))
-  await run('bucket', 'origin', 'photos', old)
+  await run('bucket', 'origin', 'photos', old, '--expect-files', '9')
   expect(await run('bucket', 'origin', 'photos', '--off')).toMatchObject({ code: 0 })
   const keys = [...String(await read('?list-type=2')).matchAll(/<Key>(.*?)</g)].map(([, name]) => name)
   expect(keys).toEqual(['0', 'copied', 'copy', 'head', 'kept', 'range', 'read', 'replaced'])
@@ -217,7 +217,7 @@ test('--off refuses after a trial import and late changes, until the remedies ar
   await expect.poll(status).toContain('and verified')
   rmSync(join(old, 'removed'))
   expect((await origin('--off')).stderr).toContain('had 8 files, and now has 7')
-  await origin(old)
+  await origin(old, '--expect-files', '7')
   renameSync(old, `${old}-away`)
   expect(await origin('--off')).toMatchObject({
     code: 1,
@@ -235,6 +235,32 @@ test('--off refuses after a trial import and late changes, until the remedies ar
     'old',
     'new',
   ])
+})
+
+test('a move keeps its highest count until the owner gives the lower one', async () => {
+  const { old, run, status } = await site({ ...first, ant: 'ant', 'disk/cat': 'cat', 'disk/dog': 'dog' })
+  const origin = (...words: string[]) => run('bucket', 'origin', 'photos', ...words)
+  const refusesAfter = async (difference: string, ...words: string[]) => {
+    expect(await origin(...words)).toMatchObject({ code: 0 })
+    await expect.poll(status).toMatch(/is waiting|and verified/)
+    const { code, stderr } = await origin('--off')
+    expect([code, stderr], words.join(' ')).toEqual([1, expect.stringContaining(difference)])
+  }
+  await origin(old, ...held)
+  await expect.poll(status).toContain('of 4 files copied')
+  for (const name of ['cat', 'dog']) rmSync(join(old, 'disk', name))
+  await refusesAfter('had 4 files, and now has 2', old, '--hidden-images')
+  await refusesAfter('had 4 files, and now has 2', old)
+  const moved = `${old}-moved`
+  renameSync(old, moved)
+  expect((await origin(moved, '--force', '--dry-run')).stdout).toContain('add --expect-files 2')
+  await refusesAfter('--expect-files 2`', moved, '--force')
+
+  rmSync(join(moved, 'ant'))
+  await refusesAfter('had 2 files, and now has 1', moved, '--expect-files', '2')
+  expect(await origin('--off', '--expect-files', '1')).toMatchObject({ code: 2 })
+  await origin(moved, '--expect-files', '1')
+  expect(await origin('--off')).toMatchObject({ code: 0 })
 })
 
 test('--off refuses while a copy is known to be damaged, and the origin replaces it', async () => {

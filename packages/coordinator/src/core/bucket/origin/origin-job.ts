@@ -117,8 +117,10 @@ export class OriginJob {
     })
     const signal = anySignal([closed, changed.signal])
     setMaxListeners(0, signal)
-    progress.problem = undefined
     try {
+      // The next command removes this count from the setting.
+      if (bucket.origin?.expectedFiles !== undefined) await saveProgress(tree, bucket, progress)
+      progress.problem = undefined
       const origin = await this.#origins.open(bucket)
       const bytes = new Throttle(bucket.origin?.bytesPerSecond, { burstMs: 1_000 })
       const comparison = { scope, setting: settingOf(bucket), origin, signal, bytes }
@@ -192,6 +194,9 @@ export class OriginJob {
       countEntry(progress, entry, verdicts[at])
       progress.lastPath = entry.origin
     }
+    // The copy continues at a position that may have shifted, so its count proves nothing.
+    if (progress.phase !== 'copying')
+      progress.entriesMax = Math.max(progress.entriesMax, progress.done - progress.hiddenCount)
   }
 
   async #copy({ scope, bucket, judge, signal, bytes }: Pass, item: SourceItem): Promise<Verdict> {
@@ -213,10 +218,8 @@ export class OriginJob {
   async #finishPass({ bucket, setting: origin }: Pass, progress: OriginProgress): Promise<void> {
     const { tree, watch } = this.#context
     const { name, namespace } = bucket
-    const { phase, done, doneBytes, hiddenCount, failed, causes } = progress
+    const { phase, done, doneBytes, hiddenCount, failed, causes, entriesMax } = progress
     const entries = done - hiddenCount
-    // The copy continues at a position that may have shifted, so its count proves nothing.
-    const entriesMax = Math.max(phase === 'copying' ? 0 : entries, progress.entriesMax)
     const move = { program: programFor(watch.snapshot), bucket: name, origin }
     const problem =
       failed.count > 0 ? describeFailures(failed) : describeShrinkage(move, { entriesMax, entries })
@@ -225,7 +228,6 @@ export class OriginJob {
       ...progress,
       total: done,
       totalBytes: doneBytes,
-      entriesMax,
       causesBefore: causes,
       problemBefore,
     }

@@ -41,7 +41,7 @@ interface Basis {
   readonly total: number
   readonly totalBytes: number
   /** The most entries that a pass has found, without hidden files. With fewer, a part of the origin may be unmounted. */
-  readonly entriesMax: number
+  entriesMax: number
   readonly causesBefore: TalliesByCause
   /** Why the last pass could not end the copy. */
   readonly problemBefore?: string | undefined
@@ -130,7 +130,10 @@ export function beginPass(basis: Basis, phase: OriginProgress['phase']): OriginP
   }
 }
 
-/** After a repeated command, the verification begins again. Other source options begin the count again. Throws the errors of the tree. */
+/**
+ * After a repeated command, the verification begins again. Another source or other source options begin the count again. The highest count
+ * stays for the whole move, unless the command has given another one. Throws the errors of the tree.
+ */
 export async function readProgress(
   tree: ClusterTree,
   { namespace, origin }: NamedBucket,
@@ -142,13 +145,16 @@ export async function readProgress(
     changedAtMs: origin?.changedAtMs,
     options: optionsOf(origin?.options),
   }
-  const fresh = { ...setting, total: 0, totalBytes: 0, entriesMax: 0, causesBefore: {} }
   const node = await tree.get(`${treePaths.originProgress}/${namespace}`)
   const saved = progressSchema.safeParse(node && parseJson(node.data.toString())).data
+  // A move keeps its version when it gets another source.
+  const isSameMove = saved !== undefined && saved.of.endsWith(`,${origin?.versionMs}]`)
+  const entriesMax = origin?.expectedFiles ?? (isSameMove ? saved.entriesMax : 0)
+  const fresh = { ...setting, total: 0, totalBytes: 0, entriesMax, causesBefore: {} }
   if (saved?.of !== of) return beginPass(fresh, 'counting')
   if (origin?.copiedAtMs !== undefined || saved.changedAtMs === setting.changedAtMs) return saved
   if ((saved.options ?? optionsOf(undefined)) !== setting.options) return beginPass(fresh, 'counting')
-  if (saved.phase !== 'verifying') return { ...saved, ...setting }
+  if (saved.phase !== 'verifying') return { ...saved, ...setting, entriesMax }
   return beginPass({ ...fresh, total: saved.total, totalBytes: saved.totalBytes }, 'verifying')
 }
 

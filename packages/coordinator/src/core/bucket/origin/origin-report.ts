@@ -105,7 +105,7 @@ export function describeShrinkage(
   { entriesMax, entries }: { entriesMax: number; entries: number },
 ): string | undefined {
   if (entries >= entriesMax) return undefined
-  return `The origin had ${countOf(entriesMax, 'file')}, and now has ${formatCount(entries)}. If a part of it is not mounted, mount that part. If the files were removed on purpose, ${repetitionOf(move)}`
+  return `The origin had ${countOf(entriesMax, 'file')}, and now has ${formatCount(entries)}. If a part of it is not mounted, mount that part. If the files were removed on purpose, ${repetitionOf(move, `--expect-files ${entries}`)}`
 }
 
 /** Sentences without a full stop. The first says how far the copy has come. */
