@@ -120,6 +120,49 @@ test('an import and a move take ACLs along only if the owner asks', async () => 
   }
 })
 
+test('a move calls an object copied only if its metadata is equal too', async () => {
+  const [old, site] = [await aclSite(), await aclSite()]
+  const source = ['--s3-endpoint', old.server.url, '--acls']
+  const origin = (...words: string[]) => site.attempt('bucket', 'origin', 'photos', ...words)
+  const usual = { 'content-type': 'image/png', 'cache-control': 'max-age=5', 'x-amz-tagging': 'a=1' }
+  await old.put('expiring', usual)
+  await site.run('import', 's3://photos', 'photos', ...source, '--expire-after', '1d')
+  for (const name of ['same', 'withdrawn', 'closed-here']) await old.put(name, { ...usual, ...open })
+  for (const name of ['published', 'uploaded-here', 'changed']) await old.put(name, usual)
+  await site.run('import', 's3://photos', 'photos', ...source)
+  await old.send('PUT', 'withdrawn?acl', closed)
+  await old.send('PUT', 'published?acl', open)
+  await old.put('changed', { 'content-type': 'image/x-own', 'x-amz-meta-by': 'me' })
+  await site.send('PUT', 'closed-here?acl', closed)
+  for (const name of ['fetched', 'fetched-closed-here']) await old.put(name, open)
+  await origin('s3://photos', ...source)
+  await expect.poll(() => site.run('status')).toMatch(/has left|and verified/)
+  expect(await site.run('status')).toContain('has left 5 files behind')
+
+  await old.send('PUT', 'fetched?acl', closed)
+  await site.send('PUT', 'fetched-closed-here?acl', closed)
+  await site.put('uploaded-here')
+  expect((await origin('--list')).stdout.replaceAll(/: .* differs| +(?= )/g, '').match(/.+/g)).toEqual([
+    'conflict changed (tags, content type, headers)',
+    'bucket-changed closed-here (ACL)',
+    'conflict expiring (expiry)',
+    'conflict fetched (ACL)',
+    'conflict published (ACL)',
+    'conflict withdrawn (ACL)',
+  ])
+  expect(await origin('--off')).toMatchObject({ code: 1 })
+  await origin('--replace-conflicts')
+  const names = ['same', 'published', 'withdrawn', 'fetched', 'closed-here', 'fetched-closed-here']
+  expect(await site.publicAmong(...names)).toEqual(['same', 'published'])
+  await site.put('closed-here')
+  expect(await origin('--off')).toMatchObject({ code: 0 })
+
+  const exported = join(temporaryDirectory(), 'export')
+  await site.run('export', 'photos', exported)
+  await site.send('PUT', 'same?acl', closed)
+  expect((await origin(exported, '--acls', '--dry-run')).stdout).toMatch(/ same: .*\(ACL\)\n.*: 8 copied/)
+})
+
 test('a rewind from a backup keeps an object private if its latest version is no longer known', async () => {
   const { directory, run, send, put, publicAmong } = await aclSite()
   const backup = join(temporaryDirectory(), 'backup')

@@ -298,6 +298,7 @@ export class DirectorySource implements Source {
       contentType: listed?.info?.contentType ?? guessContentType(name),
       headers: listed?.info?.headers,
       expiresAtMs: listed?.info?.expiresAtMs,
+      isExported: listed?.info !== undefined,
       ...fileTimesOf(stats),
       requireReadable: async () => (await fs.open(path, readFlags)).close(),
       open: () => readSteadyFile(path, { sizeBytes, flags: readFlags, found }),

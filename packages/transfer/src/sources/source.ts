@@ -21,6 +21,8 @@ export interface SourceItem {
   readonly headers?: BlobHeaders | undefined
   readonly expiresAtMs?: number | undefined
   readonly attributes?: ObjectAttributes | undefined
+  /** Only for a file: whether the list of an export has its metadata. */
+  readonly isExported?: boolean | undefined
   /** What the user should know about the blob once it is imported. */
   readonly note?: string | undefined
   /** CRC-32, if the source provides it without being read. */

@@ -77,7 +77,7 @@ export function planSetOrigin(model: ClusterModel, request: SetOriginRequest): E
   if (present.objectAcls !== undefined && options?.acls !== true)
     warnings.push('The objects from the origin become private. --acls takes their ACLs along')
   else if (options?.acls === true && before !== undefined && present.originOptions?.acls !== true)
-    warnings.push('The objects that are already copied stay private')
+    warnings.push('The objects that are already copied stay private until you use --replace-conflicts')
   if (options?.excludeHidden === false)
     warnings.push('The bucket also serves hidden files, such as .htpasswd')
   return {

@@ -70,7 +70,7 @@ export async function compareOrigin(server: Server, request: ComparisonRequest):
       return []
     if (json)
       return toJson({ ...entry, remedy: entry.cause === 'hidden' ? undefined : remedies[entry.cause] })
-    return `${entry.cause.padEnd(14)}${showName(`${entry.path}: ${entry.reason}`)}`
+    return `${entry.cause.padEnd(13)} ${showName(`${entry.path}: ${entry.reason}`)}`
   }
   using progress = new Progress({ label: 'comparing', total: saved.total, enabled: !json })
   const onEntries = (entries: readonly SurveyedEntry[]) => {

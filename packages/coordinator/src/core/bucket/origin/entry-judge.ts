@@ -1,18 +1,26 @@
 // Decides whether the bucket has an entry of its origin. The background copy and the commands share it. The rules are in
 // docs/design/formats/origin.md#comparing-an-entry.
 import { type BucketOrigin, originSetAtMs } from '@backpack/cluster-model'
-import { ClusterError, checksumOfBytes, codeOf, messageOf, msOfVersion } from '@backpack/protocol'
+import {
+  ClusterError,
+  checksumOfBytes,
+  codeOf,
+  messageOf,
+  msOfVersion,
+  writtenAtMs,
+} from '@backpack/protocol'
 import { anySignal, formatBytes, formatTime, type Throttle, within } from '@backpack/system'
 import type { Origin, SourceEntry, SourceItem, SourceRejection } from '@backpack/transfer'
 import { findName, liveIn } from '../../consistency/find-name.js'
 import { fetchedVersionOf } from '../../origin-reader.js'
 import type { DamageCheck } from '../find-damage.js'
 import { type BucketWriteScope, storedNameOf } from '../objects/bucket-scope.js'
-import type { ListedPhoto } from '../objects/bucket.js'
+import type { ListedPhoto, Photo } from '../objects/bucket.js'
 import { listPhotos } from '../objects/list-names.js'
-import { listedPhotoOf } from '../objects/photo-of.js'
+import { photoOf } from '../objects/photo-of.js'
 import { withQuotes } from '../objects/write-conditions.js'
 import { leftBehind, unreachableName, type Verdict } from './left-behind.js'
+import { hasMetadata, metadataDifferences } from './metadata-differences.js'
 import { fetchMsOf } from './origins.js'
 import { originAway } from './store-fetched.js'
 
@@ -30,6 +38,7 @@ export interface Comparison {
   /** Limits what is read from the origin. */
   readonly bytes?: Throttle
   readonly isDamaged?: DamageCheck
+  readonly isBackground?: boolean
 }
 
 /** `storedEtag` identifies the bucket's object in a conflict. */
@@ -38,7 +47,9 @@ export type Judgement = Verdict & { readonly storedEtag?: string | undefined }
 /** The last write of a name. It has no photo if it is a delete. */
 interface Write {
   readonly version: string
-  readonly photo: ListedPhoto | undefined
+  readonly photo: Photo | undefined
+  /** Whether its tags or its ACL were changed in the bucket. */
+  readonly isRetagged: boolean
 }
 
 export class EntryJudge {
@@ -51,12 +62,12 @@ export class EntryJudge {
   }
 
   /** Optional. An origin is listed in nearly the same order as a bucket, so one page serves many batches. */
-  async prepare(batch: readonly SourceEntry[], { isBackground = false } = {}): Promise<void> {
+  async prepare(batch: readonly SourceEntry[]): Promise<void> {
     const names = batch.flatMap((entry) => (entry.kind === 'item' ? entry.name : [])).sort()
     const [after, last] = [names[0], names.at(-1)]
     if (after === undefined || last === undefined) return
     if (this.#page !== undefined && this.#page.after <= after && last <= (this.#page.next ?? last)) return
-    const { scope, signal } = this.#comparison
+    const { scope, signal, isBackground = false } = this.#comparison
     const attributes = isBackground ? { backgroundSignal: signal } : true
     // The lookups need no name index, and report a store that fails.
     const page = await listPhotos(scope, { after }, { attributes }).catch(() => undefined)
@@ -88,31 +99,74 @@ export class EntryJudge {
   async #judgeItem(item: SourceItem): Promise<Judgement> {
     if ((item.expiresAtMs ?? Infinity) <= Date.now()) return { state: 'superseded' }
     const listed = this.#page?.photos.get(item.name)
-    if (listed !== undefined && this.#isUnchanged(item, listed)) return this.#judgeCopy(listed)
+    if (listed !== undefined && this.#isUnchanged(item, listed)) {
+      const judgement = await this.#judgeAsListed(item, listed)
+      if (judgement !== undefined) return judgement
+    }
     const write = await this.#lastWriteOf(item.name)
     if (write === undefined) return leftBehind('not-copied', 'The bucket does not have it')
     const { photo } = write
-    if (photo !== undefined && this.#isUnchanged(item, photo)) return this.#judgeCopy(photo)
+    if (photo !== undefined && this.#isUnchanged(item, photo)) return this.#judgeCopy(item, write, photo)
     if (this.#supersedes(write, item)) return { state: 'superseded' }
     if (photo?.sizeBytes === item.sizeBytes) {
       await this.#comparison.bytes?.take(item.sizeBytes, this.#comparison.signal)
       const checksum = await readItem(this.#comparison, item, (found) => checksumOfBytes(found.open()))
-      if (checksum === photo.checksum) return this.#judgeCopy(photo)
+      if (checksum === photo.checksum) return this.#judgeCopy(item, write, photo)
     }
     return { ...this.#conflictOf(write, item), storedEtag: photo?.etag }
   }
 
-  async #judgeCopy({ name, etag }: ListedPhoto): Promise<Judgement> {
-    if ((await this.#comparison.isDamaged?.(name, undefined)) !== true) return { state: 'copied' }
-    return { ...leftBehind('conflict', 'Its copy in the bucket is damaged'), storedEtag: etag }
+  /** For a photo with the bytes of the item. Undefined if their metadata must be compared. */
+  async #judgeAsListed(item: SourceItem, photo: ListedPhoto): Promise<Judgement | undefined> {
+    const { setting, isDamaged, isBackground = false } = this.#comparison
+    if ((await isDamaged?.(photo.name, undefined)) === true)
+      return { ...leftBehind('conflict', 'Its copy in the bucket is damaged'), storedEtag: photo.etag }
+    // A fetch has stored the metadata, but perhaps before the owner asked for ACLs. The commands find later changes in the origin.
+    const isComplete = photo.version === fetchedVersionOf(setting) && setting.options?.acls !== true
+    return isComplete && (isBackground || !hasMetadata(item)) ? { state: 'copied' } : undefined
+  }
+
+  /** For a write whose photo has the bytes of the item. */
+  async #judgeCopy(item: SourceItem, write: Write, photo: Photo): Promise<Judgement> {
+    const judgement = await this.#judgeAsListed(item, photo)
+    if (judgement !== undefined) return judgement
+    if (this.#supersedes(write, item)) return { state: 'superseded' }
+    const differences = await this.#differencesOf(item, photo)
+    if (differences.length === 0) return { state: 'copied' }
+    const { setting } = this.#comparison
+    const versionMs = msOfVersion(write.version)
+    const isFetched = versionMs === setting.versionMs
+    if (isFetched && write.isRetagged && differences.every((what) => what === 'ACL' || what === 'tags'))
+      return { state: 'superseded' }
+    // Taking the origin's version could publish what the application or a rewind has made private.
+    const mayBeWanted =
+      write.isRetagged || versionMs >= originSetAtMs(setting) || (!isFetched && isLater(write, item))
+    const reason = `The bytes are equal, but the metadata differs (${differences.join(', ')})`
+    return { ...leftBehind(mayBeWanted ? 'bucket-changed' : 'conflict', reason), storedEtag: photo.etag }
+  }
+
+  async #differencesOf(item: SourceItem, photo: Photo): Promise<string[]> {
+    const comparison = this.#comparison
+    if (!hasMetadata(item)) return metadataDifferences(comparison, photo, undefined)
+    // Only the bytes of an exported file show which of its metadata still applies.
+    if (item.isExported === true) await comparison.bytes?.take(item.sizeBytes, comparison.signal)
+    const headOnly: SourceItem = {
+      ...item,
+      load: (signal, options) => Promise.resolve(item.load?.(signal, { ...options, isHeadOnly: true })),
+    }
+    return readItem(comparison, headOnly, (found) =>
+      Promise.resolve(metadataDifferences(comparison, photo, found)),
+    )
   }
 
   async #lastWriteOf(name: string): Promise<Write | undefined> {
     const { scope } = this.#comparison
     const lookup = await findName(scope, storedNameOf(scope, name))
     const live = liveIn(lookup)
-    const photo = live && listedPhotoOf(name, live.shard.id, live.blob)
-    return lookup.newest && { version: lookup.newest.version, photo }
+    const photo = live && photoOf(name, live.shard.id, live.blob)
+    const versionMs = photo?.modifiedAtMs ?? 0
+    const isRetagged = writtenAtMs(versionMs, live?.blob.headers) > versionMs
+    return lookup.newest && { version: lookup.newest.version, photo, isRetagged }
   }
 
   /** Whether the photo is a copy of the item, as far as that shows without reading the item. */

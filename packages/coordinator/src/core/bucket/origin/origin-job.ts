@@ -123,7 +123,7 @@ export class OriginJob {
       progress.problem = undefined
       const origin = await this.#origins.open(bucket)
       const bytes = new Throttle(bucket.origin?.bytesPerSecond, { burstMs: 1_000 })
-      const comparison = { scope, setting: settingOf(bucket), origin, signal, bytes }
+      const comparison = { scope, setting: settingOf(bucket), origin, signal, bytes, isBackground: true }
       const pass = { ...comparison, bucket, judge: new EntryJudge(comparison) }
       if (await this.#pass(pass, progress)) await this.#finishPass(pass, progress)
     } catch (error) {
@@ -185,7 +185,7 @@ export class OriginJob {
         ? undefined
         : countAsProgress(pass.signal, this.#copy(pass, entry)).catch(verdictOfError)
     }
-    if (!isCounting) await pass.judge.prepare(batch, { isBackground: true })
+    if (!isCounting) await pass.judge.prepare(batch)
     const verdicts = await pMap(batch, handle, { concurrency })
     pass.signal.throwIfAborted()
     if (verdicts.some((verdict) => verdict?.state === 'left-behind'))
