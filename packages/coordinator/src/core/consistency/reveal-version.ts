@@ -87,10 +87,13 @@ export async function revealVersion(
     )
 }
 
-/** Call it after a listing for a client. It has revealed whatever the nodes that it could read have, also their deletions. */
-export async function revealListing(context: ConsistencyContext, shard: Shard): Promise<void> {
-  const { currentCopies, leases, health, isUp } = context
-  const listed = shard.nodes.filter((node) => isUp(node) && !health.disks.isAvoided(node, shard.nodes))
+/** Call it before a client sees a page of names. The page reveals whatever the `listed` nodes have, also their deletions. */
+export async function revealListing(
+  context: ConsistencyContext,
+  shard: Shard,
+  listed: readonly ServerNode[],
+): Promise<void> {
+  const { currentCopies, leases, isUp } = context
   if (listed.length === shard.nodes.length || currentCopies.of(shard) === undefined) return
   const absent = shard.nodes.filter((node) => !listed.includes(node) && currentCopies.isRequired(node))
   const toRefresh = absent.length === 0 ? [] : shard.nodes.filter(isUp)

@@ -80,8 +80,7 @@ test('after a listing has revealed a name, the node that it missed does not repo
   expect(await second.read()).toBe('NODES_AWAY')
 })
 
-// A known defect: revealListing() assumes that every node that counts as up has sent its page. The last read returns 'missing'.
-test.fails('a node that fails only during a listing does not report a listed name as missing', async () => {
+test('a node that fails only during a listing does not report a listed name as missing', async () => {
   const { open, reachOnly, storeOf } = await twoMachines()
   const reader = await open()
   failListingsAt('B')

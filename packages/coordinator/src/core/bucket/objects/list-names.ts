@@ -20,7 +20,6 @@ import { isUnknownEntry, type MergedLine, type MergedPage, readMergedPage } from
 import type { NameQuery } from './node-pages.js'
 import { averagedShares, pageLimitsOf, sharesIn } from './page-limits.js'
 import { type BlobFacts, blobOfEntry, type LinePage, listedPhotoOfLine, type PhotoLine } from './photo-of.js'
-import { revealListing } from '../../consistency/reveal-version.js'
 
 export interface NameLine {
   readonly name: string
@@ -82,9 +81,14 @@ export async function listPhotoLines(
 ): Promise<LinePage> {
   const { prefix, delimiter, after, limit } = parsePageOptions(options)
   const namespace = prefixOf(scope, 'photo')
-  const query = { prefix: namespace + prefix, delimiter, after: namespace + after, attributes }
+  const query = {
+    prefix: namespace + prefix,
+    delimiter,
+    after: namespace + after,
+    attributes,
+    isRevealed: true,
+  }
   const found = await listLines(scope, query, limit + 1)
-  await Promise.all(bucketOf(scope).shards.map((shard) => revealListing(scope.context, shard)))
   const lines: PhotoLine[] = []
   const prefixes: string[] = []
   for (const line of found.slice(0, limit)) {
@@ -172,7 +176,7 @@ async function verifyAll(
 /** The function returns undefined if the name is gone, and a promise only if it has to query the nodes. */
 function verifierOf(
   scope: BucketScope,
-  { prefix, attributes = false }: NameQuery,
+  { prefix, attributes = false, isRevealed }: NameQuery,
   { hidden, unreported }: MergedPage,
 ): (line: MergedLine) => VerifiedLine | Promise<VerifiedLine | undefined> {
   // Other buckets may be on stores of 1.1.0, where a lookup of every name would slow all listings down.
@@ -193,7 +197,7 @@ function verifierOf(
     const { name, entry, source } = line
     if (entry === '') {
       if (source.dissenters.length === 0 && !scope.context.incompleteShards.has(source.shard.id)) return line
-      return listLines(scope, { prefix: prefix + name }, 1).then(({ length }) =>
+      return listLines(scope, { prefix: prefix + name, isRevealed }, 1).then(({ length }) =>
         length > 0 ? line : undefined,
       )
     }

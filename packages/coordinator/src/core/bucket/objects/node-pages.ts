@@ -21,6 +21,7 @@ import type { BucketReadContext, BucketScope } from './bucket-scope.js'
 import { bucketOf, withShards } from '../../consistency/current-bucket.js'
 import type { PageLimits } from './page-limits.js'
 import { requireCaughtUp } from '../../consistency/completeness.js'
+import { revealListing } from '../../consistency/reveal-version.js'
 
 export interface NameQuery {
   /** With the namespace, like `after`. */
@@ -34,6 +35,8 @@ export interface NameQuery {
    * for some time. Background work gives its signal, and then rests between those seeks. Default: they may be missing.
    */
   readonly attributes?: boolean | { readonly backgroundSignal: AbortSignal } | undefined
+  /** Whether a client sees the names. See revealListing(). */
+  readonly isRevealed?: boolean | undefined
 }
 
 export interface NodePage extends PackedHead {
@@ -109,10 +112,20 @@ export async function queryPages(
     if ((code !== 'NAME_INDEX_BEHIND' && !wasSilent && !mayBeCurrentNow) || performance.now() > deadlineMs) {
       if (needs === 'every shard') requireEveryShard(round)
       if (needs === 'every node') requireEveryNode(round)
+      if (query.isRevealed === true && !round.isComplete) await revealPages(scope, responses)
       return [...responses, ...unverified]
     }
     await sleep(retryDelayMs)
   }
+}
+
+async function revealPages(
+  { context }: BucketScope,
+  pages: readonly NodeResponse<NodePage>[],
+): Promise<void> {
+  const sendersIn = (shard: Shard) => shard.nodes.filter((node) => pages.some((page) => page.node === node))
+  const shards = [...new Set(pages.map(({ shard }) => shard))]
+  await Promise.all(shards.map((shard) => revealListing(context, shard, sendersIn(shard))))
 }
 
 /** The nodes that are up, and whose disks are slow while a sibling's is not. */
