@@ -156,7 +156,7 @@ test('a dry run changes nothing, and names what would be left behind', async () 
   }
   expect(await compare()).toMatchObject({
     fits: false,
-    leftBehind: [{ cause: 'too-large', count: 1 }, { cause: 'link' }],
+    leftBehind: [{ cause: 'link' }],
   })
   expect(await read('cat.jpg')).toBe(404)
   expect(readFileSync(join(directory, 'cluster.json'), 'utf8')).not.toContain(old)

@@ -12,7 +12,7 @@ import type {
   UploadedPart,
   WriteConditions,
 } from '../objects/bucket.js'
-import { completeUpload, partsMax, putPart } from './upload-parts.js'
+import { completeUpload, type FetchedOptions, partsMax, putPart } from './upload-parts.js'
 import { abortUpload, beginUpload } from './upload-records.js'
 
 export async function putInParts(
@@ -25,8 +25,9 @@ export async function putInParts(
     ifNoneMatch,
     comparesS3Etag,
     checksumsOf,
+    fetched,
     ...options
-  }: PhotoOptions & BodyOptions & WriteConditions & InternalOptions,
+  }: PhotoOptions & BodyOptions & WriteConditions & InternalOptions & FetchedOptions,
 ): Promise<ListedPhoto> {
   const { blobBytesMax } = scope.context.limits
   if (sizeBytes > partsMax * blobBytesMax)
@@ -46,7 +47,14 @@ export async function putInParts(
       throw new ClusterError('LENGTH_MISMATCH', `${sizeBytes} bytes were declared, but more were received`)
     const attributes = md5 && { etag: md5.digest('hex') }
     const conditions = { ifMatch, ifNoneMatch, comparesS3Etag }
-    return await completeUpload(scope, upload, { wanted, attributes, checksumsOf, client, ...conditions })
+    return await completeUpload(scope, upload, {
+      wanted,
+      attributes,
+      checksumsOf,
+      fetched,
+      client,
+      ...conditions,
+    })
   } catch (error) {
     await Promise.allSettled([chunks.return(), abortUpload(scope, upload)])
     throw error

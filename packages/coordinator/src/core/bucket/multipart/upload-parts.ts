@@ -50,6 +50,16 @@ type StoredPart = ListedPhoto & WantedPart
 type PartQuery = Pick<NameQuery, 'needs'> &
   Pick<PartPageOptions, 'after'> & { readonly firstCount?: number | undefined }
 
+export interface FetchedOptions {
+  /** For an object from the origin of its bucket: the version of fetched copies, and the function that writes the object. */
+  readonly fetched?:
+    | {
+        readonly version: string
+        readonly store: (blob: Omit<BucketBlob, 'name'>) => Promise<ListedPhoto>
+      }
+    | undefined
+}
+
 /** See PartUploads.putPart(). Each one gets a name of its own, so that a late one cannot change a photo. */
 export async function putPart(
   scope: BucketWriteScope,
@@ -126,7 +136,11 @@ export async function listParts(
 export async function completeUpload(
   scope: BucketWriteScope,
   upload: UploadAddress,
-  { wanted, ...options }: CompleteOptions & InternalOptions & { readonly wanted: readonly WantedPart[] },
+  {
+    wanted,
+    fetched,
+    ...options
+  }: CompleteOptions & InternalOptions & FetchedOptions & { readonly wanted: readonly WantedPart[] },
 ): Promise<ListedPhoto> {
   const { name, uploadId } = upload
   const begunOptions = await readUploadOptions(scope, upload)
@@ -171,7 +185,7 @@ export async function completeUpload(
   const { client } = options
   const admission = await admitImage(scope, { body, sizeBytes, headers: begunOptions.headers, client })
   const contentType = admission?.image.type ?? begunOptions.contentType
-  const { listId, shardId: preferredShardId } = await writePartList(scope, uploadId, list)
+  const { listId, shardId: preferredShardId } = await writePartList(scope, uploadId, list, fetched?.version)
   const pointer = { uploadId, listId, ...whole }
   const givenMetadata = {
     headers: { ...withoutReserved(begunOptions.headers), ...pointerHeader(pointer) },
@@ -196,11 +210,9 @@ export async function completeUpload(
     etag: given?.etag ?? multipartEtagOf(parts),
     checksum: checksums.whole ?? given?.checksum,
   }
-  const photo = await writeObject(
-    scope,
-    { name, body: nothing, contentType, metadata, attributes, preferredShardId, admission },
-    options,
-  )
+  const blob = { body: nothing, contentType, metadata, attributes }
+  const photo = await (fetched?.store(blob) ??
+    writeObject(scope, { ...blob, name, preferredShardId, admission }, options))
   await markCompleted(scope, upload, { shardId: photo.shardId, version: photo.version, expiresAtMs })
   await closeIfOpen(scope, upload)
   if (described === undefined) return photo
@@ -208,18 +220,25 @@ export async function completeUpload(
   return { ...photo, image: described.image }
 }
 
-/** Stores the list with most of its parts, under the hash of its content. Throws like uploadToBucket(). */
+/**
+ * Stores the list with most of its parts, under the hash of its content. The list of a fetched object gets the object's version, because
+ * judgeUpload() removes no parts while a list is newer than the object. Throws like uploadToBucket().
+ */
 export async function writePartList(
   scope: BucketWriteScope,
   uploadId: string,
   list: PartList,
+  fetchedVersion?: string,
 ): Promise<{ listId: string; shardId: string; version: string }> {
   const body = Buffer.from(JSON.stringify(list))
   const listId = hash('sha256', body).slice(0, 32)
+  const preferredShardId = shardOfParts(list.parts)
   const { shardId, version } = await uploadToBucket(
     scope,
     { name: folderOfUpload(scope, uploadId) + listPrefix + listId, body },
-    { kind: 'internal', preferredShardId: shardOfParts(list.parts) },
+    fetchedVersion === undefined
+      ? { kind: 'internal', preferredShardId }
+      : { kind: 'fetched', version: fetchedVersion, preferredShardId },
   )
   return { listId, shardId, version }
 }

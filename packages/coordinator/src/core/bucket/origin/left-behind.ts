@@ -103,7 +103,7 @@ export function remediesOf(move: Move): Record<LeftBehindCause, string> {
     'bucket-changed': `If the bucket is right in all of them, end the move with \`${program} bucket origin ${bucket} --off --force\` when nothing else is left behind. ${resolve('--replace-conflicts --force')}`,
     'not-accepted': `Let the bucket take them with \`${program} bucket accept ${bucket} --anything\`, ${orMoveOut}`,
     'invalid-name': `Rename them, ${orMoveOut}`,
-    'too-large': `Upload them with an S3 client, ${orMoveOut}`,
+    'too-large': `Split them, ${orMoveOut}`,
     link: `Move them out of the origin if they lead to nothing that you need. To copy what they lead to, ${repetitionOf(move, '--follow-links')}`,
     'broken-link': `Correct the links, ${orMoveOut}`,
     'hidden-image': `Move them out of the origin if you do not need them. To copy them, ${repetitionOf(move, '--hidden-images')}`,

@@ -17,6 +17,8 @@ import { originAway, storeFetched } from './store-fetched.js'
 /** How long the origin may take to respond, and how slow a download may be on top of that. */
 const responseMs = 20_000
 const bytesPerMsMin = 256
+/** A timer cannot wait longer. */
+const fetchMsMax = 2 ** 31 - 1
 /** A client gets 503 after this time, and the fetch continues. */
 const clientWaitMs = 25_000
 /** With the number of slots, this limits the misses of an origin to 160 a second. */
@@ -186,7 +188,7 @@ export class Origins implements OriginReader {
 }
 
 export function fetchMsOf(sizeBytes: number): number {
-  return Math.ceil(responseMs + sizeBytes / bytesPerMsMin)
+  return Math.min(fetchMsMax, Math.ceil(responseMs + sizeBytes / bytesPerMsMin))
 }
 
 export function settingOf({ origin }: NamedBucket): BucketOrigin {

@@ -3,14 +3,18 @@ import type { BucketOrigin } from '@backpack/cluster-model'
 import { ClusterError, codeOf, crc32, messageOf } from '@backpack/protocol'
 import type { AdaptedMetadata, SourceItem } from '@backpack/transfer'
 import { bucketOf } from '../../consistency/current-bucket.js'
+import { findName } from '../../consistency/find-name.js'
 import type { ObjectAttributes } from '../../object-attributes.js'
 import { fetchedVersionOf } from '../../origin-reader.js'
+import { putInParts } from '../multipart/put-in-parts.js'
+import { partsMax } from '../multipart/upload-parts.js'
 import { checkAnnounced } from '../objects/admit-image.js'
 import { type BucketWriteScope, storedNameOf } from '../objects/bucket-scope.js'
-import { metadataOfPhoto } from '../objects/photo-of.js'
+import type { InternalOptions, ListedPhoto, PhotoOptions } from '../objects/bucket.js'
+import { listedPhotoOf, metadataOfPhoto } from '../objects/photo-of.js'
 import { removeOlderCopies } from '../objects/remove-replaced.js'
 import { allowTags } from '../objects/retag-object.js'
-import { uploadToBucket } from '../objects/upload-to-bucket.js'
+import { type BucketBlob, uploadToBucket } from '../objects/upload-to-bucket.js'
 import { storableMetadata } from './storable-metadata.js'
 
 export const codesOfRefusal = new Set<string | undefined>([
@@ -41,11 +45,11 @@ export function metadataOfItem(
   return { ...storable, attributes: { ...storable.attributes, acl: isPublic ? objectAcls?.id : undefined } }
 }
 
-/** Says so if the bucket would accept the item as an upload, but a fetch cannot store it. */
+/** Says so if the item exceeds the size of any object. A bucket that accepts only images has a limit of its own. */
 export function oversizeOf(scope: BucketWriteScope, { sizeBytes }: SourceItem): string | undefined {
   const isTooLarge =
-    bucketOf(scope).acceptedImages === undefined && sizeBytes > scope.context.limits.blobBytesMax
-  return isTooLarge ? 'The object is too large to be fetched, so upload it' : undefined
+    bucketOf(scope).acceptedImages === undefined && sizeBytes > partsMax * scope.context.limits.blobBytesMax
+  return isTooLarge ? 'It is larger than an object can be' : undefined
 }
 
 /** Returns why the bucket does not accept the item, if it does not. Throws ORIGIN_AWAY, and like an upload. */
@@ -57,38 +61,28 @@ export async function storeFetched(
   const { sizeBytes, expiresAtMs } = item
   if (expiresAtMs !== undefined && expiresAtMs <= Date.now()) return 'It has expired'
   const { contentType, headers, attributes, note } = metadataOfItem(scope, item)
-  const name = storedNameOf(scope, item.name)
-  const { shards } = bucketOf(scope)
   const oversize = oversizeOf(scope, item)
   if (oversize !== undefined) throw originAway(new Error(oversize))
   try {
     checkAnnounced(scope, { sizeBytes, headers })
     await allowTags(scope)
-    const metadata = metadataOfPhoto({ headers, expiresAtMs })
-    const body = bodyOf(scope, origin, item)
-    const blob = {
-      name,
-      body,
-      sizeBytes,
-      contentType,
-      metadata,
-      attributes,
-      getsEtag: true,
-      needsAdmission: true,
-    }
-    // Coordinators that fetch a name at the same time then choose the same shard.
-    const preferredShardId = shards[crc32(Buffer.from(name)) % shards.length]?.id
-    const receipt = await uploadToBucket(scope, blob, {
-      kind: 'fetched',
-      version: fetchedVersionOf(origin),
-      preferredShardId,
-    })
+    if (sizeBytes > scope.context.limits.blobBytesMax)
+      await storeInParts(scope, origin, item, { contentType, headers, attributes, expiresAtMs })
+    else
+      await storeBlob(scope, origin, item.name, {
+        body: bodyOf(scope, origin, item),
+        sizeBytes,
+        contentType,
+        metadata: metadataOfPhoto({ headers, expiresAtMs }),
+        attributes,
+        getsEtag: true,
+        needsAdmission: true,
+      })
     if (note !== undefined)
       scope.context.log.warn(
         { bucket: scope.bucketName, key: item.name, reason: note },
         'an object from the origin was stored without some of its metadata',
       )
-    await removeOlderCopies(scope, name, receipt)
     return undefined
   } catch (error) {
     if (codesOfRefusal.has(codeOf(error))) return messageOf(error)
@@ -96,16 +90,63 @@ export async function storeFetched(
   }
 }
 
-/** Once the origin is removed, the tombstones that keep this copy out may be dropped. So a download that ends after that is not stored. */
+async function storeBlob(
+  scope: BucketWriteScope,
+  origin: BucketOrigin,
+  objectName: string,
+  blob: Omit<BucketBlob, 'name'>,
+): Promise<ListedPhoto> {
+  const name = storedNameOf(scope, objectName)
+  const { shards } = bucketOf(scope)
+  // Coordinators that fetch a name at the same time then choose the same shard.
+  const preferredShardId = shards[crc32(Buffer.from(name)) % shards.length]?.id
+  const write = { kind: 'fetched', version: fetchedVersionOf(origin), preferredShardId } as const
+  const receipt = await uploadToBucket(scope, { ...blob, name }, write)
+  await removeOlderCopies(scope, name, receipt)
+  return listedPhotoOf(objectName, receipt.shardId, receipt)
+}
+
+async function storeInParts(
+  scope: BucketWriteScope,
+  origin: BucketOrigin,
+  item: SourceItem,
+  options: PhotoOptions & InternalOptions,
+): Promise<void> {
+  const { name, sizeBytes } = item
+  const needless = new Error('The name was written during the download')
+  // If another coordinator has fetched the object meanwhile, only an abort before the part list frees these parts.
+  const checksumsOf = async () => {
+    if ((await findName(scope, storedNameOf(scope, name), 'write')).newest !== undefined) throw needless
+    return {}
+  }
+  const store = (blob: Omit<BucketBlob, 'name'>) => {
+    requireOrigin(scope, origin)
+    return storeBlob(scope, origin, name, blob)
+  }
+  const fetched = { version: fetchedVersionOf(origin), store }
+  const body = bodyOf(scope, origin, item)
+  try {
+    await putInParts(scope, { name, body }, { ...options, sizeBytes, checksumsOf, fetched })
+  } catch (error) {
+    if (error !== needless) throw error
+  }
+}
+
 async function* bodyOf(
   scope: BucketWriteScope,
-  { versionMs }: BucketOrigin,
+  origin: BucketOrigin,
   item: SourceItem,
 ): AsyncGenerator<Buffer> {
   try {
     yield* item.open()
-    if (bucketOf(scope).origin?.versionMs !== versionMs) throw new Error('It was removed from the bucket')
   } catch (error) {
     throw originAway(error)
   }
+  requireOrigin(scope, origin)
+}
+
+/** Once the origin is removed, the tombstones that keep this copy out may be dropped. So a download that ends after that is not stored. */
+function requireOrigin(scope: BucketWriteScope, { versionMs }: BucketOrigin): void {
+  if (bucketOf(scope).origin?.versionMs !== versionMs)
+    throw originAway(new Error('It was removed from the bucket'))
 }

@@ -1,5 +1,9 @@
+import { setOrigin } from '@backpack/cluster-model'
 import { msOfVersion, namespaceOf } from '@backpack/protocol'
+import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { until } from '@backpack/test-cluster/until'
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { Readable } from 'node:stream'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { bucketCluster, storedParts, textOf, uploadOf } from '../bucket-cluster.js'
@@ -189,6 +193,27 @@ test('a body that is too large for a needle is stored in parts, if it has its le
   await put(3_000)
   expect(await textOf(photos, 'a')).toBe(chunks.join(''))
   expect((await photos.uploads.list()).uploads).toEqual([])
+})
+
+test('a large file of an origin is fetched in parts, which are removed after their object', async () => {
+  const limits = { blobBytesMax: 1_000, partsGraceMs: 100 }
+  const cluster = await bucketCluster({ nodesPerShard: [1], limits })
+  const { photos, tree, coordinator } = cluster
+  const source = temporaryDirectory()
+  const film = 'abc'.repeat(900)
+  for (const name of ['film', 'raced']) writeFileSync(join(source, name), film)
+  const origin = { source, changedAtMs: Date.now(), bytesPerSecond: 1e6, allowsPartialListings: false }
+  await setOrigin(tree, { name: 'photos', origin, key: undefined, force: true })
+  const setting = () => coordinator.snapshot.buckets.get('photos')?.origin
+  await until(() => setting() !== undefined, 'the origin is known')
+  await Promise.all([photos.head('raced'), photos.delete('raced')])
+  await until(() => setting()?.copiedAtMs !== undefined, 'the copy is verified')
+  expect(await textOf(photos, 'film')).toBe(film)
+  expect((await photos.list()).photos).toMatchObject([{ name: 'film', sizeBytes: film.length }])
+  expect(msOfVersion((await photos.head('film'))!.version)).toBe(setting()?.versionMs)
+  expect((await photos.uploads.list()).uploads).toEqual([])
+  await photos.delete('film')
+  await expect.poll(() => storedParts(cluster)).toBe('')
 })
 
 test('the grace period counts from the replacement, also if that follows the completion closely', async () => {
