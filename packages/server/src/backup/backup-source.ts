@@ -2,6 +2,7 @@
 import {
   type BackupRecord,
   type ClusterTree,
+  copyEntryOf,
   FileTree,
   type ModelNodes,
   type QueueAddresses,
@@ -109,6 +110,7 @@ export async function readSource(directory: string): Promise<Source> {
         mayLack,
         lag: copies?.behind.includes(node) ? describeLag(snapshot, record, { shard, node }) : undefined,
         isUnmerged: copies?.unmerged.includes(node),
+        isPromoted: copies?.current.includes(node) && copyEntryOf(record, shard, node)?.isPromoted,
       })
       const nodes = await Promise.all([...members, ...leaving].map(describe))
       if (nodes.every(({ unavailable }) => unavailable !== undefined))

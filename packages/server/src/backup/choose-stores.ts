@@ -22,6 +22,8 @@ export interface NodeState {
   readonly lag?: string | undefined
   /** It may have writes that the current stores lack. */
   readonly isUnmerged?: boolean | undefined
+  /** It is current because the owner has said so. */
+  readonly isPromoted?: boolean | undefined
   /** Its history is no older than this, even if it is complete from the start. */
   readonly createdAtMs?: number | undefined
   /** Since when its history is complete without the other nodes. Undefined if it cannot tell. */

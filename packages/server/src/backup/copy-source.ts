@@ -153,8 +153,19 @@ function gapsOf({ shards, member }: SourceSnapshot): string[] {
   return [...(member?.doubts ?? []), ...gaps]
 }
 
+/** Whether the owner has chosen to serve the shard from a disk that may still lack writes. Only that disk has the uploads since then. */
+function isServedByPromotion(shard: SourceSnapshot['shards'][number]): boolean {
+  const { nodes, stores, gap } = shard
+  const hasCurrent = stores.some(({ lag }) => lag === undefined)
+  return (
+    (hasCurrent && nodes.some(({ isUnmerged }) => isUnmerged)) ||
+    (gap !== undefined && stores.some(({ isPromoted }) => isPromoted))
+  )
+}
+
 function isUncertainSource(snapshot: SourceSnapshot): boolean {
   return (
+    snapshot.shards.some(isServedByPromotion) ||
     (snapshot.member !== undefined && gapsOf(snapshot).length > 0) ||
     snapshot.shards.flatMap(lagsOf).length > 0
   )
@@ -162,7 +173,7 @@ function isUncertainSource(snapshot: SourceSnapshot): boolean {
 
 function checkComplete(snapshot: SourceSnapshot, { force }: CopyOptions): void {
   const gaps = gapsOf(snapshot)
-  if (gaps.length === 0 || force) return
+  if (gaps.length === 0 || force || snapshot.shards.some(isServedByPromotion)) return
   refuse(
     gaps.join('\n'),
     'The previous backup is unchanged. Run the server with all its disks until `backpack status` shows that the queue is empty, or use --force to back up what is here.',
@@ -214,7 +225,8 @@ function conclude(
       ({ kind, isInBackup }) => isInBackup && (kind === 'reverted' || (kind === 'damaged' && dropsVolumes)),
     )
     .map(({ text }) => text)
-  if (!force && losses.length + emptied.length > 0)
+  // A promoted disk is expected to lack data, and its run removes no generation.
+  if (!force && !snapshot.shards.some(isServedByPromotion) && losses.length + emptied.length > 0)
     refuse(
       [...losses, ...emptied].join('\n'),
       'The previous backup is unchanged, because it may have the only intact copy. Restore what you need from it, then use --force; or back up to a new target.',

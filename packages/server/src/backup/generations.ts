@@ -24,6 +24,10 @@ export function generationOf(contents: BackupContents): Generation {
   return { path, createdAtMs: Date.parse(createdAt), lossAtMs: loss?.atMs, contents }
 }
 
+export function isCertain({ contents }: Generation): boolean {
+  return contents !== undefined && contents.isUncertain !== true
+}
+
 /** The newest first. After a kill, the first one may be the state that backup.json still has. */
 export async function readEarlierGenerations(files: BackupFiles): Promise<Generation[]> {
   const generations: Generation[] = []

@@ -2,7 +2,7 @@
 import { exitCodes, formatTable, printJson, printLine, printNote } from '@backpack/command-line'
 import { countOf, formatBytes, formatCount, formatLocalTime } from '@backpack/system'
 import { exitCodeOfProblems } from './problems.js'
-import { readGenerations } from './generations.js'
+import { isCertain, readGenerations } from './generations.js'
 import { isProtected, keepsHistory, periodMsOf } from './keep-policy.js'
 import { totalsOf } from './manifest.js'
 import type { Target } from './open-target.js'
@@ -15,6 +15,7 @@ export async function listGenerations(target: Target, json: boolean, signal: Abo
   verifier.recallDamage()
   const damaged = await verifier.reviewDamage(found)
   const keep = found[0]?.contents?.keep
+  const lastCertain = found[0]?.contents?.isUncertain ? found.find(isCertain) : undefined
   const generations = found.map((generation) => {
     const { createdAtMs, lossAtMs = 0, contents } = generation
     const isKept = keepsHistory(keep) && isProtected(generation, keep, Date.now())
@@ -26,6 +27,7 @@ export async function listGenerations(target: Target, json: boolean, signal: Abo
       objects: contents?.objects ?? null,
       sizeBytes: contents === undefined ? null : totalsOf(contents).sizeBytes,
       isUncertain: contents?.isUncertain,
+      isLastCertain: generation === lastCertain || undefined,
       lostObjects: contents?.loss?.objects ?? null,
       vanishedObjects: contents?.vanished?.objects ?? null,
       protectedUntil: isKept ? new Date(lossAtMs + periodMsOf(keep)).toISOString() : null,
@@ -46,6 +48,7 @@ export async function listGenerations(target: Target, json: boolean, signal: Abo
         createdAt,
         isDamaged,
         isUncertain,
+        isLastCertain,
         objects,
         sizeBytes,
         lostObjects,
@@ -58,6 +61,7 @@ export async function listGenerations(target: Target, json: boolean, signal: Abo
         [
           ...(isDamaged ? ['DAMAGED'] : []),
           ...(isUncertain ? ['uncertain'] : []),
+          ...(isLastCertain ? ['last certain'] : []),
           ...(lostObjects === null ? [] : [`before the loss of ${formatCount(lostObjects)}`]),
           ...(protectedUntil === null ? [] : [`kept until ${local(protectedUntil).slice(0, 10)}`]),
           ...(vanishedObjects === null

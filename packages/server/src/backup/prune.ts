@@ -1,7 +1,7 @@
 // Decides over the earlier generations during a run, and removes them. A manifest always goes before its segments, so a kill never
 // leaves a listed generation without its data.
 import { formatLocalTime } from '@backpack/system'
-import type { Generation } from './generations.js'
+import { type Generation, isCertain } from './generations.js'
 import { chooseKept, chooseYoung, isProtected, type Keep, keepsHistory, periodMsOf } from './keep-policy.js'
 import type { BackupContents } from './manifest.js'
 import { onlyIn, type References, referencesOf, sweep } from './unused-files.js'
@@ -127,8 +127,15 @@ export class Pruner {
     const { keep, force, dueUntilMs } = this.#options
     if (this.keepsAll) return [...earlier]
     if (!keepsHistory(keep)) return earlier.filter(isHeld)
-    const states = [{ createdAtMs: latestMs }, ...earlier.filter((each) => !isDamaged(each))]
-    const chosen = new Set([...chooseKept(states, keep), ...chooseYoung(states, keep, dueUntilMs)])
+    const choose = (candidates: readonly Generation[]) => {
+      const states = [{ createdAtMs: latestMs }, ...candidates]
+      return [...chooseKept(states, keep), ...chooseYoung(states, keep, dueUntilMs)]
+    }
+    // The second choice keeps an uncertain generation from taking the day or the week of a certain one.
+    const chosen = new Set([
+      ...choose(earlier.filter((each) => !isDamaged(each))),
+      ...choose(earlier.filter(isCertain)),
+    ])
     return earlier.filter((generation) =>
       isDamaged(generation)
         ? !force && generation.createdAtMs > dueUntilMs(periodMsOf(keep))

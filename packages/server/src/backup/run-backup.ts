@@ -21,7 +21,7 @@ import { exitCodeOfProblems, TargetInUse, withAdvice } from './problems.js'
 import { forgetTarget } from './forget-target.js'
 import type { Generation } from './generations.js'
 import { keepArgument } from './keep-policy.js'
-import { bucketsOf, totalsOf } from './manifest.js'
+import { type BackupContents, bucketsOf, totalsOf } from './manifest.js'
 import { keyVariable, type Target, targetShape, targetWords, withTarget } from './open-target.js'
 import {
   countVanished,
@@ -89,7 +89,7 @@ export async function runBackup(given: unknown, signal: AbortSignal): Promise<nu
   const { stores, generations, writtenBytes, freedBytes, verifiedBytes } = result
   const verified = fieldsOfVerification(result)
   const { sizeBytes, damagedBytes } = totalsOf(contents)
-  const problems = [...result.problems, ...held.map((generation) => describeHeld(generation, args))]
+  const problems = [...result.problems, ...held.map((generation) => describeHeld(generation, contents, args))]
   for (const problem of problems) printNote(`${problem}.`)
   if (damagedBytes > 0)
     printNote(
@@ -148,7 +148,11 @@ async function forget(args: Arguments): Promise<number> {
   return exitCodes.done
 }
 
-function describeHeld({ createdAtMs, contents }: Generation, args: Arguments): string {
+function describeHeld(
+  { createdAtMs, contents }: Generation,
+  latest: BackupContents,
+  args: Arguments,
+): string {
   const { objects = 0, sizeBytes = 0, buckets = [] } = contents?.vanished ?? {}
   const { directory, target } = args
   const time = formatLocalTime(createdAtMs)
@@ -163,8 +167,10 @@ function describeHeld({ createdAtMs, contents }: Generation, args: Arguments): s
     contents !== undefined &&
     bucketsOf(contents).some(({ name, origin }) => origin !== undefined && buckets.includes(name))
   const which = `that nobody has deleted${isMoving ? ', or whose deletion during a move it has lost' : ''}`
+  // A rewind is refused while a disk is unmerged.
+  const when = latest.isUncertain ? ' once every missing disk is back or replaced' : ''
   return [
-    `The source lacks ${countOf(objects, 'object')} (${formatBytes(sizeBytes)}) ${which}. The generation of ${time} has them, and stays until they are back. To restore them:`,
+    `The source lacks ${countOf(objects, 'object')} (${formatBytes(sizeBytes)}) ${which}. The generation of ${time} has them, and stays until they are back. To restore them${when}:`,
     ...(buckets.length > 0
       ? buckets.map(rewind)
       : [command(['restore', target, 'NEW-DIRECTORY', '--at', time])]),

@@ -24,7 +24,7 @@ import { checkDisks } from '../disks/check-places.js'
 import { recordOrigin } from '../directory/server-tree.js'
 import { exitCodeOfProblems, refuse, withAdvice } from './problems.js'
 import { checkDestination, type Claim, claimDirectory } from './claim-directory.js'
-import { type Generation, readGenerations } from './generations.js'
+import { type Generation, isCertain, readGenerations } from './generations.js'
 import { listGenerations } from './list-generations.js'
 import {
   type BackupContents,
@@ -122,13 +122,15 @@ async function restore(
     await findUnfinished(path)
   }
   const { sizeBytes, damagedBytes } = totalsOf(contents)
+  const earlier = generations.slice(generations.findIndex((each) => each.contents === contents) + 1)
   const problems = [
     ...ofManifests,
-    ...describeHeld(generations, contents),
+    ...describeHeld(earlier),
     ...describeMoves(contents),
     ...contents.gaps.map(
       (gap) => `The backup ${contents.isUncertain ? 'is uncertain' : 'was made with --force'}. ${gap}`,
     ),
+    ...(contents.isUncertain ? describeLastCertain(earlier) : []),
     ...contents.damage.map((text) => `When the backup was made, ${text}`),
     ...(damagedBytes > 0
       ? [`${formatBytes(damagedBytes)} were already damaged when they were backed up`]
@@ -240,9 +242,16 @@ function describeMoves(contents: BackupContents): string[] {
   )
 }
 
+function describeLastCertain(earlier: readonly Generation[]): string[] {
+  const certain = earlier.find(isCertain)
+  if (certain === undefined) return []
+  return [
+    `To restore the last certain generation instead, which lacks all later uploads, use another directory and --at ${formatLocalTime(certain.createdAtMs)}`,
+  ]
+}
+
 /** Objects that had vanished from the server by the time of this state are only in earlier generations. */
-function describeHeld(generations: readonly Generation[], picked: BackupContents): string[] {
-  const earlier = generations.slice(generations.findIndex(({ contents }) => contents === picked) + 1)
+function describeHeld(earlier: readonly Generation[]): string[] {
   return earlier.flatMap(({ createdAtMs, contents }) =>
     contents?.vanished === undefined
       ? []

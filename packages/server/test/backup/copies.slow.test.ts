@@ -9,6 +9,11 @@ import { appendFileSync, cpSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { encodeRecord } from '../../../cluster-model/src/queue/local/task-log-format.js'
+import { generationOf } from '../../src/backup/generations.js'
+import { defaultKeep } from '../../src/backup/keep-policy.js'
+import { Pruner } from '../../src/backup/prune.js'
+import { directoryFiles } from '../../src/backup/volumes/directory-files.js'
+import { SegmentFiles } from '../../src/backup/volumes/segment-files.js'
 import { dataFiles } from '../../src/directory/data-directory.js'
 import { damage, Machine, serve, unmount } from './machine.js'
 
@@ -31,11 +36,19 @@ test('a disk that lags is never taken alone', async () => {
   expect(unchanged.notes).not.toContain(note)
 
   mount = unmount(b)
-  expect(await runHosted('backpack', ['machine', 'promote', '--file', directory])).toMatchObject({ code: 0 })
-  await machine.put({ onA: 'a', both: 'newer' })
   await machine.expectRejection(
     /No local copy of shard 1 is complete: .*a lacks 1 queued change; .*b has no store/,
   )
+  expect(await runHosted('backpack', ['machine', 'promote', '--file', directory])).toMatchObject({ code: 0 })
+  await machine.put({ onA: 'a', both: 'newer' })
+  expect((await machine.backUp({ args: ['--keep', '1'], endsWith: 'problems' })).stores).toEqual([a])
+  expect(await machine.list()).toMatchObject([
+    { isUncertain: true },
+    { createdAt: unchanged.createdAt, isLastCertain: true },
+  ])
+  const { stderr } = await runHosted('backpack', ['restore', target, temporaryDirectory()])
+  const advised = /last certain generation.* (--at) (\S+)\.$/m.exec(stderr)!.slice(1)
+  expect(await machine.restoredObjects({ args: advised })).toEqual({ both: 'both', onB: 'b' })
   mount()
   expect((await machine.backUp({ endsWith: 'problems' })).stores).toEqual([a, b])
   expect(await machine.restoredObjects({ endsWith: 'problems' })).toEqual({
@@ -45,7 +58,7 @@ test('a disk that lags is never taken alone', async () => {
   })
 
   mount = unmount(b)
-  expect((await machine.backUp({ args: ['--force'], endsWith: 'problems' })).problems).toEqual([
+  expect((await machine.backUp({ endsWith: 'problems' })).problems).toEqual([
     expect.stringContaining('lacks 1 queued'),
     expect.stringContaining('is unmerged'),
     expect.stringContaining('marked as uncertain'),
@@ -60,6 +73,31 @@ test('a disk that lags is never taken alone', async () => {
   expect((await waiting.ended()).code).toBe(0)
   expect(await machine.backUp()).toMatchObject({ stores: [expect.any(String)], writtenBytes: 0 })
   expect(await machine.restoredObjects()).toEqual({ both: 'newer', onA: 'a', onB: 'b' })
+})
+
+test('an uncertain generation does not take the day of a certain one', () => {
+  const atHour = (hour: number) => new Date(2026, 2, 10, hour)
+  const generation = (hour: number, isUncertain: boolean) =>
+    generationOf({
+      createdAt: atHour(hour).toISOString(),
+      isUncertain,
+      model: {},
+      shards: [],
+      gaps: [],
+      damage: [],
+    })
+  const earlier = [generation(9, true), generation(8, true), generation(7, false), generation(6, false)]
+  const pruner = new Pruner(earlier, {
+    segments: new SegmentFiles(directoryFiles(temporaryDirectory()), {
+      signal: new AbortController().signal,
+    }),
+    keep: defaultKeep,
+    force: false,
+    release: false,
+    dueUntilMs: () => Infinity,
+    onNote() {},
+  })
+  expect(pruner.keptBeside(atHour(30).getTime())).toEqual([earlier[0], earlier[2]])
 })
 
 test('one queued change does not make the backup copy another disk', async () => {
