@@ -155,6 +155,7 @@ export {
   versionInEntry,
 } from './names/packed-page.js'
 export { historyGapTarget, type HistoryPeriod, type HistoryReport } from './history-bounds.js'
+export { type Loss, lossesPerPageMax, lossesTarget, type LossPage, type RolledBackWrite } from './losses.js'
 export {
   type DiskReport,
   type LeaseGrant,

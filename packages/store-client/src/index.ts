@@ -58,6 +58,7 @@ export {
   errorResponseOf,
 } from './node-responses.js'
 export { type HistoryGap, historyReportSchema, sendHistoryGap } from './operations/history-gaps.js'
+export { listLosses, recordLoss } from './operations/store-losses.js'
 export { ModelCopyClient } from './operations/model-copy-client.js'
 export {
   compareVersions,

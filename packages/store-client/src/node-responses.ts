@@ -84,7 +84,7 @@ export async function errorResponseOf(
 
 /** Like errorResponseOf(), for a body that was read. */
 export function errorIn(node: StoreNode, status: number, text: string): ClusterError {
-  const { error, code } = parseErrorResponse(text)
+  const { error, code, version } = parseErrorResponse(text)
   const reason = error ?? text.trim().slice(0, 200)
   if (status === 503) {
     const unreachable = `Store ${showNode(node)} is unavailable: 503 ${reason}`
@@ -92,7 +92,13 @@ export function errorIn(node: StoreNode, status: number, text: string): ClusterE
   }
   const message = `Store ${showNode(node)} refused with ${status}${reason === '' ? '' : `: ${reason}`}`
   // Clients may see details.said, so it never contains the error page of a proxy.
-  return new ClusterError('NODE_REFUSED', message, { nodeId: node.id, status, code, said: error ?? '' })
+  return new ClusterError('NODE_REFUSED', message, {
+    nodeId: node.id,
+    status,
+    code,
+    said: error ?? '',
+    ...(code === 'BLOB_DAMAGED' && version !== undefined && { version }),
+  })
 }
 
 /**

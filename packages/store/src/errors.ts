@@ -159,7 +159,7 @@ export const errorCatalogue = {
   /** The range lies outside the photo. `Content-Range` contains its length. Remedy: Request a range within the photo. */
   RANGE_INVALID: { status: 416 },
   /**
-   * The photo on disk does not match its checksum. No corrupt data was sent.
+   * The photo on disk does not match its checksum, or its newest version is lost. No corrupt data was sent.
    * Remedy: Run `backpack check`, then upload the photo again or copy it from a replica.
    */
   BLOB_DAMAGED: { status: 500 },

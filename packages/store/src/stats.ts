@@ -1,6 +1,6 @@
 // Counts what a store did since it was opened. The daemon shows this in /stats and in its Prometheus metrics.
 
-import type { HistoryReport } from '@backpack/protocol'
+import type { HistoryReport, RolledBackWrite } from '@backpack/protocol'
 import { type JobStatus, type SpaceGuard, within } from '@backpack/system'
 import type { LastCompaction } from './maintenance/compact/compactor.js'
 import type { DeletedSpace } from './maintenance/compact/deleted-space.js'
@@ -9,6 +9,7 @@ import type { NameIndexStats } from './names/name-index.js'
 import type { StoreContext } from './open-context.js'
 import type { DamagedBlobs } from './maintenance/scrub/damage-report.js'
 import type { ScrubStats } from './maintenance/scrub/scrubber.js'
+import type { StoreLosses } from './maintenance/store-losses.js'
 import type { SizesStats } from './variants/variants.js'
 import type { VolumeFormat } from './engine/volume/superblock.js'
 import type { Volume } from './engine/volume/volume.js'
@@ -90,8 +91,10 @@ export interface StoreStats {
   readonly history?: HistoryReport
   /** Undefined if the store does not scrub. */
   readonly scrub: ScrubStats | undefined
-  /** Blobs that a read has found damaged and that have not been replaced since. */
+  /** Blobs that are lost or were found damaged, and have not been replaced since. */
   readonly damagedBlobs: DamagedBlobs
+  /** Up to 100 incomplete writes that recovery has discarded in the last 7 days, and that were not repeated. */
+  readonly rolledBack?: { readonly count: number; readonly writes: readonly RolledBackWrite[] }
   /** Whether it was opened as the only store that has its blobs. */
   readonly standalone: boolean
   /** Whether names can be listed in order. */
@@ -132,12 +135,14 @@ interface StatsSources {
   readonly space: SpaceGuard
   readonly finder: { readonly damagedReads: number }
   readonly writers: StatsOfWriters
+  readonly losses: StoreLosses
 }
 
 /** The figures for which the disk may have to be read. */
 interface FactsFromDisk {
   readonly damagedBlobs: DamagedBlobs
   readonly hasHold: boolean
+  readonly rolledBack: readonly RolledBackWrite[]
 }
 
 /** After this time, the statistics have the facts that were read last. They must still tell that the disk hangs. */
@@ -177,10 +182,11 @@ export class StatsCollector {
   }
 
   async #readFacts(): Promise<FactsFromDisk> {
-    const { space, writers } = this.#sources
+    const { space, writers, losses } = this.#sources
     await space.refresh()
     const hasHold = await isHeld(this.#context.options.path)
-    this.#facts = { hasHold, damagedBlobs: await writers.maintenance.damage.latest() }
+    const damagedBlobs = await losses.addMarked(await writers.maintenance.damage.latest())
+    this.#facts = { hasHold, damagedBlobs, rolledBack: await losses.rolledBack() }
     return this.#facts
   }
 }
@@ -188,7 +194,7 @@ export class StatsCollector {
 function describeStore(
   { options, storeId, uuid, volumes, keyMap, tombstones, history, jobs }: StoreContext,
   { store, space, finder, writers }: StatsSources,
-  { damagedBlobs, hasHold, nameIndex }: FactsFromDisk & Pick<StoreStats, 'nameIndex'>,
+  { damagedBlobs, rolledBack, hasHold, nameIndex }: FactsFromDisk & Pick<StoreStats, 'nameIndex'>,
 ): StoreStats {
   const described = volumes.all().map((volume) => describeVolume(volume, volumes))
   return {
@@ -214,6 +220,7 @@ function describeStore(
     history: history.report(),
     scrub: writers.maintenance.scrubber?.stats,
     damagedBlobs,
+    rolledBack: { count: rolledBack.length, writes: rolledBack },
     standalone: options.standalone,
     nameIndex,
     refusesListings:

@@ -1,4 +1,5 @@
 // The store. Its methods are in this order: open, put, get, delete, scan, list, close.
+import type { LossPage } from '@backpack/protocol'
 import { followDisk, type IdentifiedDisk, type SpaceGuard } from '@backpack/system'
 import type { Readable } from 'node:stream'
 import { BlobHandle } from './engine/blob/blob-handle.js'
@@ -50,12 +51,19 @@ import type { ByteRange, NeedleRead } from './engine/volume/needle-reader.js'
 import { type StoreBatches, type StoreTrash, StoreWriters } from './store-writers.js'
 import type { DeletedVersions } from './maintenance/undelete/deleted-versions.js'
 import { StoreHistory } from './maintenance/history/store-history.js'
+import { StoreLosses } from './maintenance/store-losses.js'
 import type { UndeleteOptions } from './maintenance/undelete/undeleter.js'
 import type { NeedleLocation } from './engine/volume/needle-location.js'
 import type { StoreDisk } from './engine/disk/store-disk.js'
 
 /** A server asks all of its stores for the same name in a row. */
 let lastLookup: { name: string | undefined; bytes: Buffer } = { name: undefined, bytes: Buffer.alloc(0) }
+
+/** See StoreLosses. Naming that class here would add its dependencies to the published types. */
+interface Losses {
+  page(query?: { after?: string | undefined; limit?: number | undefined }): Promise<LossPage>
+  record(name: string, version: bigint, expirySeconds?: number): Promise<boolean>
+}
 
 export class Store implements AsyncDisposable {
   /** What recovery did to each volume when the store was opened. */
@@ -88,6 +96,8 @@ export class Store implements AsyncDisposable {
   readonly history: StoreHistory
   /** @internal */
   readonly trash: StoreTrash
+  /** @internal */
+  readonly losses: Losses
   /** @internal */
   readonly disk: StoreDisk
   /** @internal */
@@ -152,7 +162,9 @@ export class Store implements AsyncDisposable {
     this.names = this.#writers.names
     this.leases = this.#writers.leases
     this.trash = this.#writers.trash
-    this.#stats = new StatsCollector(context, { ...shared, store: this, writers: this.#writers })
+    const losses = new StoreLosses({ ...context, ...shared, blobs: this.#writers.blobs, state: this.#state })
+    this.losses = losses
+    this.#stats = new StatsCollector(context, { ...shared, losses, store: this, writers: this.#writers })
   }
 
   /** Released ballast does not count as free, or uploads would use it up. */

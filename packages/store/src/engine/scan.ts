@@ -5,6 +5,7 @@ import { type BlobInfo, toBlobInfo } from './blob/blob-info.js'
 import { StoreError } from '../errors.js'
 import { type IndexCursor, type IndexRecord, isErased, needsNewerRelease } from './volume/index-format.js'
 import type { KeyMap } from './key-map/key-map.js'
+import { isLossMarker } from './volume/loss-markers.js'
 import { scanVolume } from './volume/scan-volume.js'
 import { hasExpired } from './volume/blob-metadata.js'
 import { superblockBytes } from './volume/superblock.js'
@@ -17,7 +18,7 @@ export interface ScanOptions {
   readonly after?: string | undefined
   /** Also returns the verified data. Without this option content types are not known. */
   readonly withData?: boolean | undefined
-  /** Called for each damaged part of a volume that a scan with `withData` leaves out. */
+  /** Called for each damaged part of a volume and each lost blob that a scan with `withData` leaves out. */
   readonly onDamage?: ((damage: { volumeId: number; offsetBytes: number }) => void) | undefined
 }
 
@@ -58,6 +59,13 @@ export async function* scanStore(
     for await (const { record, contentType, metadata, data } of found) {
       const name = record.name.toString('utf8')
       if (!isReadable(record) || !(await isCurrent(context, volume, record))) continue
+      if (isLossMarker(record)) {
+        if (options.withData === true) {
+          context.log.warn({ name }, 'the scan skipped a lost blob')
+          options.onDamage?.({ volumeId: volume.id, offsetBytes: record.offsetBytes })
+        }
+        continue
+      }
       const location = { volumeId: volume.id, ...record }
       yield {
         info: toBlobInfo({ ...record, name, contentType, metadata, location }),
@@ -95,7 +103,10 @@ async function* scanData(
         yield region
         continue
       }
-      context.log.warn({ volumeId: volume.id, ...region }, 'the scan skipped damaged data')
+      context.log.warn(
+        { volumeId: volume.id, ...region, needles: region.needles.length },
+        'the scan skipped damaged data',
+      )
       onDamage?.({ volumeId: volume.id, offsetBytes: region.offsetBytes })
     }
   } catch (error) {
@@ -127,7 +138,8 @@ async function* readBlob(context: ScanContext, name: string): AsyncGenerator<Buf
   yield* blob.read()
 }
 
-function parseCursor(after: string | undefined): { volumeId: number; endBytes: number } {
+/** Throws INVALID_OPTIONS. */
+export function parseCursor(after: string | undefined): { volumeId: number; endBytes: number } {
   if (after === undefined) return { volumeId: 0, endBytes: 0 }
   const [, volumeId, endBytes] = cursorPattern.exec(after) ?? []
   if (volumeId === undefined || endBytes === undefined) {

@@ -4,7 +4,13 @@
 // Two checks are not part of this. The signature comes before (auth/request-access.ts), because admission lets a request raise the
 // store's configuration version. Whether the store is writable, and whether a write's fence holds, is checked afterwards by the engine,
 // because both can change while a body arrives. docs/design/protocol.md explains fences and unverified stores.
-import { batchTarget, batchTombstonesTarget, type Fence, variantsTarget } from '@backpack/protocol'
+import {
+  batchTarget,
+  batchTombstonesTarget,
+  type Fence,
+  lossesTarget,
+  variantsTarget,
+} from '@backpack/protocol'
 import { StoreError } from '../errors.js'
 import type { Store } from '../store.js'
 import { isAboutBlobs, isAboutHistory, isReservedTarget } from './blob-target.js'
@@ -55,7 +61,7 @@ export type RequestKind = keyof typeof rulesByKind
 
 export function kindOfRequest(method: string, target: string): RequestKind {
   if (method !== 'GET' && method !== 'HEAD') {
-    if (target === batchTombstonesTarget) return 'write'
+    if (target === batchTombstonesTarget || target.startsWith(lossesTarget)) return 'write'
     if (target.startsWith(`${batchTarget}/`)) return 'batch read'
     if (isAboutHistory(target)) return 'deleted versions'
     return isAboutBlobs(target) ? 'write' : 'other write'
@@ -64,7 +70,7 @@ export function kindOfRequest(method: string, target: string): RequestKind {
   if (target.startsWith(variantsTarget)) return 'variant read'
   if (target.startsWith('/-/names')) return 'listing'
   if (target === '/-/stats') return 'statistics'
-  return isAboutBlobs(target) ? 'deleted versions' : 'other read'
+  return isAboutBlobs(target) || target.startsWith(lossesTarget) ? 'deleted versions' : 'other read'
 }
 
 /**

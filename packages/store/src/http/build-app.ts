@@ -16,7 +16,7 @@ import { StoreError } from '../errors.js'
 import { formatVersion } from '../engine/volume/blob-version.js'
 import type { Store } from '../store.js'
 import { admitRequest, kindOfRequest, rejectionOf } from './admit-request.js'
-import { responseCatalogue, errorResponseOf, sendCode, loggedOnce } from './response-codes.js'
+import { responseCatalogue, errorJson, errorResponseOf, sendCode, loggedOnce } from './response-codes.js'
 import { registerBatchRoute } from './routes/batch-route.js'
 import { blobRoute, registerBlobRoutes, versionHeader } from './routes/blob-routes.js'
 import { isAboutBlobs, isReservedTarget, undeleteTarget } from './blob-target.js'
@@ -28,6 +28,7 @@ import type { HttpLimits } from './http-limits.js'
 import { registerHistoryRoutes } from './routes/history-routes.js'
 import { registerLeaseRoutes } from './routes/lease-routes.js'
 import { registerLineageRoutes } from './routes/lineage-routes.js'
+import { registerLossRoutes } from './routes/loss-routes.js'
 import type { DaemonMetrics } from './metrics.js'
 import { registerModelRoutes } from './routes/model-routes.js'
 import { registerNamesRoute } from './routes/names-route.js'
@@ -93,6 +94,7 @@ export function buildApp(context: AppContext): FastifyInstance<Server> {
   registerNamesRoute(app, context)
   registerLeaseRoutes(app, context)
   registerLineageRoutes(app, context)
+  registerLossRoutes(app, context)
   registerModelRoutes(app, context)
   registerRetentionRoute(app, context)
   registerCompactRoute(app, context)
@@ -152,7 +154,7 @@ function handleError(
   if (code === 'MODEL_OUTDATED') reply.header(modelHeader, String(detailOf(thrown, 'model')))
   if (status === 403 || code === 'MODEL_OUTDATED') reply.header('Cache-Control', uncached)
   endUnread(request.raw, reply.raw)
-  reply.code(status).send({ error, code })
+  reply.code(status).send(errorJson({ error, code, version }))
 }
 
 function handleUnknown(request: FastifyRequest, reply: FastifyReply): void {

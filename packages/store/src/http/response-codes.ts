@@ -1,6 +1,6 @@
 // The codes and statuses that the daemon uses in addition to the errors of the store.
 import { faultStatuses } from '@backpack/http-server'
-import { clusterErrorCatalogue, shortageError } from '@backpack/protocol'
+import { clusterErrorCatalogue, formatVersion, shortageError } from '@backpack/protocol'
 import type { FastifyReply } from 'fastify'
 import { meaningOf, StoreError } from '../errors.js'
 
@@ -37,6 +37,17 @@ export interface ErrorResponse {
   readonly retryAfterSeconds: number | undefined
   /** The current version, if it is the reason. */
   readonly version: bigint | undefined
+}
+
+/** The body of an error response. With the version of a lost blob, a reader can tell that the copy of another node is older. */
+export function errorJson({
+  error,
+  code,
+  version,
+}: Pick<ErrorResponse, 'error' | 'code' | 'version'>): object {
+  return code === 'BLOB_DAMAGED' && version !== undefined
+    ? { error, code, version: formatVersion(version) }
+    : { error, code }
 }
 
 export const blobMissing: ErrorResponse = {

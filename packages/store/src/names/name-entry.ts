@@ -1,8 +1,9 @@
 // The keys and values of the name index. No I/O here; docs/design/formats/names.md describes them.
-import { entryOffsets, numberInEntry, versionInEntry } from '@backpack/protocol'
+import { entryOffsets, numberInEntry, unknownAttributes, versionInEntry } from '@backpack/protocol'
 import { crc32 } from 'node:zlib'
 import type { NeedleRank } from '../engine/volume/blob-version.js'
 import { type IndexRecord, needsNewerRelease } from '../engine/volume/index-format.js'
+import { isLossMarker } from '../engine/volume/loss-markers.js'
 import { IndexDamaged } from '../indexes/checkpoints.js'
 
 /** If this number changes, every store rebuilds its index. */
@@ -104,6 +105,6 @@ export function entryOf(record: IndexRecord, volumeId: number): NameEntry {
     dataLength: isHidden ? 0 : dataLength,
     expirySeconds: isHidden ? 0 : expirySeconds,
     volumeId: isHidden ? volumeId : 0,
-    attributes: '',
+    attributes: isLossMarker(record) ? unknownAttributes : '',
   }
 }

@@ -70,7 +70,9 @@ export async function loadVolumes(context: LoadContext): Promise<LoadedVolumes> 
   progress.finish()
   if (isSound && hasSchedule(options)) scan?.measure(volumes)
   const isUntouched =
-    isSound && reports.every((each) => !each.indexRewritten && each.adopted + each.tornBytes === 0)
+    isSound &&
+    volumes.markersNoted === 0 &&
+    reports.every((each) => !each.indexRewritten && each.adopted + each.tornBytes === 0)
   const resumed = isUntouched && cleanStop !== undefined ? resume(cleanStop, context) : undefined
   // The clock of a new store may not be set yet, and its scan costs nothing.
   const sums = source.recordCount === 0 ? undefined : scan?.bucketSums

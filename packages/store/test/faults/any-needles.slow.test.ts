@@ -127,8 +127,8 @@ class Round {
     const wins = present === undefined || random.chance(0.7)
     const version = wins ? (present?.version ?? BigInt(Date.now()) << 16n) + 65_536n : 1n
     const how = random.pick([
-      // Kind 1 is an erased needle, which this release knows.
-      { kind: random.between(2, 62) },
+      // This release knows the lower kinds.
+      { kind: random.between(5, 62) },
       { metadata: '!sealed: yes\r\n' },
       { namespace: 'x' },
     ])

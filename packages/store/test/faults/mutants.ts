@@ -14,6 +14,17 @@ export const mutants: readonly Mutant[] = [
     ],
   },
   {
+    title: 'rewrites an index log without recording what its volume has lost',
+    suite: 'store/test/faults/lost-data',
+    edits: [
+      {
+        file: 'store/src/engine/recovery/recover-volume.ts',
+        text: 'await options.losses?.preserve({ ...scanned, superblock, listed, sealedAtBytes })',
+        replacement: '',
+      },
+    ],
+  },
+  {
     title: 'publishes a location before the data is written',
     suite: 'store/test/faults/any-compaction.slow',
     edits: [

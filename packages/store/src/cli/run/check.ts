@@ -10,6 +10,7 @@ import {
 } from '@backpack/command-line'
 import { countOf, formatBytes, formatCount } from '@backpack/system'
 import * as z from 'zod'
+import { isLossMarker } from '../../engine/volume/loss-markers.js'
 import { StoreError } from '../../errors.js'
 import { checkDirectory } from '../../maintenance/check/check-directory.js'
 import type { CheckReport, VolumeReport } from '../../maintenance/check/check-report.js'
@@ -24,14 +25,31 @@ type FullReport = CheckReport & { readonly multipart?: PartsReport }
 export async function runCheck(given: unknown, signal: AbortSignal): Promise<number | void> {
   const { directory, json, quiet } = parseArguments(schema, given)
   let hasParts = false
-  const onName = (name: Buffer) => {
+  let hasMarkers = false
+  const onName = (name: Buffer, kind: number) => {
+    hasMarkers ||= isLossMarker({ kind })
     hasParts ||= name.toString('latin1', 0, partsPrefix.length) === partsPrefix
   }
   let report: FullReport = await checkWithProgress(directory, { signal, onName, enabled: !json && !quiet })
+  if (hasMarkers) report = await withLosses(report)
   if (hasParts) report = await withParts(report, signal)
   if (json) printJson(report)
   else printReport(report)
   return report.clean ? exitCodes.done : exitCodes.failed
+}
+
+/** A loss marker is a valid needle. Only the key map shows whether something has replaced it. */
+async function withLosses(report: CheckReport): Promise<CheckReport> {
+  try {
+    await using store = await openReadOnly(report.directory, { quiet: true })
+    const { count, names } = (await store.stats()).damagedBlobs
+    const problems = names.map((name) => `the newest version of ${JSON.stringify(name)} is lost`)
+    if (count > names.length) problems.push(`${formatCount(count - names.length)} more blobs are lost`)
+    return { ...report, problems: [...report.problems, ...problems], clean: report.clean && count === 0 }
+  } catch (error) {
+    if (report.clean || !(error instanceof StoreError)) throw error
+    return report
+  }
 }
 
 async function withParts(report: CheckReport, signal: AbortSignal): Promise<FullReport> {
@@ -58,7 +76,11 @@ async function withParts(report: CheckReport, signal: AbortSignal): Promise<Full
 
 async function checkWithProgress(
   directory: string,
-  { signal, onName, enabled }: { signal: AbortSignal; onName: (name: Buffer) => void; enabled: boolean },
+  {
+    signal,
+    onName,
+    enabled,
+  }: { signal: AbortSignal; onName: (name: Buffer, kind: number) => void; enabled: boolean },
 ): Promise<CheckReport> {
   using progress = new Progress({ label: 'checking', unit: 'bytes', enabled })
   let shownBytes = 0

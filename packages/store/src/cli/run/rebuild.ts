@@ -14,6 +14,7 @@ import { join } from 'node:path'
 import * as z from 'zod'
 import { DirectoryLock } from '../../engine/disk/directory-lock.js'
 import { nodeDiskFiles } from '../../engine/disk/disk-files.js'
+import { LossRecorder } from '../../engine/recovery/loss-recorder.js'
 import { isUnborn, readIdentity, volumesDirectory } from '../../engine/recovery/open-directory.js'
 import { noteLog } from '../open-store.js'
 import { type RebuiltIndex, rebuildIndex } from '../../engine/recovery/rebuild-index.js'
@@ -37,7 +38,9 @@ export async function runRebuild(given: unknown, signal: AbortSignal): Promise<n
     const rebuilt: RebuiltIndex[] = []
     const keeper = { files: nodeDiskFiles, path: directory, writable: true, log: noteLog }
     const damaged = DamagedNeedles.open(keeper)
+    const losses = new LossRecorder({ ...keeper, directory: folder })
     const watch = {
+      losses,
       signal,
       onBytes: (bytes: number) => progress.advance(bytes),
       onDamagedNeedle: (place: Place) => damaged.note(place),
@@ -48,6 +51,7 @@ export async function runRebuild(given: unknown, signal: AbortSignal): Promise<n
       }
     } finally {
       await damaged.saved()
+      await losses.close()
       progress.stop()
     }
     if (json) printJson(rebuilt)

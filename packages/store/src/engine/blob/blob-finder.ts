@@ -12,6 +12,7 @@ import {
   readNeedle,
   readChunk,
 } from '../volume/needle-reader.js'
+import { isLossMarker } from '../volume/loss-markers.js'
 import type { Volume } from '../volume/volume.js'
 import type { VolumeSet } from '../volume/volume-set.js'
 import { isSamePlace, type NeedleLocation } from '../volume/needle-location.js'
@@ -131,7 +132,7 @@ export class BlobFinder {
       const { entry, volume, needle } = found
       // What a sealed volume did not sync is lost at the next start. In all others it is synced, or with durability 'os' soon will be.
       const { sealed, syncedBytes } = volume.file
-      const sound = !sealed || entry.offsetBytes + entry.lengthBytes <= syncedBytes
+      const isDurable = !sealed || entry.offsetBytes + entry.lengthBytes <= syncedBytes
       const { dataLength, tombstone, expirySeconds } = needle.header
       return {
         entry,
@@ -139,7 +140,7 @@ export class BlobFinder {
         dataLength,
         expirySeconds,
         live: !tombstone && !hasExpired(expirySeconds),
-        sound,
+        sound: isDurable && !isLossMarker(needle.header),
       }
     } catch (error) {
       const location = error instanceof StoreError ? error.details['location'] : undefined

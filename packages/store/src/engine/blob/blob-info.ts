@@ -1,7 +1,9 @@
 // The information about a stored blob that is returned to callers.
 import { type BlobHeaders, headersInLines, formatChecksum } from '@backpack/protocol'
 import { StoreError } from '../../errors.js'
+import { hasExpired } from '../volume/blob-metadata.js'
 import { formatVersion, versionMs } from '../volume/blob-version.js'
+import { isLossMarker } from '../volume/loss-markers.js'
 import { detailsChecksum, metadataIn, headerVersion, isServable } from '../volume/needle-format.js'
 import { contentTypeOf, type NeedleRead } from '../volume/needle-reader.js'
 import type { NeedleLocation } from '../volume/needle-location.js'
@@ -101,8 +103,14 @@ export function toBlobInfo(fields: BlobFields): BlobInfo {
   return new StoredBlob(fields)
 }
 
-/** Throws FORMAT_UNKNOWN if only a newer release can serve the needle. */
+/** Throws BLOB_DAMAGED (details.version) for a loss marker, and FORMAT_UNKNOWN if only a newer release can serve the needle. */
 export function requireServable(needle: NeedleRead): void {
+  if (isLossMarker(needle.header)) {
+    if (hasExpired(needle.header.expirySeconds)) return
+    throw new StoreError('BLOB_DAMAGED', 'The newest version of this blob is lost', {
+      version: headerVersion(needle.header),
+    })
+  }
   if (!isServable(needle.bytes, 0, needle.header)) {
     throw new StoreError(
       'FORMAT_UNKNOWN',

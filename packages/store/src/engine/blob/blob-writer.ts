@@ -5,6 +5,7 @@ import { type BlobInfo, type Location, toBlobInfo } from './blob-info.js'
 import { StoreError } from '../../errors.js'
 import type { ReceivedBody } from './incoming/receive-body.js'
 import { formatVersion, nextVersion } from '../volume/blob-version.js'
+import { type LostNeedle, substituteFor } from '../volume/loss-markers.js'
 import { detailsChecksum, needleKinds, wholeChecksumBytesMax } from '../volume/needle-format.js'
 import {
   checkPreconditions,
@@ -91,6 +92,19 @@ export class BlobWriter {
     } catch (error) {
       if (!(error instanceof StoreError && error.code === 'VERSION_CONFLICT')) throw error
     }
+  }
+
+  /** Writes a loss marker, unless the name has this version or a newer one. Returns whether it did. The marker is synced by then. */
+  markLost(lost: Omit<LostNeedle, 'tombstone'>): Promise<boolean> {
+    const { finder, small } = this.#context
+    return this.holding(lost.name.toString('utf8'), async () => {
+      const present = await finder.present(lost.name)
+      if (present !== undefined && present.rank.version >= lost.version) return false
+      const marker = substituteFor({ ...lost, tombstone: false })
+      await small.append({ ...marker, replaces: present?.entry, replaced: present })
+      await small.sync()
+      return true
+    })
   }
 
   /** Resolves when no put or delete is in flight. */

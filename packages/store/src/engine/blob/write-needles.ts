@@ -181,7 +181,7 @@ export function noteInIndex(
       dataChecksum,
       contentTypeLength,
       expirySeconds,
-      detailsChecksum: detailsChecksum(metadata, expirySeconds),
+      detailsChecksum: detailsChecksum(metadata, expirySeconds, draft.kind),
       name,
     })
     if (tombstone && volume.tombstones !== undefined) volume.tombstones++

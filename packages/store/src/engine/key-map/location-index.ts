@@ -17,7 +17,7 @@ export class LocationIndex implements LocationSource {
   }
 
   isDamaged(place: Place): boolean {
-    return this.#volumes.damaged.has(place)
+    return this.#volumes.isLost(place)
   }
 
   get recordCount(): number {

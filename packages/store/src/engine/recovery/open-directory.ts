@@ -1,21 +1,29 @@
 // Finds what is in a data directory and opens its volumes. docs/design/formats/store-directory.md lists the files.
-import { closeToOthers, privateDirectoryMode, retentionSchema } from '@backpack/system'
+import { closeToOthers, ifMissing, privateDirectoryMode, retentionSchema } from '@backpack/system'
 import { randomBytes, randomInt, randomUUID } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import fs from 'node:fs/promises'
 import { join } from 'node:path'
 import * as z from 'zod'
 import { hasPeriod, type Retention, storeUuidPattern } from '@backpack/protocol'
+import { incomingDirectory } from '../blob/incoming/body-receiver.js'
 import type { DiskFiles } from '../disk/disk-files.js'
 import { replaceFile } from '../disk/replace-file.js'
 import { StoreError } from '../../errors.js'
 import { hashKeyBytes } from '../key-map/name-hash.js'
 import { erasureLogName } from '../volume/erasure-log.js'
-import { sharedWindow } from '../volume/index-log-reader.js'
+import { IndexLogReader, salvageRecords, sharedWindow } from '../volume/index-log-reader.js'
 import { decodeSuperblock, superblockBytes } from '../volume/superblock.js'
 import type { Volume } from '../volume/volume.js'
-import { indexFileName, volumeFilePattern } from '../volume/volume-file.js'
-import { type RecoverOptions, type RecoveryReport, recoverVolume } from './recover-volume.js'
+import {
+  indexFileName,
+  indexFilePattern,
+  sealFileName,
+  volumeFileName,
+  volumeFilePattern,
+} from '../volume/volume-file.js'
+import { LossRecorder } from './loss-recorder.js'
+import { readSeal, type RecoverOptions, type RecoveryReport, recoverVolume } from './recover-volume.js'
 
 const identitySchema = z.object({
   /** 2 while `retention` has a period. Version 1.2.0 would ignore that, and refuses this number. */
@@ -44,10 +52,6 @@ export function volumesDirectory(path: string): string {
 
 export function variantsDirectory(path: string): string {
   return join(path, 'sizes')
-}
-
-export function incomingDirectory(path: string): string {
-  return join(path, 'incoming')
 }
 
 /**
@@ -152,7 +156,7 @@ export async function prepareFolders(path: string, files: DiskFiles): Promise<vo
   await files.syncDirectory(path)
 }
 
-/** Recovers every volume. Returns them in order of id. */
+/** Recovers every volume. Returns them in order of id, followed by the new ones with loss markers. */
 export async function recoverVolumes(
   path: string,
   options: RecoverOptions,
@@ -160,23 +164,68 @@ export async function recoverVolumes(
   const directory = volumesDirectory(path)
   const volumes: Volume[] = []
   const reports: RecoveryReport[] = []
-  const names = (await fs.readdir(directory)).filter((name) => volumeFilePattern.test(name)).sort()
+  const entries = new Set((await fs.readdir(directory)).sort())
+  const names = [...entries].filter((name) => volumeFilePattern.test(name))
+  const losses = new LossRecorder({ ...options, path, directory })
   const window = names.length > 1 ? sharedWindow() : undefined
   try {
+    for (const name of entries) {
+      const volumeId = Number.parseInt(name, 10)
+      if (!indexFilePattern.test(name) || entries.has(volumeFileName(volumeId))) continue
+      // A listing is no snapshot, and a running store adds volumes.
+      if (!existsSync(join(directory, volumeFileName(volumeId))))
+        await recoverFromLog(directory, volumeId, losses, options)
+    }
     for (const name of names) {
-      if (await isUnborn(directory, name)) {
+      const { size } = await fs.stat(join(directory, name))
+      const isLost =
+        size < superblockBytes &&
+        (await recoverFromLog(directory, Number.parseInt(name, 10), losses, options))
+      if (isLost || (size <= superblockBytes && (await isUnborn(directory, name)))) {
         if (options.writable) await options.files.remove(join(directory, name))
         continue
       }
-      const { volume, report } = await recoverVolume(join(directory, name), { ...options, window })
+      const { volume, report } = await recoverVolume(join(directory, name), { ...options, window, losses })
       volumes.push(volume)
       reports.push(report)
     }
   } catch (error) {
-    for (const volume of volumes) await volume.close()
+    for (const each of [losses, ...volumes]) await each.close()
     throw error
   }
-  return { volumes, reports }
+  return { volumes: [...volumes, ...losses.volumes], reports }
+}
+
+/** For a volume of which nothing is left: turns its index log into loss markers. Returns false if no log lists a needle. */
+async function recoverFromLog(
+  directory: string,
+  volumeId: number,
+  losses: LossRecorder,
+  { files, writable }: RecoverOptions,
+): Promise<boolean> {
+  const indexPath = join(directory, indexFileName(volumeId))
+  const file = await files.open(indexPath, 'r').catch(ifMissing)
+  if (file === undefined) return false
+  try {
+    const { superblock } = await IndexLogReader.open(file)
+    if (superblock !== undefined && superblock.volumeId !== volumeId) return false
+    const needles = await losses.preserve({
+      superblock: superblock ?? { volumeId, storeId: 0 },
+      listed: salvageRecords(file, superblock?.format ?? 2, await file.size()),
+      damage: [],
+      broken: [],
+      endBytes: 0,
+      sealedAtBytes: await readSeal(join(directory, sealFileName(volumeId))),
+    })
+    // The log is then the only sign that the volume existed.
+    if (needles === 0) return false
+  } finally {
+    await file.close()
+  }
+  if (!writable) return true
+  await files.remove(indexPath)
+  await files.syncDirectory(directory)
+  return true
 }
 
 /** Whether the creation of a volume was interrupted. Such a volume has no superblock, no needle and no index log. */

@@ -16,7 +16,7 @@ export interface FoundVolume {
 export interface RecoveryPlan {
   /** Only this many bytes of the volume are looked at. */
   readonly limitBytes: number
-  /** 'keep' the log, 'cut' off its incomplete end, or 'rewrite' it from the volume. The volume is authoritative. */
+  /** 'keep' the log, 'cut' off its incomplete end, or 'rewrite' it from the volume. See LossRecorder for what it drops. */
   readonly index: 'keep' | 'cut' | 'rewrite'
   /** From here on, the volume is read for needles that the log does not list. */
   readonly scanFromBytes: number

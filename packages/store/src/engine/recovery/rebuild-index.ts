@@ -3,12 +3,13 @@ import { join } from 'node:path'
 import { nodeDiskFiles, type DiskFile } from '../disk/disk-files.js'
 import type { IndexRecord } from '../volume/index-format.js'
 import { IndexLog } from '../volume/index-log.js'
+import type { LossRecorder } from './loss-recorder.js'
 import { damageRecord, flushPendingBytes, readSeal } from './recover-volume.js'
 import type { Place } from '../volume/needle-location.js'
 import { scanVolume } from '../volume/scan-volume.js'
 import { superblockBytes, type Superblock } from '../volume/superblock.js'
 import { indexFileName, sealFileName, VolumeFile } from '../volume/volume-file.js'
-import { readRecords, surveyIndex } from '../volume/index-log-reader.js'
+import { readRecords, salvageRecords, surveyIndex } from '../volume/index-log-reader.js'
 
 export interface RebuiltIndex {
   readonly volumeId: number
@@ -24,6 +25,10 @@ export interface RebuildWatch {
   readonly onBytes: (bytes: number) => void
   /** Called for each needle whose data is damaged. */
   readonly onDamagedNeedle: (place: Place) => void
+  /** Called for each needle with a valid header whose data is damaged or cut off. `isTorn`: no intact needle follows it. */
+  readonly onLost?: (needle: IndexRecord, isTorn: boolean) => void | Promise<void>
+  /** Gets the needles that the new log no longer names, before it replaces the old one. */
+  readonly losses?: LossRecorder
 }
 
 interface DamagedRange {
@@ -53,7 +58,14 @@ export async function rebuildIndex(
       const limitBytes = Math.min(await volume.file.size(), sealedAtBytes ?? Number.POSITIVE_INFINITY)
       oldLog.requireSalt(volume.superblock.salt)
       const log = await IndexLog.create(nodeDiskFiles, temporaryPath, volume.superblock)
-      const result = await fillLog(log, { volume, limitBytes, oldLog, ...watch })
+      const { result, ...found } = await fillLog(log, { volume, limitBytes, oldLog, ...watch })
+      const { superblock } = volume
+      await watch.losses?.preserve({
+        ...found,
+        superblock,
+        sealedAtBytes,
+        listed: await oldLog.salvage(superblock),
+      })
       // Windows does not replace an open file.
       await oldLog.close()
       await nodeDiskFiles.rename(temporaryPath, indexPath)
@@ -80,12 +92,16 @@ async function fillLog(
     signal,
     onBytes,
     onDamagedNeedle,
+    onLost,
   }: { volume: VolumeFile; limitBytes: number; oldLog: OldIndexLog } & RebuildWatch,
-): Promise<RebuiltIndex> {
+) {
+  const damage: IndexRecord[] = []
+  const broken: IndexRecord[] = []
   const result = { volumeId: volume.id, needles: 0, damagedBytes: 0, damagedNeedles: 0 }
   let endBytes = superblockBytes
   const add = async (record: IndexRecord) => {
     log.append(record)
+    if (record.damage) damage.push(record)
     endBytes = record.offsetBytes + record.lengthBytes
     if (log.pendingBytes >= flushPendingBytes) await log.flush(endBytes)
   }
@@ -97,6 +113,10 @@ async function fillLog(
         onBytes(region.record.lengthBytes)
         result.needles++
         continue
+      }
+      for (const needle of region.needles) {
+        broken.push(needle)
+        await onLost?.(needle, region.kind === 'torn')
       }
       const lengthBytes = region.kind === 'damage' ? region.lengthBytes : limitBytes - region.offsetBytes
       for (const record of await oldLog.explain({ ...region, lengthBytes }, region.kind)) {
@@ -111,7 +131,7 @@ async function fillLog(
     }
     await log.flush(endBytes)
     await log.dataSync()
-    return result
+    return { result, damage, broken, endBytes }
   } finally {
     await log.close()
   }
@@ -171,6 +191,12 @@ class OldIndexLog {
       explained.push(damageRecord({ offsetBytes: at, lengthBytes: endBytes - at }))
     }
     return explained
+  }
+
+  /** Every record that can be read. Undefined if the log is missing, or belongs to another volume. */
+  async salvage({ salt, format }: Superblock): Promise<AsyncIterable<IndexRecord> | undefined> {
+    if (this.#file === undefined || this.superblock?.salt.equals(salt) === false) return undefined
+    return salvageRecords(this.#file, format, await this.#file.size())
   }
 
   async #peek(): Promise<IndexRecord | undefined> {

@@ -8,17 +8,17 @@ import type { DiskFile, DiskFiles } from '../disk/disk-files.js'
 import { writeAgain } from '../disk/whole-io.js'
 import { IndexCursor, type IndexRecord } from '../volume/index-format.js'
 import { IndexLog } from '../volume/index-log.js'
-import { IndexLogReader } from '../volume/index-log-reader.js'
+import { IndexLogReader, salvageRecords } from '../volume/index-log-reader.js'
+import { LossMarkers } from '../volume/loss-markers.js'
 import { type ScannedRegion, scanVolume } from '../volume/scan-volume.js'
 import { type Superblock, superblockBytes } from '../volume/superblock.js'
 import { Volume } from '../volume/volume.js'
 import { indexFileName, sealFileName, VolumeFile } from '../volume/volume-file.js'
 import type { OpeningProgress } from '../opening-progress.js'
+import { type LossRecorder, unsyncedBytesMax } from './loss-recorder.js'
 import { planRecovery, type RecoveryPlan } from './plan-recovery.js'
 import { type DaemonLog, ifMissing, isDiskFull, parseJson } from '@backpack/system'
 
-/** More than a process ever leaves unsynced in a volume: the longest needle, and what durability 'os' leaves unsynced. */
-const unsyncedBytesMax = 1_200 * 1024 * 1024
 /** Of a long scan, only this many records are kept. The rest of the volume is read again when they can be written. */
 const keptRecordsMax = 250_000
 /** While a log is rebuilt, its records are written whenever this many bytes are waiting. */
@@ -42,6 +42,8 @@ export interface RecoverOptions {
   readonly progress?: OpeningProgress | undefined
   /** Gets each record of the volume once, in order. If the report says `indexRewritten`, it has got those of the old log instead. */
   readonly visit?: ((cursor: IndexCursor) => void) | undefined
+  /** Without it, lost needles are forgotten, which suits a cache. */
+  readonly losses?: LossRecorder | undefined
   /** See sharedWindow(). */
   readonly window?: Buffer | undefined
   /** For tests. */
@@ -60,6 +62,8 @@ interface Scanned {
   readonly records: IndexRecord[]
   /** Among all records. */
   readonly damage: IndexRecord[]
+  /** See LossEvidence. */
+  readonly broken: IndexRecord[]
   count: number
   endBytes: number
   tornBytes: number
@@ -112,6 +116,9 @@ async function recoverOpened(
   const known = { adopted: scanned.count, tornBytes: scanned.tornBytes }
   if (known.tornBytes > 0 || known.adopted > 0 || plan.index !== 'keep') {
     log.info({ volumeId: file.id, ...known, index: plan.index }, 'volume recovered')
+    const { superblock } = file
+    const listed = index && droppedRecords(index, plan, superblock)
+    await options.losses?.preserve({ ...scanned, superblock, listed, sealedAtBytes })
   }
   if (writable) {
     const cut = sealedAtBytes === undefined && volumeBytes > scanned.endBytes
@@ -152,15 +159,33 @@ async function recoverOpened(
   }
 }
 
+/** The records that the plan takes out of the log. Undefined if it is the log of another volume. */
+function droppedRecords(
+  { file, sizeBytes, contents }: OpenedIndex,
+  plan: RecoveryPlan,
+  superblock: Superblock,
+) {
+  if (contents.superblock !== undefined && !belongs(contents.superblock, superblock)) return undefined
+  return salvageRecords(
+    file,
+    superblock.format,
+    sizeBytes,
+    plan.index === 'rewrite' ? 0 : contents.validBytes,
+  )
+}
+
 async function scanTail(
   file: VolumeFile,
-  { limitBytes, scanFromBytes }: RecoveryPlan,
+  { limitBytes, scanFromBytes, index }: RecoveryPlan,
   keptMax: number,
   { progress }: RecoverOptions,
 ): Promise<Scanned> {
   const endBytes = Math.max(scanFromBytes, superblockBytes)
-  const scanned: Scanned = { records: [], damage: [], count: 0, endBytes, tornBytes: 0 }
+  const scanned: Scanned = { records: [], damage: [], broken: [], count: 0, endBytes, tornBytes: 0 }
   for await (const region of scanVolume(file, { fromBytes: scanFromBytes, limitBytes })) {
+    // The tail of a sealed volume is never cut off, so every start finds it again.
+    const isKnown = region.kind === 'torn' && file.sealed && index === 'keep' && scanned.count === 0
+    if (region.kind !== 'needle' && !isKnown) for (const needle of region.needles) scanned.broken.push(needle)
     if (region.kind === 'torn') return { ...scanned, tornBytes: limitBytes - region.offsetBytes }
     const record = recordOf(region)
     if (scanned.count++ < keptMax) scanned.records.push(record)
@@ -249,6 +274,7 @@ interface OpenedIndex {
   readonly sizeBytes: number
   readonly contents: IndexLogReader
   readonly damage: readonly IndexRecord[]
+  readonly markers: LossMarkers
 }
 
 async function openIndex(
@@ -260,10 +286,12 @@ async function openIndex(
   try {
     const contents = await IndexLogReader.open(file, superblockBytes, undefined, window)
     const damage: IndexRecord[] = []
+    const markers = new LossMarkers()
     const cursor = new IndexCursor()
     cursor.volumeId = contents.superblock?.volumeId ?? 0
     const note = () => {
       if (cursor.damage) damage.push(cursor.record())
+      markers.note(cursor)
       visit?.(cursor)
     }
     let readBytes = 0
@@ -272,7 +300,7 @@ async function openIndex(
       readBytes = contents.validBytes
       cursor.visitAll(piece, note)
     }
-    return { file, sizeBytes: await file.size(), contents, damage }
+    return { file, sizeBytes: await file.size(), contents, damage, markers }
   } catch (error) {
     await file.close()
     throw error
@@ -292,7 +320,7 @@ async function continueIndex(
   if (index !== undefined && plan.index !== 'rewrite') {
     if (writable && plan.index === 'cut') await index.file.truncate(index.contents.validBytes)
     const { validBytes: sizeBytes, records: recordCount } = index.contents
-    return new IndexLog(index.file, { format: file.superblock.format, sizeBytes, recordCount })
+    return new IndexLog(index.file, { format: file.superblock.format, sizeBytes, recordCount }, index.markers)
   }
   const created = writable
     ? await IndexLog.create(files, path, file.superblock)

@@ -6,6 +6,7 @@ import {
   blockVerifies,
   decodeIndexHeader,
   type IndexBlock,
+  IndexCursor,
   indexHeaderBytes,
   type IndexPiece,
   readBlock,
@@ -14,7 +15,7 @@ import {
   recordsOf,
   viewOf,
 } from './index-format.js'
-import { type Superblock, superblockBytes } from './superblock.js'
+import { type Superblock, superblockBytes, type VolumeFormat } from './superblock.js'
 
 const blockBytesMax = 8 * 1024 * 1024
 const readWindowBytes = 4 * 1024 * 1024
@@ -221,5 +222,42 @@ export async function* readRecords(
   for (let piece = await reader.nextBlocks(); piece !== undefined; piece = await reader.nextBlocks()) {
     yield* recordsOf(piece, ({ offsetBytes }) => offsetBytes < endBytes)
     if (reader.coversToBytes > endBytes) return
+  }
+}
+
+/** Yields the records of every valid block between `fromBytes` and `sizeBytes` of a log, even after a damaged block or header. */
+export async function* salvageRecords(
+  file: DiskFile,
+  format: VolumeFormat,
+  sizeBytes: number,
+  fromBytes = 0,
+): AsyncGenerator<IndexRecord, void, undefined> {
+  for (let start = fromBytes; start < sizeBytes; ) {
+    // A block that begins in the window also ends in these bytes.
+    const bytes = await readAt(file, start, Math.min(readWindowBytes + sharedWindowBytes, sizeBytes - start))
+    let next = 0
+    for (
+      let at = bytes.indexOf(blockMagic);
+      at !== -1 && at < readWindowBytes;
+      at = bytes.indexOf(blockMagic, next)
+    ) {
+      next = at + 1
+      const block = readBlock(bytes, at)
+      if (typeof block !== 'object') continue
+      const piece = { format, bytes: bytes.subarray(0, block.end), start: block.start, count: block.records }
+      if (hasFormat(piece)) yield* recordsOf(piece)
+      next = block.end
+    }
+    start += Math.max(next, readWindowBytes)
+  }
+}
+
+/** Without a header, the format of a log is a guess. In the right one, the records fill their block exactly. */
+function hasFormat(piece: IndexPiece): boolean {
+  try {
+    return new IndexCursor().visitAll(piece, () => undefined) === piece.bytes.length
+  } catch (error) {
+    if (error instanceof RangeError) return false
+    throw error
   }
 }

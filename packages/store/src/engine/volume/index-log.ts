@@ -16,6 +16,7 @@ import {
   recordsOf,
 } from './index-format.js'
 import { IndexLogReader, type WantedRange } from './index-log-reader.js'
+import { LossMarkers } from './loss-markers.js'
 
 const blockPayloadBytesMax = 1024 * 1024
 /** Small blocks of a copied log share a write of this size. */
@@ -46,11 +47,14 @@ export class IndexLog {
   rewrittenAtMs = Number.NEGATIVE_INFINITY
   /** How many records it has, flushed or not. */
   recordCount: number
+  readonly markers: LossMarkers
 
   constructor(
     file: DiskFile | undefined,
     { format, sizeBytes, recordCount }: { format: VolumeFormat; sizeBytes: number; recordCount: number },
+    markers = new LossMarkers(),
   ) {
+    this.markers = markers
     this.#file = file
     this.#format = format
     this.#sizeBytes = sizeBytes
@@ -85,6 +89,7 @@ export class IndexLog {
     this.#pending.push({ bytes, endBytes: record.offsetBytes + record.lengthBytes })
     this.#pendingBytes += bytes.length
     this.recordCount++
+    this.markers.note(record)
   }
 
   /** Writes the records of needles that end at or before `syncedBytes`. After a failure they are kept for the next flush. */

@@ -38,7 +38,7 @@ const flagChunked = 2
 export const kindShift = 2
 
 /**
- * What the data of a needle is. This release writes and serves only blobs. It keeps the others for the release that wrote them.
+ * What the data of a needle is. This release serves only blobs. It keeps unknown kinds for the release that wrote them.
  */
 export const needleKinds = {
   blob: 0,
@@ -48,6 +48,8 @@ export const needleKinds = {
   parts: 2,
   /** Derived from another blob, whose version is in the metadata. */
   derived: 3,
+  /** No data: the blob of this version is lost. See loss-markers.ts. */
+  lost: 4,
   /** Only in index records: a needle with metadata that every reader must understand. */
   marked: 63,
 } as const
@@ -244,9 +246,9 @@ export function chunkChecksum(bytes: Buffer, at: number, header: NeedleHeader, c
   return bytes.readUInt32LE(at + header.prefixBytes - (chunkCount(header.dataLength) - chunk) * 4)
 }
 
-/** The checksum of the metadata, which 1.0.0 replicas do not store. 0 if there is none. */
-export function detailsChecksum(metadata: Uint8Array, expirySeconds: number): number {
-  if (metadata.length === 0 && expirySeconds === 0) return 0
+/** The checksum of the metadata, which 1.0.0 replicas do not store. 0 if there is none, and for a loss marker, which must outrank no copy. */
+export function detailsChecksum(metadata: Uint8Array, expirySeconds: number, kind?: number): number {
+  if (metadata.length === 0 && (expirySeconds === 0 || kind === needleKinds.lost)) return 0
   const expiry = Buffer.alloc(4)
   expiry.writeUInt32LE(expirySeconds)
   return crc32(metadata, crc32(expiry)) || 1

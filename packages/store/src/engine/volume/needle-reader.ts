@@ -91,7 +91,7 @@ export function rankOf({ bytes, header }: NeedleRead) {
     version: headerVersion(header),
     tombstone: header.tombstone,
     dataChecksum: header.dataChecksum,
-    detailsChecksum: detailsChecksum(metadataIn(bytes, 0, header), header.expirySeconds),
+    detailsChecksum: detailsChecksum(metadataIn(bytes, 0, header), header.expirySeconds, header.kind),
   }
 }
 

@@ -16,7 +16,7 @@ import {
   wholeChecksumBytesMax,
 } from './needle-format.js'
 import { isAnyMagic, isErasedMagic, readAnyHeader } from './erased-needle.js'
-import type { IndexRecord } from './index-format.js'
+import { type IndexRecord, isErased } from './index-format.js'
 import { hasOldBytes } from './old-bytes.js'
 import { ScanWindow } from './scan-window.js'
 import type { VolumeFile } from './volume-file.js'
@@ -32,10 +32,15 @@ export type ScannedRegion =
       /** The verified data, if it has at most 1 MiB. It shares memory with its neighbours. */
       readonly data: Buffer | undefined
     }
-  /** Bytes between two valid needles that are not a needle. */
-  | { readonly kind: 'damage'; readonly offsetBytes: number; readonly lengthBytes: number }
+  /** Bytes between two valid needles that are not a needle. `needles` are those in it that still have a valid header. */
+  | {
+      readonly kind: 'damage'
+      readonly offsetBytes: number
+      readonly lengthBytes: number
+      readonly needles: readonly IndexRecord[]
+    }
   /** There are bytes from this offset on, but no valid needle. */
-  | { readonly kind: 'torn'; readonly offsetBytes: number }
+  | { readonly kind: 'torn'; readonly offsetBytes: number; readonly needles: readonly IndexRecord[] }
 
 /**
  * Yields the regions in order of offset, from `fromBytes` up to `limitBytes`. The data of every needle is verified. `held` are the
@@ -48,22 +53,30 @@ export async function* scanVolume(
   const window = new ScanWindow(volume, limitBytes, held && { start: fromBytes, bytes: held })
   let position = fromBytes
   let damagedFrom: number | undefined
+  const needles: IndexRecord[] = []
   try {
     while (position < limitBytes) {
       const region = await findNeedleAt(volume, window, position)
+      if (region !== undefined && region.kind !== 'needle' && hadContent(region.record))
+        needles.push(region.record)
       if (region?.kind === 'cut-off') {
         damagedFrom ??= position
         break
       }
       if (region === undefined || region.kind === 'damaged-data') {
         damagedFrom ??= position
-        const end = region === undefined ? undefined : position + region.lengthBytes
+        const end = region === undefined ? undefined : position + region.record.lengthBytes
         const skip = end !== undefined && end < limitBytes && (await beginsNeedle(volume, window, end))
         position = skip ? end : await nextMagic(window, position + needleAlignBytes)
         continue
       }
       if (damagedFrom !== undefined) {
-        yield { kind: 'damage', offsetBytes: damagedFrom, lengthBytes: position - damagedFrom }
+        yield {
+          kind: 'damage',
+          offsetBytes: damagedFrom,
+          lengthBytes: position - damagedFrom,
+          needles: needles.splice(0),
+        }
         damagedFrom = undefined
       }
       position += region.record.lengthBytes
@@ -72,7 +85,12 @@ export async function* scanVolume(
   } finally {
     await window.settle()
   }
-  if (damagedFrom !== undefined) yield { kind: 'torn', offsetBytes: damagedFrom }
+  if (damagedFrom !== undefined) yield { kind: 'torn', offsetBytes: damagedFrom, needles }
+}
+
+/** The placeholder of an upload that is still arriving has version 0. */
+function hadContent(record: IndexRecord): boolean {
+  return record.version !== 0n && !isErased(record)
 }
 
 async function readHeaderAt(volume: VolumeFile, window: ScanWindow, position: number) {
@@ -103,37 +121,37 @@ async function readNeedleAt(volume: VolumeFile, window: ScanWindow, position: nu
   if (found === undefined) return undefined
   const { header, bytes } = found
   const { lengthBytes } = header
-  // Its header is valid. So all that follows belongs to this needle, whatever it looks like, and need not be read.
-  if (position + lengthBytes > window.limitBytes) return { kind: 'cut-off' as const }
   const nameEnd = header.nameAt + header.nameLength
   const name = Buffer.from(bytes.subarray(header.nameAt, nameEnd))
   const contentType = bytes.toString('latin1', nameEnd, nameEnd + header.contentTypeLength)
   const metadata = Buffer.from(metadataIn(bytes, 0, header))
   const kind = indexedKind(bytes, 0, header)
+  const record = {
+    offsetBytes: position,
+    lengthBytes,
+    version: headerVersion(header),
+    tombstone: header.tombstone,
+    damage: false,
+    kind,
+    dataLength: header.dataLength,
+    dataChecksum: header.dataChecksum,
+    contentTypeLength: header.contentTypeLength,
+    expirySeconds: header.expirySeconds,
+    detailsChecksum: detailsChecksum(metadata, header.expirySeconds, kind),
+    name,
+  }
+  // Its header is valid. So all that follows belongs to this needle, whatever it looks like, and need not be read.
+  if (position + lengthBytes > window.limitBytes) return { kind: 'cut-off' as const, record }
   const prefix =
     chunkCount(header.dataLength) > 0 ? Buffer.from(bytes.subarray(0, header.prefixBytes)) : undefined
   const read = async (at: number, length: number) => (await window.at(at, length)).subarray(0, length)
-  const erased = { version: headerVersion(header), name, lengthBytes }
   const place = { seed: volume.seed, offsetBytes: position }
-  const isOld = isErasedMagic(bytes) && (await hasOldBytes(erased, place, read))
+  if (isErasedMagic(bytes) && (await hasOldBytes(record, place, read))) record.dataLength = lengthBytes
   const data = await verifiedData(window, position + header.prefixBytes, header, prefix)
-  if (data === 'damaged') return { kind: 'damaged-data' as const, lengthBytes }
+  if (data === 'damaged') return { kind: 'damaged-data' as const, record }
   return {
     kind: 'needle' as const,
-    record: {
-      offsetBytes: position,
-      lengthBytes,
-      version: headerVersion(header),
-      tombstone: header.tombstone,
-      damage: false,
-      kind,
-      dataLength: isOld ? lengthBytes : header.dataLength,
-      dataChecksum: header.dataChecksum,
-      contentTypeLength: header.contentTypeLength,
-      expirySeconds: header.expirySeconds,
-      detailsChecksum: detailsChecksum(metadata, header.expirySeconds),
-      name,
-    },
+    record,
     dataOffsetBytes: position + header.prefixBytes,
     contentType,
     metadata,

@@ -7,7 +7,7 @@ import { StoreError } from '../../errors.js'
 import { DamagedNeedles } from './damaged-needles.js'
 import { type IndexCursor, isErased } from './index-format.js'
 import { sharedWindow } from './index-log-reader.js'
-import type { NeedleLocation } from './needle-location.js'
+import type { NeedleLocation, Place } from './needle-location.js'
 import { superblockBytes, type WriterName } from './superblock.js'
 import { Volume } from './volume.js'
 import { indexFileName, sealFileName, volumeFileName, volumeIdMax } from './volume-file.js'
@@ -24,6 +24,8 @@ export interface SomePlaces {
 export class VolumeSet {
   /** Since the store was opened. */
   replacedNeedles = 0
+  /** The loss markers that the store has opened with, or has recorded since. */
+  markersNoted = 0
   readonly files: DiskFiles
   readonly directory: string
   readonly storeId: number
@@ -59,6 +61,7 @@ export class VolumeSet {
   adopt(volumes: readonly Volume[]): void {
     for (const volume of volumes) {
       this.#volumes.set(volume.id, volume)
+      this.markersNoted += volume.index.markers.count
       this.#idMax = Math.max(this.#idMax, volume.id)
       const { superblock, committedBytes } = volume.file
       if (superblock.writer === undefined && committedBytes === superblockBytes) this.#spare.unshift(volume)
@@ -73,6 +76,11 @@ export class VolumeSet {
 
   get(volumeId: number): Volume | undefined {
     return this.#volumes.get(volumeId)
+  }
+
+  /** Whether the needle at this location is a loss marker, or is known to be damaged. */
+  isLost(place: Place): boolean {
+    return this.damaged.has(place) || this.get(place.volumeId)?.index.markers.has(place.offsetBytes) === true
   }
 
   /** Like all(), but also visits volumes that are added meanwhile, and none that was removed. So a scan misses nothing that moves. */
@@ -157,10 +165,11 @@ export class VolumeSet {
   }
 
   /** Counts a needle that another one has replaced. */
-  noteGarbage({ volumeId, lengthBytes, tombstone }: NeedleLocation): void {
+  noteGarbage({ volumeId, offsetBytes, lengthBytes, tombstone }: NeedleLocation): void {
     this.replacedNeedles++
     const volume = this.#volumes.get(volumeId)
     if (volume === undefined) return
+    volume.index.markers.noteReplaced(offsetBytes)
     volume.replacedBytes += lengthBytes
     volume.replacedAtMs = performance.now()
     if (volume.garbageBytes !== undefined) volume.garbageBytes += lengthBytes

@@ -18,7 +18,7 @@ import { contentTypeOf } from '../../engine/volume/needle-reader.js'
 import type { VariantMemory } from '../../variants/variants.js'
 import { admitRequest, rejectionOf } from '../admit-request.js'
 import type { BatchReadRequest } from './read-batch.js'
-import { responseCatalogue, errorResponseOf } from '../response-codes.js'
+import { responseCatalogue, errorJson, errorResponseOf } from '../response-codes.js'
 
 /** Each is in use until its variant has been copied into a response. */
 const variantBuffers = new ReusedBuffers({ freeBytesMax: 2 * 1024 * 1024, freeMax: 32 })
@@ -118,9 +118,9 @@ async function headOne(
       checksum: variant.checksum,
     }
   } catch (thrown) {
-    const { status, error, code } = errorResponseOf(thrown as Error)
+    const { status, error, code, version } = errorResponseOf(thrown as Error)
     if (status >= 500 && code !== 'STORE_IN_DOUBT' && code !== 'DISK_SLOW')
       log.error({ err: thrown, method: 'HEAD', name }, 'request failed')
-    return { status, place, data: Buffer.from(JSON.stringify({ error, code })) }
+    return { status, place, data: Buffer.from(JSON.stringify(errorJson({ error, code, version }))) }
   }
 }

@@ -8,12 +8,12 @@ import {
 } from '@backpack/protocol'
 import type { DaemonLog, ReusedBuffers } from '@backpack/system'
 import type { BatchRead, ReadBatch } from '../../batch-reads.js'
-import { StoreError } from '../../errors.js'
 import type { Store } from '../../store.js'
+import { requireServable } from '../../engine/blob/blob-info.js'
 import { hasExpired } from '../../engine/volume/blob-metadata.js'
-import { metadataIn, headerVersion, isServable } from '../../engine/volume/needle-format.js'
+import { metadataIn, headerVersion } from '../../engine/volume/needle-format.js'
 import { contentTypeOf, type NeedleRead } from '../../engine/volume/needle-reader.js'
-import { responseCatalogue, errorResponseOf } from '../response-codes.js'
+import { responseCatalogue, errorJson, errorResponseOf } from '../response-codes.js'
 
 /** The maximum size of one response. The client requests the rest again. */
 const responseBytesMax = 2 * 1024 * 1024
@@ -103,9 +103,9 @@ function errorResponseAt(
   thrown: Error,
   { name, log }: { readonly name: string; readonly log: DaemonLog },
 ): BatchRecord {
-  const { status, error, code } = errorResponseOf(thrown)
+  const { status, error, code, version } = errorResponseOf(thrown)
   if (status >= 500) log.error({ err: thrown, method: 'GET', name }, 'request failed')
-  return { status, place, data: Buffer.from(JSON.stringify({ error, code })) }
+  return { status, place, data: Buffer.from(JSON.stringify(errorJson({ error, code, version }))) }
 }
 
 function contentsOf(
@@ -117,11 +117,7 @@ function contentsOf(
   const { tombstone, expirySeconds, dataLength, dataChecksum: checksum, prefixBytes } = header
   if (tombstone || hasExpired(expirySeconds))
     return { place, status: responseCatalogue.DELETED, version, expirySeconds }
-  if (!isServable(bytes, 0, header))
-    throw new StoreError(
-      'FORMAT_UNKNOWN',
-      'A newer version of Backpack wrote this blob, and this version cannot serve it',
-    )
+  requireServable(needle)
   if (version < atLeast) return { place, status: 412, version }
   if (!dataVerified || dataLength > batchBlobBytesMax) return { place, status: 413, version }
   const metadata = metadataIn(bytes, 0, header)

@@ -34,7 +34,7 @@ export function registerOwnRoutes(
 
   app.get('/-/stats', options, async (request) => {
     await store.fences.saved()
-    const { damagedBlobs, ...stats } = await store.stats()
+    const { damagedBlobs, rolledBack, ...stats } = await store.stats()
     const { withoutNames = false } = request.getDecorator<Permit>('permit')
     const damaged = withoutNames ? { count: damagedBlobs.count } : damagedBlobs
     // Daemons send a photo with headers or an expiry only to a store that advertises this. Version 1.0.0 would drop them, and does
@@ -48,6 +48,7 @@ export function registerOwnRoutes(
     return {
       ...stats,
       damagedBlobs: damaged,
+      rolledBack: withoutNames ? { count: rolledBack?.count } : rolledBack,
       recovery: store.recovery,
       ready: isReady(),
       // `disk`, and `device` for coordinators up to 1.3.0.

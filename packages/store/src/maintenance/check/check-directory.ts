@@ -19,8 +19,8 @@ import { checkVolume } from './check-volume.js'
 export interface CheckOptions {
   /** Called often, with the number of bytes that were checked so far and the number of all bytes. */
   readonly onProgress?: (doneBytes: number, totalBytes: number) => void
-  /** Called with the name of every needle. */
-  readonly onName?: (name: Buffer) => void
+  /** Called with the name and the kind of every needle. */
+  readonly onName?: (name: Buffer, kind: number) => void
   readonly signal?: AbortSignal
   readonly files?: DiskFiles
 }

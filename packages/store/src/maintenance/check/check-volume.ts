@@ -18,7 +18,7 @@ export interface CheckVolumeOptions {
   readonly signal: AbortSignal | undefined
   /** Called with the number of bytes of this volume that were checked so far. */
   readonly onProgress: (doneBytes: number) => void
-  readonly onName?: ((name: Buffer) => void) | undefined
+  readonly onName?: ((name: Buffer, kind: number) => void) | undefined
 }
 
 /** Throws VOLUME_UNREADABLE, FORMAT_UNKNOWN and the reason of the signal. */
@@ -133,7 +133,7 @@ async function scanBeside(
       continue
     }
     const { record } = region
-    options.onName?.(record.name)
+    options.onName?.(record.name, record.kind)
     if (isErased(record)) counts.erasedNeedles++
     else if (record.tombstone) counts.tombstones++
     else counts.needles++

@@ -4,6 +4,7 @@ import type { StoreClock } from '../../engine/store-clock.js'
 import type { StoreRetention } from '../../engine/store-retention.js'
 import { isErased } from '../../engine/volume/index-format.js'
 import type { NeedleLocation } from '../../engine/volume/needle-location.js'
+import type { VolumeSet } from '../../engine/volume/volume-set.js'
 import { type JudgedNeedle, notReplaced, type ReplacementTimes } from './replacement-times.js'
 
 /** The trash yields in steps of this length. */
@@ -29,6 +30,7 @@ export interface TrashRulesContext {
     StoreRetention,
     'keepDeletedMs' | 'yields' | 'guaranteedMs' | 'emptiedAtMs' | 'setting'
   >
+  readonly volumes: Pick<VolumeSet, 'isLost'>
   readonly clock: Pick<StoreClock, 'dueUntilMs'>
 }
 
@@ -58,10 +60,12 @@ export class TrashRules {
   fateOf(cursor: JudgedNeedle, present: NeedleLocation | undefined): Fate {
     // Without a newer needle, a retained one would be the name's newest after a restart.
     if (present === undefined || isErased(cursor)) return 'void'
-    const { retention, clock } = this.#context
+    const { retention, clock, volumes } = this.#context
     const replacedAtMs = this.times.of(cursor)
     if (replacedAtMs === notReplaced) return 'void'
     if (replacedAtMs <= this.#emptiedAtMs(cursor)) return 'emptied'
+    // The owner may yet choose an earlier version. Erasure reaches it in the trash too.
+    if (!present.tombstone && volumes.isLost(present)) return 'retained'
     if (replacedAtMs <= dueUntilMs(this.#context)) return 'due'
     const hasYielded =
       retention.yields &&

@@ -6,7 +6,7 @@ import { DamagedNeedles } from '../../engine/volume/damaged-needles.js'
 import { isSamePlace, type Place } from '../../engine/volume/needle-location.js'
 import type { VolumeSet } from '../../engine/volume/volume-set.js'
 
-const namesMax = 100
+export const damagedNamesMax = 100
 
 export interface DamagedBlobs {
   readonly count: number
@@ -98,7 +98,7 @@ export class DamageReport {
       one.name = undefined
       return false
     })
-    const names = needed.slice(0, namesMax).map(({ name }) => (name as Buffer).toString('utf8'))
+    const names = needed.slice(0, damagedNamesMax).map(({ name }) => (name as Buffer).toString('utf8'))
     return { count: needed.length, names }
   }
 }

@@ -5,6 +5,7 @@ import { StoreError } from '../../errors.js'
 import type { IndexCursor } from '../../engine/volume/index-format.js'
 import type { KeyMap } from '../../engine/key-map/key-map.js'
 import type { DamagedNeedles } from '../../engine/volume/damaged-needles.js'
+import { isLossMarker } from '../../engine/volume/loss-markers.js'
 import type { Place } from '../../engine/volume/needle-location.js'
 import type { Volume } from '../../engine/volume/volume.js'
 import type { VolumeSet } from '../../engine/volume/volume-set.js'
@@ -219,9 +220,11 @@ export class StoreDigests {
     // A periodic comparison omits the latest versions. One of all versions runs because a node may lack copies, or somebody waits.
     const share = this.#context.time[beforeMs < versionMsEnd ? 'maintenance' : 'refill']
     const hours = this.hours.watch(volume)
+    const isDeleted = deletedBefore(beforeMs, this.#context)
     const seen = (cursor: IndexCursor) => {
       hours.note(cursor.versionMs)
-      return wanted(cursor)
+      // Like a damaged needle, a loss marker is left out, so that a sibling sends its copy.
+      return wanted(cursor) && (!isLossMarker(cursor) || isDeleted(cursor))
     }
     const throwIfStopped = () => {
       this.steps++

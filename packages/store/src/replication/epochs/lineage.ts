@@ -163,7 +163,7 @@ export class Lineage {
       node: this.#state?.node,
       isUnverified: this.isUnverified,
       awaitsVerdict: this.verdictAwaited !== undefined,
-      damagesNoted: this.#volumes.damaged.notedCount,
+      damagesNoted: this.#volumes.damaged.notedCount + this.#volumes.markersNoted,
       isEmpty: this.#volumes.all().every(({ usedBytes }) => usedBytes === 0),
     }
   }

@@ -150,6 +150,8 @@ export function testKeyMap(kind: string, make: () => Promise<KeyMapUnderTest>): 
       for (let at = 0; at < 10; at++) await put(store, listing, `new/${at}`, `new ${at}`)
       await store.close()
       truncateSync(volumePath(path), (await needlesOf(path))[30]?.offsetBytes)
+      // A log lists only what was synced.
+      truncateSync(indexPath(path), 40)
       const cut = await open()
       await expectListing(cut, before)
       for (let at = 0; at < 10; at++) expect(await cut.openBlob(`new/${at}`)).toBeUndefined()
@@ -157,6 +159,19 @@ export function testKeyMap(kind: string, make: () => Promise<KeyMapUnderTest>): 
       for (let at = 0; at < 10; at++) expect(await cut.openBlob(`new/${at}`)).toBeUndefined()
       await expectListing(cut, before)
       await expectListing(await reopen(cut), before)
+    })
+
+    test('a lost tail that the index log lists hides the older needles', async () => {
+      const { store, path, listing, open } = await begin()
+      for (const name of ['a', 'b', 'a']) await put(store, listing, name, 'text')
+      await remove(store, listing, 'b')
+      await store.close()
+      truncateSync(volumePath(path), (await needlesOf(path))[2]?.offsetBytes)
+      const cut = await open()
+      await expect(cut.get('a')).rejects.toMatchObject({ code: 'BLOB_DAMAGED' })
+      expect((await cut.stats()).damagedBlobs.names).toEqual(['a'])
+      await put(cut, listing, 'a', 'again')
+      await expectListing(cut, listing)
     })
 
     test('with its index logs lost the listing is the same', async () => {

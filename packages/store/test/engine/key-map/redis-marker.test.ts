@@ -12,7 +12,7 @@ import {
 } from '../../../src/engine/key-map/redis-marker.js'
 import { openStore } from '../../helpers/open-store.js'
 import { patientRedis, startRedis } from '../../helpers/redis-server.js'
-import { needlesOf, volumePath } from '../../helpers/volume-on-disk.js'
+import { indexPath, needlesOf, volumePath } from '../../helpers/volume-on-disk.js'
 import { expectListing, type Listing, put, remove } from './expected-listing.js'
 
 async function begin() {
@@ -73,6 +73,7 @@ test('a volume that was truncated and appended to with another key map is not mi
   for (let at = 0; at < 20; at++) await put(store, listing, `n${String(at).padStart(2, '0')}`, 'same size')
   await store.close()
   truncateSync(volumePath(path), (await needlesOf(path))[10]?.offsetBytes)
+  truncateSync(indexPath(path), 40)
   for (let at = 10; at < 20; at++) listing.delete(`n${at}`)
   const table = await openStore({ path })
   for (let at = 19; at >= 10; at--) await put(table, listing, `n${at}`, 'SAME SIZE')

@@ -1,10 +1,12 @@
-// A volume that ends anywhere inside its last three needles reopens with exactly the needles that are complete.
+// A volume that ends anywhere inside its last three needles reopens with exactly the needles that are complete. The others are lost if
+// the index log lists them.
 import { readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { fullFaults } from '@backpack/test-cluster/fault-count'
 import { Store } from '../../../src/index.js'
 import { needleHeaderBytes } from '../../../src/engine/volume/needle-format.js'
 import { type Contents, copyStore, expectContents, fillStore } from '../../helpers/filled-store.js'
+import { lostNames } from '../../helpers/lost-data.js'
 import { skipDirectoryLocks } from '../../helpers/skip-directory-locks.js'
 import { unsyncedFiles } from '../../helpers/unsynced-files.js'
 import { indexPath, needlesOf, volumePath } from '../../helpers/volume-on-disk.js'
@@ -40,13 +42,19 @@ test.each([
 
   const cutAt = async (path: string, size: number) => {
     writeFileSync(volumePath(path), volume.subarray(0, size))
+    for (const file of [volumePath, indexPath]) rmSync(file(path, 2), { force: true })
     if (keepsIndex) writeFileSync(indexPath(path), index)
     else rmSync(indexPath(path), { force: true })
     const whole = needles.filter(({ offsetBytes, lengthBytes }) => offsetBytes + lengthBytes <= size).length
     const contents = new Map(prefixes[whole])
+    const lost = keepsIndex ? needles.slice(whole) : []
+    for (const { name } of lost) contents.delete(name.toString())
     let store = await Store.open({ path, reserveBytes: 0, files: unsyncedFiles })
     expect(store.recovery[0]).toMatchObject({ adopted: whole, damagedRegions: 0 })
     await expectContents(store, contents)
+    expect(await lostNames(store)).toEqual(
+      lost.flatMap(({ name, tombstone }) => (tombstone ? [] : [name.toString()])).sort(),
+    )
     expect(statSync(volumePath(path)).size).toBe(needles[whole]?.offsetBytes)
     await store.put('after', Buffer.from(`the cut at ${size}`))
     await store.close()

@@ -7,6 +7,7 @@ import { Store } from '../../../src/index.js'
 import type { IndexRecord } from '../../../src/engine/volume/index-format.js'
 import { needleHeaderBytes } from '../../../src/engine/volume/needle-format.js'
 import { type Contents, expectContents, fillStore } from '../../helpers/filled-store.js'
+import { readText } from '../../helpers/lost-data.js'
 import { openStore } from '../../helpers/open-store.js'
 import { skipDirectoryLocks } from '../../helpers/skip-directory-locks.js'
 import { flipBit, indexPath, needlesOf, patch, volumePath } from '../../helpers/volume-on-disk.js'
@@ -47,8 +48,9 @@ const damages: [string, (needle: IndexRecord, path: string) => void][] = [
 
 test.each(damages)(
   'rebuilding over a needle that lost %s keeps its neighbours and counts it',
-  async (_, damage) => {
+  async (part, damage) => {
     const { path, contents, needle, name } = await damagedStore(damage)
+    contents.delete(name)
     rmSync(indexPath(path))
     for (const opening of ['rebuilt', 'from the index that was rebuilt']) {
       const store = await Store.open({ path, reserveBytes: 0 })
@@ -57,7 +59,9 @@ test.each(damages)(
         damagedRegions: 1,
         damagedBytes: needle.lengthBytes,
       })
-      await expectContents(store, without(contents, name))
+      // Only a valid header has the name.
+      expect(await readText(store, name)).toBe(part === 'a bit of its data' ? 'BLOB_DAMAGED' : 'absent')
+      await expectContents(store, contents)
       await store.close()
     }
   },

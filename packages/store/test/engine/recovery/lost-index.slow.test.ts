@@ -109,17 +109,17 @@ test('an index of another volume of the same store is not trusted', async () => 
   })
 })
 
-test('an index that lists more than the volume holds is rebuilt', async () => {
+test('an index that lists more than the volume holds is rebuilt, and the rest counts as lost', async () => {
   const { path, contents } = await fillStore()
   const last = (await needlesOf(path)).at(-1)
   const endBytes = (last?.offsetBytes ?? 0) + (last?.lengthBytes ?? 0)
-  const invented = indexRecord({ offsetBytes: endBytes, name: Buffer.from('never stored') })
+  const invented = indexRecord({ offsetBytes: endBytes, name: Buffer.from('lost') })
   const block = encodeBlock([encodeRecord(invented, 2)], endBytes + invented.lengthBytes)
   appendFileSync(indexPath(path), block)
   await reopen(path, async (store) => {
     expect(store.recovery[0]?.indexRewritten).toBe(true)
     await expectContents(store, contents)
-    expect(await store.openBlob('never stored')).toBeUndefined()
+    await expect(store.openBlob('lost')).rejects.toMatchObject({ code: 'BLOB_DAMAGED' })
   })
 })
 

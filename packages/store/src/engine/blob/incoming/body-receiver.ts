@@ -1,7 +1,7 @@
 // Receives the bodies of all uploads of a store. They share its memory and the space on its disk.
 import type { SpaceGuard } from '@backpack/system'
 import type { DiskFiles } from '../../disk/disk-files.js'
-import { incomingDirectory } from '../../recovery/open-directory.js'
+import { join } from 'node:path'
 import type { PutOptions } from '../put-rules.js'
 import type { TakeTail } from './arriving-body.js'
 import { type MemoryBudget, uploadMemory } from './memory-budget.js'
@@ -55,4 +55,8 @@ export class BodyReceiver {
       space,
     })
   }
+}
+
+export function incomingDirectory(path: string): string {
+  return join(path, 'incoming')
 }

@@ -1,0 +1,69 @@
+// Lists the versions that a store has lost, and tells a store about the loss of another. See docs/design/formats/losses.md.
+import { detailOf, type Loss, lossesTarget, type LossPage, versionPattern } from '@backpack/protocol'
+import * as z from 'zod'
+import type { NodeClient, StoreNode } from '../node-client.js'
+import { notAStore } from '../node-responses.js'
+
+const pageSchema = z.object({
+  losses: z.array(
+    z.object({
+      name: z.string(),
+      version: z.string().regex(versionPattern),
+      tombstone: z.boolean(),
+      isMarked: z.boolean(),
+      expirySeconds: z.int().min(0),
+    }),
+  ),
+  next: z.string().optional(),
+})
+
+const recordedSchema = z.object({ isRecorded: z.boolean() })
+
+interface LossQuery {
+  readonly after?: string | undefined
+  readonly limit?: number | undefined
+  readonly signal?: AbortSignal | undefined
+}
+
+/** Returns undefined for a store of 1.5.0 or earlier. Throws like getJson(). */
+export async function listLosses(
+  nodes: Pick<NodeClient, 'getJson'>,
+  node: StoreNode,
+  { after, limit, signal }: LossQuery = {},
+): Promise<LossPage | undefined> {
+  const query = new URLSearchParams()
+  if (after !== undefined) query.set('after', after)
+  if (limit !== undefined) query.set('limit', String(limit))
+  const target = query.size === 0 ? lossesTarget : `${lossesTarget}?${query.toString()}`
+  try {
+    const { data } = pageSchema.safeParse(await nodes.getJson(node, target, signal))
+    if (data === undefined) throw notAStore(node, 200, 'no list of losses')
+    return data
+  } catch (error) {
+    if (detailOf(error, 'code') === 'NOT_FOUND') return undefined
+    throw error
+  }
+}
+
+/**
+ * After 'recorded', the store durably refuses to serve anything older. 'present': it has that version or a newer one. 'unsupported': it
+ * runs 1.5.0 or earlier. Throws like post().
+ */
+export async function recordLoss(
+  nodes: Pick<NodeClient, 'post'>,
+  node: StoreNode,
+  { name, version, expirySeconds = 0 }: Pick<Loss, 'name' | 'version'> & Partial<Loss>,
+  signal?: AbortSignal,
+): Promise<'recorded' | 'present' | 'unsupported'> {
+  const query = new URLSearchParams({ name, version, expiry: String(expirySeconds) })
+  try {
+    const { data } = recordedSchema.safeParse(
+      await nodes.post(node, `${lossesTarget}?${query.toString()}`, signal),
+    )
+    if (data === undefined) throw notAStore(node, 200, 'no result')
+    return data.isRecorded ? 'recorded' : 'present'
+  } catch (error) {
+    if (detailOf(error, 'code') === 'NAME_RESERVED') return 'unsupported'
+    throw error
+  }
+}
