@@ -1,8 +1,8 @@
 // What happens to a site while it moves: the application uses the bucket, and a forgotten job still writes to the origin.
 import type { SeededRandom } from '@backpack/test-cluster/seeded-random'
+import type { TestServer } from '@backpack/test-cluster/test-server'
 import { until } from '@backpack/test-cluster/until'
 import { expect } from 'vitest'
-import type { NewServer } from './new-server.js'
 import type { Content, OldFile, OldSite } from './old-site.js'
 
 /** The times of files lag behind the clock by a tick of the kernel, so closer writes have no order. */
@@ -14,7 +14,7 @@ type Change = (typeof inOrigin | typeof inBucket)[number]
 
 export interface Move {
   readonly site: OldSite
-  readonly server: NewServer
+  readonly server: TestServer
   readonly random: SeededRandom
   /** The paths that have changed since the dry run, on either side. */
   readonly touched: Set<string>

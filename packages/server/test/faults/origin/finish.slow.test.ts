@@ -4,12 +4,13 @@
 // @module-tag minio
 import { faultCount } from '@backpack/test-cluster/fault-count'
 import { printedRandom, SeededRandom } from '@backpack/test-cluster/seeded-random'
+import { TestServer } from '@backpack/test-cluster/test-server'
+import { join } from 'node:path'
 import sharp from 'sharp'
-import { afterAll, expect, onTestFailed, onTestFinished, test } from 'vitest'
-import { Build } from '../owner/site.js'
+import { expect, test } from 'vitest'
+import { credentials } from '../../backup/off-site/minio.js'
 import { change, inBucket, inOrigin, type Move, read } from './changes.js'
-import { followRemedies } from './follow-remedies.js'
-import { type Listed, NewServer } from './new-server.js'
+import { followRemedies, type Listed } from './follow-remedies.js'
 import { encodeName, OldDirectory, oldMinio } from './old-places.js'
 import { OldSite } from './old-site.js'
 import { addObjectsBelowObjects, anywhere, inDirectory } from './untidiness.js'
@@ -22,8 +23,7 @@ const seeds =
   process.env['BACKPACK_MODEL_SEEDS']?.split(',').map(Number) ??
   Array.from({ length: faultCount('moves', { short: 5, full: 200 }) }, (_, at) => firstSeed + at)
 
-const build = new Build()
-afterAll(() => build.kill())
+const preload = join(import.meta.dirname, '../owner/server-preload.mjs')
 
 /** These go by the number of the seed, so that even a short run has each of them. The periods have no common factor. */
 function outlineOf(seed: number) {
@@ -41,10 +41,9 @@ function outlineOf(seed: number) {
 test.for(seeds.map((seed) => [seed, outlineOf(seed).kind] as const))(
   'seed %i moves from %s',
   async ([seed]) => {
-    const server = new NewServer(build)
-    onTestFinished(async () => void (await build.order({ stop: true })))
-    onTestFailed(() => console.log(`BACKPACK_MODEL_SEEDS=${seed}\n${server.transcript.join('\n')}`))
-    await server.start()
+    const server = new TestServer({ env: credentials, preload })
+    server.transcript.push(`BACKPACK_MODEL_SEEDS=${seed}`)
+    await (await server.start()).untilReady()
     const move = await generate(server, seed)
     const { site, random } = move
     const predicted = await dryRun(move)
@@ -58,10 +57,10 @@ test.for(seeds.map((seed) => [seed, outlineOf(seed).kind] as const))(
     const killAt = random.between(0, 29)
     for (let step = 0; step < 30; step++) {
       await change(move, random.pick(kinds))
-      if (step === killAt) await server.killAndStart()
+      if (step === killAt) await (await server.restart('SIGKILL')).untilReady()
     }
     if (isHeld) await server.run(...origin, ...site.words)
-    await server.waitForCopy()
+    await waitForCopy(server)
     await checkPrediction(move, predicted)
     if (late !== undefined && random.chance(0.7)) await read(move, late)
 
@@ -71,7 +70,7 @@ test.for(seeds.map((seed) => [seed, outlineOf(seed).kind] as const))(
   },
 )
 
-async function generate(server: NewServer, seed: number): Promise<Move> {
+async function generate(server: TestServer, seed: number): Promise<Move> {
   const random = new SeededRandom(seed)
   const { kind, untidiness, trial, prefix } = outlineOf(seed)
   const place =
@@ -136,7 +135,7 @@ async function dryRun({ site, server }: Move): Promise<Listed[] | undefined> {
   ]
   const before = await describe()
   await server.attempt(...origin, ...site.words, '--dry-run', '--json')
-  const predicted = await server.list(...site.words, '--dry-run')
+  const predicted = await list(server, ...site.words, '--dry-run')
   expect.soft(predicted, 'The list of the dry run').toBeDefined()
   expect(await describe(), 'What the dry run has changed').toEqual(before)
   return predicted
@@ -152,7 +151,7 @@ async function checkPrediction(
     listed
       .flatMap(({ path, state, cause }) => (touched.has(path) ? [] : `${path}: ${state}, ${cause}`))
       .sort()
-  expect.soft(linesOf(await server.list()), 'The list, compared with the dry run').toEqual(linesOf(predicted))
+  expect.soft(linesOf(await list(server)), 'The list, compared with the dry run').toEqual(linesOf(predicted))
   const leftBehind = predicted.filter(({ state }) => state === 'left-behind')
   const wrong: string[] = []
   for (const { path, name, bytes, kind } of site.files.values()) {
@@ -175,8 +174,8 @@ async function switchOff(move: Move): Promise<Ending> {
   // Each comes alone, when nothing else stands in the way of `--off`.
   const surprises = [random.pick(inOrigin), random.pick(inOrigin)]
   for (let refusals = 0; refusals < refusalsMax; refusals++) {
-    const isCopied = await server.waitForCopy()
-    const listed = (await server.list()) ?? []
+    const isCopied = await waitForCopy(server)
+    const listed = (await list(server)) ?? []
     const surprise = isCopied && listed.every(({ state }) => state === 'hidden') && surprises.pop()
     if (surprise) {
       for (const kind of ['upload', 'delete', surprise] as const) await change(move, kind)
@@ -203,6 +202,25 @@ async function checkBucket({ site, server }: Move, { output, listed }: Ending): 
     expect.soft(Object.fromEntries(response.headers), `The metadata of ${name}`).toMatchObject(headers)
   }
   expect(problems).toEqual([])
+}
+
+/** What is hidden or left behind. Undefined if the command gives no list. */
+async function list(server: TestServer, ...words: string[]): Promise<Listed[] | undefined> {
+  const { code, stdout } = await server.attempt(...origin, ...words, '--list', '--json')
+  const lines = stdout.split('\n').filter((line) => line.includes('"path"'))
+  return code !== 0 && lines.length === 0 ? undefined : lines.map((line) => JSON.parse(line) as Listed)
+}
+
+/** Until the copy has ended, or says that it cannot continue. Returns whether it has ended. */
+async function waitForCopy(server: TestServer): Promise<boolean> {
+  let isCopied = false
+  const hasStopped = async () => {
+    const { origins } = await server.status<{ origins: [{ isCopied: boolean; problem?: string }] }>()
+    isCopied = origins[0].isCopied
+    return isCopied || origins[0].problem !== undefined
+  }
+  await expect.poll(hasStopped, { interval: 1_000 }).toBe(true)
+  return isCopied
 }
 
 /** A folder or a link stands for all that is below it. */

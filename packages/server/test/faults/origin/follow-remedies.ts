@@ -1,7 +1,15 @@
 // An owner who does what a refusing `--off` prints, and nothing else.
 import { expect } from 'vitest'
 import type { Move } from './changes.js'
-import type { Listed } from './new-server.js'
+
+/** A line of `bucket origin --list --json`. */
+export interface Listed {
+  readonly path: string
+  readonly name?: string
+  readonly state: 'hidden' | 'left-behind'
+  readonly cause: string
+  readonly remedy?: string
+}
 
 /** `listed` has the paths, because the refusal gives only examples. */
 export async function followRemedies(move: Move, refusal: string, listed: readonly Listed[]): Promise<void> {
