@@ -149,6 +149,7 @@ export type {
 export { closeAll, type Closer, clusterPlaceShape, type OpenCluster, openCluster } from './open-cluster.js'
 export { digestOfBucket } from './watch/build-snapshot.js'
 export { readCluster, type ClusterWatch, watchCluster } from './watch/watch-cluster.js'
+export { watchDaemon } from './watch-daemon.js'
 export { registerDaemon } from './register-daemon.js'
 export { warnOfSharedHosts } from './edit/plans/shard-warnings.js'
 export { addressListSchema, parseServerUrl } from './schema/addresses.js'

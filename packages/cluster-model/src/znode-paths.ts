@@ -58,6 +58,8 @@ export const treePaths = {
   auditLog: '/audit-log',
   /** One ephemeral child per running daemon. */
   daemons: '/daemons',
+  /** One child per separate coordinator or replicator that runs or has crashed: its crashes in a row. */
+  crashes: '/crashes',
   /** One ephemeral child per daemon that follows the model, and one per request to confirm that it has seen an edit. */
   modelReaders: '/model-readers',
   /** Ephemeral: held while the model is edited. */

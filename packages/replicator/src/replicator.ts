@@ -4,11 +4,13 @@ import {
   closeAll,
   type Closer,
   type ClusterSnapshot,
+  type ClusterTree,
   type OpenCluster,
   openCluster,
   registerDaemon,
   type ReplicationQueue,
   type Task,
+  watchDaemon,
 } from '@backpack/cluster-model'
 import { directStoreOf, HttpNodeClient } from '@backpack/store-client'
 import { CircuitBreakers } from './circuit-breakers.js'
@@ -90,6 +92,14 @@ export class Replicator implements AsyncDisposable {
     return (await this.#context.openMetrics({ withProcess: false })).render(await this.stats())
   }
 
+  /** @internal For the daemon. See watchDaemon(). */
+  async watchProcess(
+    options: Pick<ResolvedOptions, 'log' | 'host'> & { port: number | undefined },
+  ): Promise<void> {
+    const { tree, jobs } = this.#context
+    this.#closers.push(await watchDaemon(tree, { ...options, program: 'backpack-replicator', jobs }))
+  }
+
   /** @internal For a server that stops. The exit of its coordinator would begin a comparison, which the next start would repeat. */
   async stopRepairs(): Promise<void> {
     await this.#context.repairs?.close()
@@ -115,6 +125,7 @@ export class Replicator implements AsyncDisposable {
 }
 
 interface ReplicatorContext {
+  readonly tree: ClusterTree
   readonly queue: ReplicationQueue
   readonly copy: CopyContext
   readonly counters: ReplicatorCounters
@@ -190,7 +201,7 @@ function startContext(
     counters.onDone = (seconds) => metrics.observe(seconds)
     return metrics
   })
-  return { queue, copy, counters, loop, jobs, openMetrics, repairs: undefined }
+  return { tree, queue, copy, counters, loop, jobs, openMetrics, repairs: undefined }
 }
 
 function startRepairs(

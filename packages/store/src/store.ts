@@ -101,6 +101,8 @@ export class Store implements AsyncDisposable {
   /** @internal */
   readonly disk: StoreDisk
   /** @internal */
+  readonly jobs: StoreContext['jobs']
+  /** @internal */
   readonly variants: VariantsWithOriginals
   deletes = 0
   readonly #context: StoreContext
@@ -116,6 +118,7 @@ export class Store implements AsyncDisposable {
     const { options, volumes, keyMap, ballast, disk, clock } = context
     this.#context = context
     this.disk = disk
+    this.jobs = context.jobs
     this.#state = new StoreState(options)
     this.writablePath = options.readOnly ? undefined : options.path
     this.recovery = context.reports

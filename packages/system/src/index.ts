@@ -2,6 +2,15 @@ export { anySignal } from './any-signal.js'
 export { appendLines } from './append-lines.js'
 export { escapeControls, jsonLine } from './escape-controls.js'
 export { childDirectory, findBuiltFile, forkWorker, versionOf } from './package-files.js'
+export {
+  CrashCount,
+  type CrashCountOptions,
+  crashLoop,
+  runningFileIn,
+  runningFilePrefix,
+  type RunningMarker,
+} from './crash-count.js'
+export { watchInstallation } from './watch-installation.js'
 export { decodeText, TextError } from './decode-text.js'
 export { Ballast } from './ballast.js'
 export { countDescriptors, descriptorLimit, findShortage } from './descriptors.js'

@@ -22,7 +22,8 @@ import type { CombinedOptions, Listening, ListenOptions } from '../api/common/op
 import type { ServeArguments } from './serve-arguments.js'
 import { CombinedCommand } from './serve-combined.js'
 import { GatewayCommand } from './serve-gateway.js'
-import type { Shard } from '@backpack/cluster-model'
+import { type Shard, watchDaemon } from '@backpack/cluster-model'
+import type { Core } from '../core/index.js'
 
 export interface DaemonSettings extends ServeArguments {
   readonly clusterSecret: Secret | undefined
@@ -83,6 +84,7 @@ export async function serveCoordinator(settings: DaemonSettings, signal: AbortSi
     return { s3Url, combinedUrl }
   }
 
+  let stopWatching: (() => Promise<void>) | undefined
   const lifecycle: DaemonLifecycle<Coordinator> = {
     log,
     finishing: 'finishing the requests in progress',
@@ -93,6 +95,14 @@ export async function serveCoordinator(settings: DaemonSettings, signal: AbortSi
       const { url } = await listen({ host, port }, (address) => coordinator.listen(address))
       await untilCluster(coordinator, settings, signal)
       if (signal.aborted) return
+      const { jobs } = (coordinator.core as Core).status
+      stopWatching = await watchDaemon(coordinator.tree, {
+        program: 'backpack-coordinator',
+        jobs,
+        log,
+        host,
+        port,
+      })
       coordinator.notify(notifyOptionsOf(settings.urls))
       for (const problem of coordinator.snapshot.problems) printNote(`The model: ${problem}`)
       // Whoever waits for these lines may send requests at once, so nothing can fail after them. They are printed in one
@@ -110,6 +120,7 @@ export async function serveCoordinator(settings: DaemonSettings, signal: AbortSi
       log.info({ url, zkServers, zkRoot }, 'listening')
     },
     async close(coordinator) {
+      await stopWatching?.()
       await coordinator.close()
       gateway?.close()
       combined?.close()

@@ -12,6 +12,7 @@ import type { WorkerSettings } from './messages.js'
 import { ReservedPorts } from './reserved-ports.js'
 import { lendImageProcesses } from './shared-images.js'
 import { servePages } from './shared-pages.js'
+import { watchWorkerCrashes } from './watch-worker-crashes.js'
 import { type Attendant, WorkerGroup, type WorkerGroupOptions } from './worker-group.js'
 
 /** Each worker gets an equal part of these. */
@@ -94,6 +95,7 @@ async function start(
   }
   const group = new WorkerGroup({ count, attend, drainMs: limits.drainMs, log, jobs: core.status.jobs })
   await group.start()
+  const crashes = watchWorkerCrashes(core.status.jobs, group)
   served.workers = { count, group }
 
   const [own, other] = [combined, s3].map(
@@ -106,7 +108,7 @@ async function start(
   for (const each of [own, other]) if (each !== undefined) served.s3Endpoints.add(endpointOf(each.host, each))
   const { url = '', port = 0 } = own ?? other ?? {}
   let draining: Promise<void> | undefined
-  const drain = () => (draining ??= group.drain())
+  const drain = () => (draining ??= crashes.close().then(() => group.drain()))
   return { url, port, s3Url: other?.url, setupCode: pages.setupCode, reload: () => group.reload(), drain }
 }
 

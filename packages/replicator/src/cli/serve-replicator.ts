@@ -33,6 +33,7 @@ export async function serveReplicator(settings: DaemonSettings, signal: AbortSig
     async serve(replicator) {
       await untilCluster(replicator, settings, signal)
       if (signal.aborted) return
+      await replicator.watchProcess({ log, host: settings.host, port: settings.port })
       printLine('Replicator is ready!')
       for (const problem of replicator.snapshot.problems) printNote(`The model: ${problem}`)
       if (replicator.url !== undefined) printNote(`Metrics: ${replicator.url}/-/metrics`)

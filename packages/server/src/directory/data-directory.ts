@@ -7,6 +7,7 @@ import {
   privateDirectoryMode,
   readSecret,
   replacePrivateFile,
+  runningFilePrefix,
 } from '@backpack/system'
 import { growthFile } from '@backpack/coordinator/internal'
 import { type Member, readMemberFile } from '@backpack/cluster-model'
@@ -33,6 +34,8 @@ export const dataFiles = {
   added: 'added.json',
   /** The progress of a long start. */
   opening: 'opening.json',
+  /** The prefix of the file that counts the crashes in a row. A clean stop removes it. */
+  running: runningFilePrefix,
   /** Daily samples of the used space. */
   growth: growthFile,
   /** Not `.ballast`: after a takeover, a store has the same directory. */

@@ -29,6 +29,7 @@ import { readIdentity } from '../takeover/server-identity.js'
 import { listenAsSuccessor } from '../takeover/successor.js'
 import { compareWithLastStart, recordStart } from '../options/record-options.js'
 import type { ServerOptions } from './server-options.js'
+import { watchProcess } from './watch-process.js'
 import { openMember } from './open-member.js'
 import { openOwnConfiguration } from './open-own-configuration.js'
 import { waitForSiblings } from '../member/wait-for-siblings.js'
@@ -77,6 +78,8 @@ export async function openServer(options: ServerOptions): Promise<OpenServer> {
     const { tree, clusterSecret, queue, redis, membership, setUp } = await (member === undefined
       ? openOwnConfiguration(options, ballast, closers)
       : openMember({ ...options, member }, ballast, closers))
+    const jobs = new Jobs(log)
+    const noteStarted = await watchProcess(options, jobs, closers)
     const queuedAtStart = (await queue?.figures())?.total ?? 0
     const watch = await watchCluster(tree)
     closers.push(() => watch.close())
@@ -95,7 +98,6 @@ export async function openServer(options: ServerOptions): Promise<OpenServer> {
     if (!isCommand)
       warnings.push(...(await compareWithLastStart(tree, { directory, current: options.startOptions })))
 
-    const jobs = new Jobs(log)
     const copier =
       clusterSecret === undefined || member !== undefined
         ? undefined
@@ -164,6 +166,7 @@ export async function openServer(options: ServerOptions): Promise<OpenServer> {
       const ports = version && (await listenAsSuccessor(directory, { ...version, nodes }))
       closers.push(async () => ports?.close())
       const unrecorded = options.startOptions && (await recordStart(tree, options.startOptions))
+      noteStarted()
       return [...(ports?.warnings ?? []), ...(unrecorded ?? [])]
     }
     const unreachableNodes = () =>

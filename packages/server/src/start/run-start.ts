@@ -29,11 +29,10 @@ import {
   type AlertUrls,
   notifyOptionsOf,
 } from '@backpack/command-line'
-import { bucketNameRule, describeRetention, isBucketName, Secret } from '@backpack/protocol'
+import { bucketNameRule, describeRetention, isBucketName, type Secret } from '@backpack/protocol'
 import { anySignal, pollUntil, within } from '@backpack/system'
 import { allowListWarning, describeCopies, describeSetupCode, layoutOf } from '@backpack/coordinator/internal'
-import { type Core, postAlert, stopAlertBodyOf } from '@backpack/coordinator/core'
-import { hostname } from 'node:os'
+import type { Core } from '@backpack/coordinator/core'
 import { pino } from 'pino'
 import * as z from 'zod'
 import { schedulesOf } from '../backup/schedule-arguments.js'
@@ -43,11 +42,11 @@ import type { ServerAccess } from './server-options.js'
 import { localUrlOf, type OnePortServer, openBucketsOf, serveOnePort } from './serve-one-port.js'
 import { describeStart } from '../options/record-options.js'
 import { memberOptionsOf, memberShape } from '../member/member-options.js'
+import { alertAtOnce } from './alert-at-once.js'
 import { IndexWait } from './index-wait.js'
 
 /** The start message waits this long for the server to become ready. */
 const readyWaitMs = 5_000
-const lastAlertMsMax = 3_000
 /** MinIO has the same limit. */
 const secretKeyBytesMin = 8
 
@@ -189,16 +188,10 @@ async function followUntilReady(server: OnePortServer, stopped: AbortSignal): Pr
 
 let isExiting = false
 
-async function exitAfterAlert(error: Error, { alert }: AlertUrls): Promise<void> {
+async function exitAfterAlert(error: Error, urls: AlertUrls): Promise<void> {
   if (isExiting) return
   isExiting = true
-  if (alert !== undefined) {
-    const sending = postAlert(
-      { ...alert, url: new Secret(alert.url) },
-      stopAlertBodyOf(error.message, hostname()),
-    )
-    await within(lastAlertMsMax, sending).catch(() => undefined)
-  }
+  await alertAtOnce(`The server is stopping after a fatal error: ${error.message}`, notifyOptionsOf(urls))
   process.exit(exitCodes.internal)
 }
 

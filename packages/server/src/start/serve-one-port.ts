@@ -1,5 +1,4 @@
 // Opens a server and its ports, for `backpack start` and startBackpack().
-import type { AlertFormat } from '@backpack/system'
 import { type ClusterSnapshot, FileTree, localHost, readCluster } from '@backpack/cluster-model'
 import { readCertificate } from '@backpack/http-server'
 import { codeOf, isReachable, messageOf } from '@backpack/protocol'
@@ -27,9 +26,6 @@ export interface OnePortOptions extends ServerOptions {
   readonly plainPort?: number | undefined
   /** Serves what needs no key also if a proxy forwards it for a client on another machine. Default: false. */
   readonly allowForwarded?: boolean | undefined
-  readonly alertUrl?: string | undefined
-  readonly alertFormat?: AlertFormat | undefined
-  readonly alertAuthorization?: string | undefined
   readonly heartbeatUrl?: string | undefined
 }
 

@@ -9,8 +9,9 @@ import type { LocalStores } from '../disks/local-stores.js'
 import type { StartOptions } from '../options/start-options.js'
 import type { MemberOptions } from '../member/member-options.js'
 import type { Membership } from '../member/membership.js'
+import type { AlertOptions } from './alert-at-once.js'
 
-export interface ServerOptions {
+export interface ServerOptions extends AlertOptions {
   readonly directory: string
   /**
    * For `npm start`: two stores in the directory, which are created again if they are missing, a fixed capacity, and no cluster secret

@@ -9,8 +9,10 @@ import { PartitionProxy } from '@backpack/test-cluster/partition-proxy'
 import { sharedServers } from '@backpack/test-cluster/shared-servers'
 import { webhookReceiver } from '@backpack/test-cluster/webhook-receiver'
 import aws4 from 'aws4'
+import { once } from 'node:events'
+import { request } from 'node:http'
 import { join } from 'node:path'
-import { mkdirSync, rmSync } from 'node:fs'
+import { mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { dataFiles } from '../../src/directory/data-directory.js'
 import { key } from '../start/started.js'
@@ -74,9 +76,26 @@ test('the trouble of one machine reaches the other, which takes its clients unle
   link.set('none')
 })
 
-test('a planned stop sends no alert until its time is over', async () => {
+test('a planned stop fails the check from its beginning, and sends no alert until its time is over', async () => {
   const { one, two, first } = await twoMachines()
-  await two.stop()
+  const { url } = two.server!
+  const headers = { 'Content-Length': '3', 'X-Amz-Content-Sha256': 'UNSIGNED-PAYLOAD' }
+  const signed = aws4.sign(
+    { method: 'PUT', path: '/photos/slow', host: new URL(url).host, service: 's3', headers },
+    key,
+  )
+  const upload = request(`${url}/photos/slow`, {
+    method: 'PUT',
+    agent: false,
+    headers: { ...(signed.headers as Record<string, string>), Expect: '100-continue' },
+  })
+  await once(upload, 'continue')
+  const stopping = two.stop()
+  await expect.poll(() => problemsOn(one)).toContain('The machine localhost is stopping')
+  const { expected } = await statusOf(one).alarms.look()
+  expect(expected.map(({ code }) => code)).toContain('MACHINE_STOPPING')
+  upload.end('cat')
+  await stopping
   await one.put('cat')
   await expect.poll(() => problemsOn(one)).toContain('is unreachable')
   const beats = first.heartbeats
@@ -85,6 +104,15 @@ test('a planned stop sends no alert until its time is over', async () => {
   expect(isAlerted()).toBe(false)
   await one.start({ limits: { ...limits, plannedStopMs: 1 }, alertUrl: first.alertUrl })
   await expect.poll(isAlerted).toBe(true)
+
+  // The crash loop of a machine reaches the sender, and does not end while that machine is down.
+  writeFileSync(join(two.directory, `${dataFiles.running}2`), '')
+  await two.start({ limits })
+  await first.untilLine(/On localhost: Backpack has crashed/)
+  await two.stop()
+  await expect
+    .poll(() => statusOf(one).alarms.codes)
+    .toEqual(expect.arrayContaining(['NODE_DOWN', 'CRASH_LOOP']))
 })
 
 test('a server that refuses correct signatures for their time raises an alarm, and stays ready', async () => {

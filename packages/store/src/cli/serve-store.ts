@@ -16,7 +16,14 @@ import type { StoreOptions } from '../engine/options.js'
 import { Store } from '../store.js'
 import { refuseDirectoryOf2013 } from './open-store.js'
 import { isRetiredSecret, readModelCopy } from '@backpack/store-client'
-import { countOf, formatBytes } from '@backpack/system'
+import {
+  countOf,
+  CrashCount,
+  formatBytes,
+  type PeriodicJob,
+  runningFileIn,
+  watchInstallation,
+} from '@backpack/system'
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 
@@ -61,6 +68,8 @@ export async function serveStore(settings: DaemonSettings, signal: AbortSignal):
     process.exit(exitCodes.internal)
   }
   let daemon: Daemon | undefined
+  let crashes: CrashCount | undefined
+  let installation: PeriodicJob | undefined
   const lifecycle: DaemonLifecycle<Store> = {
     log,
     finishing: 'finishing the requests in progress',
@@ -68,6 +77,9 @@ export async function serveStore(settings: DaemonSettings, signal: AbortSignal):
     async serve(store) {
       // A takeover may have finished just before the store was locked.
       await refuseTakenOver(directory, clusterSecret)
+      const program = 'backpack serve'
+      installation = watchInstallation(store.jobs, program)
+      crashes = await CrashCount.open(runningFileIn(directory), { program, jobs: store.jobs, log })
       daemon = await listen({
         store,
         host,
@@ -84,6 +96,8 @@ export async function serveStore(settings: DaemonSettings, signal: AbortSignal):
     },
     async close(store) {
       await daemon?.drain()
+      await installation?.close()
+      await (daemon === undefined ? crashes?.abandon() : crashes?.close())
       await store.close()
     },
   }

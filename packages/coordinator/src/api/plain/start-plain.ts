@@ -12,6 +12,7 @@ import { fastPathWith } from '../common/fast-path.js'
 import { type Listening, type ListenOptions, openPort } from '../common/open-port.js'
 import { sendCode, sendThrown } from '../common/responses.js'
 import { headersOf } from '../common/serve-http.js'
+import { describeCluster } from '../status/describe-cluster.js'
 import type { StatusRoutes } from '../status/status-routes.js'
 import { logPlainRequest } from './log-plain-request.js'
 import { PlainHandler } from './plain-handler.js'
@@ -57,8 +58,15 @@ export async function startPlain(
       return serveCounted(response, serveUndelete(core, request, response, isAdmin))
     }
     if (snapshot.requiresKeys && !isHealthCheck(url) && !requireAdminKey(core, response)) return
-    const routes = await openStatus()
-    routes.serve(request, response)
+    try {
+      const routes = await openStatus()
+      routes.serve(request, response)
+    } catch (error) {
+      // An upgrade may have removed the modules of the routes. `status` must still get the alarm that asks for a restart.
+      if (url !== '/-/cluster' || request.method !== 'GET') throw error
+      const body = JSON.stringify(await describeCluster(core))
+      response.writeHead(200, { 'Content-Type': 'application/json; charset=utf-8' }).end(body)
+    }
   }
 
   const handler: ListenHandler = (request, response) => {

@@ -13,7 +13,7 @@ export interface Alarm {
   readonly target?: string | undefined
   /** The name of the machine of a cluster, if only that one has the trouble. */
   readonly machine?: string | undefined
-  /** Only for JOB_FAILING: the name of the job. */
+  /** Only for JOB_FAILING, CRASH_LOOP and RESTART_NEEDED: the name of the job. */
   readonly job?: string | undefined
   /** Only for JOB_FAILING: set if the job makes no progress, and has no error. */
   readonly isStalled?: boolean | undefined
@@ -136,6 +136,19 @@ export const alarmKinds = {
   JOB_FAILING: {
     meaning:
       'A background job has made no progress for 30 minutes, or has kept failing for a minute while no other alarm explains that',
+    severity: 'warning',
+  },
+  CRASH_LOOP: {
+    meaning:
+      'A process has crashed or was killed three times, with less than 30 minutes of running in between',
+    severity: 'warning',
+  },
+  RESTART_NEEDED: {
+    meaning: 'The installed files of a running process were upgraded or removed',
+    severity: 'warning',
+  },
+  MACHINE_STOPPING: {
+    meaning: 'A machine of a cluster is finishing its requests before it stops',
     severity: 'warning',
   },
   NODE_DOWN: {

@@ -20,6 +20,7 @@ import { alarmsOfCopies } from './copy-alarms.js'
 import { isFull } from './disk-alarms.js'
 import { copiesOf, type ShardCopies, sumOfMissing } from './missing-copies.js'
 import { alarmsOfNode } from './node-alarms.js'
+import { alarmsOfProcesses } from './process-alarms.js'
 import { withRemedy } from './remedies.js'
 import { alarmsOfMassDeletions } from './mass-deletion-alarms.js'
 import { alarmsOfMembers } from './member-alarms.js'
@@ -73,6 +74,7 @@ export function judgeCluster(facts: ClusterFacts): ClusterCondition {
     ...alarmsOfEvents(facts.events ?? []),
     ...alarmsOfModel(facts),
     ...alarmsOfMembers(facts),
+    ...alarmsOfProcesses(facts),
     ...alarmsOfBackup(facts),
     ...(facts.backups ?? []).flatMap(alarmsOfTarget),
     ...alarmsOfVanished(facts),

@@ -34,6 +34,8 @@ export class MachineReports {
   readonly #context: ReportContext
   /** By machine id. The time is on the clock of performance.now(). */
   readonly #last = new Map<string, { readonly report: MachineReport; readonly atMs: number }>()
+  /** By machine id. They outlast the report, or the alarm would end with each crash. */
+  readonly #crashLoops = new Map<string, readonly Alarm[]>()
   readonly #unshared = new Lasting<Alarm>(keyOf)
   #refreshing: Promise<unknown> | undefined
 
@@ -80,7 +82,7 @@ export class MachineReports {
     const personal: Alarm[] = []
     const unshared: Alarm[] = []
     for (const machine of this.others) {
-      for (const alarm of this.of(machine)?.alarms ?? []) {
+      for (const alarm of this.of(machine)?.alarms ?? this.#crashLoops.get(machine.id) ?? []) {
         // Each of two machines reports the clock of the other.
         if (known.has(keyOf(alarm)) || alarm.severity === 'info' || alarm.code === 'CLOCK_DIFFERS') continue
         if (alarm.machine === undefined) unshared.push(onMachine(alarm, machine.host))
@@ -104,7 +106,12 @@ export class MachineReports {
       .getJson(store, `/-/machine${query}`, AbortSignal.timeout(limits.probeAnswerMs))
       .catch(() => undefined)
     const report = reportSchema.safeParse(json).data
-    if (report !== undefined) this.#last.set(id, { report, atMs: performance.now() })
+    if (report === undefined) return undefined
+    this.#last.set(id, { report, atMs: performance.now() })
+    this.#crashLoops.set(
+      id,
+      report.alarms.filter(({ code, machine }) => code === 'CRASH_LOOP' && machine !== undefined),
+    )
     return report
   }
 }

@@ -9,7 +9,21 @@ export function alarmsOfMembers(facts: ClusterFacts): RaisedAlarm[] {
     ...alarmsOfOptions(facts),
     ...alarmsOfShards(facts),
     ...alarmsOfCount(facts),
+    ...alarmsOfStops(facts),
   ]
+}
+
+/** Its stores respond until the end of the stop. After that, they have alarms of their own. */
+function alarmsOfStops({ model, machines: records, node, isTreeUnreachable }: ClusterFacts): RaisedAlarm[] {
+  if (isTreeUnreachable) return []
+  return machinesOf(model)
+    .filter(
+      ({ id, nodes }) =>
+        records?.get(id)?.stoppedAtMs !== undefined && nodes.some((each) => node(each.id).isUp),
+    )
+    .map(({ host, nodes }) =>
+      raise('MACHINE_STOPPING', `The machine ${host} is stopping`, { node: nodes[0]?.id }),
+    )
 }
 
 function alarmsOfCount({ model }: ClusterFacts): RaisedAlarm[] {

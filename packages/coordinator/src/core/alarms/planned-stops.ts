@@ -6,6 +6,7 @@ import type { Alarm, AlarmCode } from './alarm.js'
 import type { ClusterFacts } from './cluster-facts.js'
 
 const codesOfItsStores: readonly AlarmCode[] = [
+  'MACHINE_STOPPING',
   'NODE_DOWN',
   'NODE_NOT_READY',
   'NODE_INCOMPLETE',

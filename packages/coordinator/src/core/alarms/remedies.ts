@@ -115,6 +115,17 @@ const remedies: Record<AlarmCode, Record<Setup, Remedy>> = {
         : ''
     return `Search the log for the name of the job, and fix the cause that it names.${hint} ${end}`
   }),
+  CRASH_LOOP: everywhere(
+    'Find the cause in its log, and look for a lack of memory with `dmesg`. The alarm ends after 30 minutes without a crash, or when you stop the program normally and start it again.',
+  ),
+  RESTART_NEEDED: {
+    ...everywhere('Finish the installation, and restart the program.'),
+    member:
+      'Finish the installation, and restart the program. Restart one machine at a time, and only while there is no alarm about a disk or another machine that is stopping.',
+  },
+  MACHINE_STOPPING: everywhere(
+    'Do not stop another machine until this one is back. If the stop takes more than a few minutes, see its log and check its disks.',
+  ),
   NODE_DOWN: {
     server: bringBackStore,
     member: bringBackMachine,

@@ -68,9 +68,9 @@ export function testAlertBodyOf(host: string): AlertBody {
   return { text, host, begun: [], ended: [], omitted: 0, isTest: true }
 }
 
-/** For a server that stops by itself, and so can raise no alarm. */
-export function stopAlertBodyOf(reason: string, host: string): AlertBody {
-  const text = `Backpack on ${host}: CRITICAL: The server is stopping after a fatal error: ${shorten(reason.replaceAll('\n', ' '))}`
+/** For a server that may not run long enough to raise an alarm. */
+export function stopAlertBodyOf(message: string, host: string): AlertBody {
+  const text = `Backpack on ${host}: CRITICAL: ${shorten(message.replaceAll('\n', ' '))}`
   return { text, host, begun: [], ended: [], omitted: 0, isTest: false }
 }
 

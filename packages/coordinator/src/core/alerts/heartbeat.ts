@@ -10,7 +10,7 @@ export type HeartbeatContext = Pick<CoreContext, 'alarms' | 'nodeStats' | 'serve
 /** After a beat that was withheld or has failed, the next attempt comes this many times sooner. */
 const retryDivisor = 6
 
-const codesOfMissingDisk: readonly AlarmCode[] = ['NODE_DOWN', 'NODE_NOT_READY']
+const codesOfOutage: readonly AlarmCode[] = ['NODE_DOWN', 'NODE_NOT_READY', 'CRASH_LOOP']
 
 /** Without a URL for alerts, only the heartbeat can report that work fails. */
 const codesOfFailingWork: readonly AlarmCode[] = [
@@ -21,6 +21,7 @@ const codesOfFailingWork: readonly AlarmCode[] = [
   'ERASURE_LATE',
   'EVENTS_DELAYED',
   'REPAIR_INCOMPLETE',
+  'RESTART_NEEDED',
   'SCRUB_LATE',
   'TASKS_LATE',
   'TASKS_PARKED',
@@ -73,7 +74,7 @@ export function startHeartbeat(
 }
 
 function stopsHeartbeat({ code, severity, job }: Alarm, hasAlerts: boolean): boolean {
-  if (severity === 'critical' || codesOfMissingDisk.includes(code) || job === 'alerts') return true
+  if (severity === 'critical' || codesOfOutage.includes(code) || job === 'alerts') return true
   // A heartbeat that has failed must be tried again, or its alarm would never end.
   return !hasAlerts && codesOfFailingWork.includes(code) && job !== 'heartbeat'
 }

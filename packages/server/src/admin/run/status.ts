@@ -49,14 +49,15 @@ export async function runStatus(given: unknown, signal: AbortSignal): Promise<nu
         directory === undefined ? undefined : await forecastFor(directory, collected.atMs, collected.shards)
       const status = { ...collected, forecast }
       const isRunning = (await server.stoppedDirectory()) === undefined
-      const problems = check ? renderCheck(status, isRunning ? undefined : directory) : []
+      const owner =
+        directory !== undefined && args.program === 'backpack' && (check ? isRunning : !json)
+          ? await describeDisks({ tree: server.tree, snapshot, directory, isRunning, signal }, verbose)
+          : undefined
+      const seen = { disks: owner?.disks ?? [], stoppedDirectory: isRunning ? undefined : directory }
+      const problems = check ? renderCheck(status, snapshot, seen) : []
       hasProblems = problems.length > 0
       if (json) return printJson({ ...status, ...(!isRunning && { isStopped: true }) })
       if (check) return printLines(problems, signal)
-      const owner =
-        directory !== undefined && args.program === 'backpack'
-          ? await describeDisks({ tree: server.tree, snapshot, directory, isRunning, signal }, verbose)
-          : undefined
       const lines = renderStatus(status, { verbose, owner, model: snapshot })
       if (again && process.stdout.isTTY) redraw(lines)
       else for (const line of lines) printLine(line)

@@ -1,5 +1,5 @@
 // The beginning of `status`: the verdict, the problems with their remedies, and what could not be checked. Pure.
-import { type NamedStores, nameOfStore, nameOfTarget } from '@backpack/cluster-model'
+import { machinesOf, type NamedStores, nameOfStore, nameOfTarget } from '@backpack/cluster-model'
 import { showName } from '@backpack/command-line'
 import { verdictOf } from '@backpack/coordinator/internal'
 import { countOf, describeAge, shellWord } from '@backpack/system'
@@ -80,6 +80,14 @@ function listUnchecked(status: ClusterStatus, model: NamedStores, disks: readonl
     if (seen !== 'up' && !alarms.some(({ node, severity }) => node === id && severity !== 'info'))
       lines.push(`${nameOfStore(model, 'Node', id)} appears to be ${seen}, but has no alarm yet`)
   }
+  for (const { id, host, nodes } of machinesOf(model)) {
+    const isServing = daemons.some(({ kind, machine }) => kind === 'coordinator' && machine === id)
+    const hasAlarm = alarms.some(
+      ({ node, severity }) => severity !== 'info' && nodes.some((each) => each.id === node),
+    )
+    if (!isServing && !hasAlarm)
+      lines.push(`The machine ${host} is starting or stopping, or does not reach ZooKeeper`)
+  }
   if ('error' in queue && !alarms.some(({ code }) => code === 'QUEUE_AWAY'))
     lines.push(`The queue cannot be read: ${queue.error}`)
   if (status.underReplicated === null) lines.push('It is unknown whether every photo has all its copies')
@@ -107,15 +115,21 @@ function isUnresponsive(status: ClusterStatus): boolean {
 }
 
 /** For `status --check`: no lines if all is well. `stoppedDirectory` is set for a server that is not running. */
-export function renderCheck(status: ClusterStatus, stoppedDirectory: string | undefined): string[] {
+export function renderCheck(
+  status: ClusterStatus,
+  model: NamedStores,
+  { disks, stoppedDirectory }: { disks: readonly SeenDisk[]; stoppedDirectory: string | undefined },
+): string[] {
   if (stoppedDirectory !== undefined) return [describeStopped(status, stoppedDirectory)]
   if (isUnresponsive(status)) return [unresponsive]
   const hasCoordinator = status.daemons.some(({ kind }) => kind === 'coordinator')
-  return [
+  const problems = [
     ...(hasCoordinator ? [] : ['No coordinator is running.']),
     ...(status.areCoordinatorsSilent === true ? ['No coordinator responds.'] : []),
     ...renderProblems(status),
-  ].map(showName)
+  ]
+  const unchecked = listUnchecked(status, model, disks).map((line) => `UNKNOWN: ${line}`)
+  return (problems.length > 0 ? problems : unchecked).map(showName)
 }
 
 export function describeStopped({ work = [] }: ClusterStatus, directory: string): string {

@@ -13,7 +13,8 @@ export const statusCommand: SharedCommand = {
     check: {
       type: 'boolean',
       default: false,
-      describe: 'Print only problems, and exit with 1 if there is an alarm or the server is not running',
+      describe:
+        'Print only problems, and exit with 1 if there is an alarm, a check could not run, or the server is stopped',
     },
     ...redisAccessOptions,
     ...jsonOption,

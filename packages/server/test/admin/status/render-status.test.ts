@@ -1,7 +1,9 @@
+import type { ServerNode } from '@backpack/cluster-model'
 import { describeAge } from '@backpack/system'
 import { expect, test } from 'vitest'
 import type { ClusterStatus, ShardStatus } from '../../../src/admin/status/collect-status.js'
 import { renderBar, renderStatus } from '../../../src/admin/status/render-status.js'
+import { renderCheck } from '../../../src/admin/status/render-verdict.js'
 
 const gb = 2 ** 30
 const atMs = Date.UTC(2026, 0, 2, 3, 4, 5)
@@ -85,6 +87,24 @@ const status: ClusterStatus = {
   ],
   underReplicated: 12_003,
 }
+
+const starting = { id: '1', host: 'two', machine: { id: 'second' } } as ServerNode
+
+test.each<[string, Partial<ClusterStatus>, ServerNode[]]>([
+  ['Healthy', {}, []],
+  ['Unknown', { underReplicated: null }, []],
+  ['Unknown', { jobs: [] }, []],
+  ['Unknown', { queue: { error: 'away' } }, []],
+  ['Unknown', { servers: status.servers.slice(0, 2) }, []],
+  ['Unknown', {}, [starting]],
+])('--check agrees with the verdict %s: %j %j', (verdict, change, nodes) => {
+  const shown = { ...status, alarms: [], problems: [], servers: [], underReplicated: 0, ...change }
+  const model = { setup: 'daemons' as const, servers: new Map(nodes.map((node) => [node.id, node])) }
+  expect(renderStatus(shown, { model })[0]).toContain(verdict)
+  expect(renderCheck(shown, model, { disks: [], stoppedDirectory: undefined })).toHaveLength(
+    verdict === 'Healthy' ? 0 : 1,
+  )
+})
 
 test('--verbose shows the verdict and the problems, and then shards, nodes, queue and daemons', () => {
   expect(renderStatus(status, { verbose: true }).join('\n')).toBe(

@@ -266,6 +266,9 @@ export const table: Readonly<Record<string, Entry>> = {
   'job statsd': unmeasured('nothing', needs.receiver),
   'job certificate-check': unmeasured('nothing', needs.option),
   'job request-log': unmeasured('nothing', needs.option),
+  'job crash-check': unmeasured('nothing', 'It runs only after a crash, and renames one file'),
+  'job installation-check': unmeasured('nothing', 'It always runs, so it is part of every measurement'),
+  'job worker-crashes': unmeasured('nothing', needs.option),
   'job workers': unmeasured('nothing', needs.option),
   'job saved-configuration': unmeasured('nothing', needs.machines),
 }

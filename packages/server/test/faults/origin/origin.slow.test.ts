@@ -87,7 +87,7 @@ test('reads fetch what the bucket has never had, and its own state wins', async 
 
   const listing = await send('?list-type=2')
   expect([listing.status, await listing.text()]).toEqual([400, expect.stringContaining('still being copied')])
-  expect(await run('status', '--check')).toMatchObject({ code: 0 })
+  await expect.poll(() => run('status', '--check')).toMatchObject({ code: 0 })
   expect((await run('doctor')).stdout).toContain('some photos are only there')
   expect((await run('bucket', 'origin', 'photos', '--off')).stderr).toContain('only in the origin')
   const rewind = ['rewind', 'photos', '--to', before]

@@ -1,0 +1,37 @@
+// A separate coordinator or replicator has no directory, so it counts its crashes in the tree.
+import { CrashCount, type CrashCountOptions, type RunningMarker, watchInstallation } from '@backpack/system'
+import { hostname } from 'node:os'
+import type { ClusterTree } from './tree/cluster-tree.js'
+import { writeNode } from './tree/write-node.js'
+import { treePaths } from './znode-paths.js'
+
+interface DaemonOptions extends CrashCountOptions {
+  /** The address as it was given. Without a fixed port, the next run cannot be recognised, so no crash is counted. */
+  readonly host: string
+  readonly port: number | undefined
+}
+
+/** Reports crash loops and upgrades as jobs. Call it when the port is open, and call the result at a clean stop. Neither rejects. */
+export async function watchDaemon(tree: ClusterTree, options: DaemonOptions): Promise<() => Promise<void>> {
+  const { program, jobs, host, port = 0 } = options
+  const name = [program, hostname(), host, port].join('-').replace(/[^\w.-]/g, '-')
+  const installation = watchInstallation(jobs, program)
+  const crashes =
+    port === 0 ? undefined : await CrashCount.open(markerAt(tree, `${treePaths.crashes}/${name}`), options)
+  return async () => void (await Promise.all([installation?.close(), crashes?.close()]))
+}
+
+function markerAt(tree: ClusterTree, path: string): RunningMarker {
+  return {
+    async read() {
+      const text = (await tree.get(path))?.data.toString()
+      if (text === undefined) return undefined
+      return /^\d{1,12}$/.test(text) ? Number(text) : 0
+    },
+    async write(crashes) {
+      // A stop must not wait for ZooKeeper.
+      if (tree.state !== 'connected') return
+      await (crashes === undefined ? tree.remove(path) : writeNode(tree, path, Buffer.from(String(crashes))))
+    },
+  }
+}

@@ -1,0 +1,24 @@
+// The alarms about a process itself. Each daemon reports them as a job that has failed with the code of the alarm. Pure.
+import { nameOfStore } from '@backpack/cluster-model'
+import type { ReportedJob } from '@backpack/system'
+import { raise, type RaisedAlarm } from './alarm.js'
+import type { ClusterFacts } from './cluster-facts.js'
+
+export function alarmsOfProcesses(facts: ClusterFacts): RaisedAlarm[] {
+  const { failures, machine, model } = facts
+  const ofJobs = (jobs: readonly ReportedJob[], about: Pick<RaisedAlarm, 'machine' | 'node'>) =>
+    jobs.flatMap(({ name, failing, lastError }) => {
+      const { code, message } = lastError ?? {}
+      if (!failing || (code !== 'CRASH_LOOP' && code !== 'RESTART_NEEDED')) return []
+      const where = about.node === undefined ? '' : `${nameOfStore(model, 'Node', about.node)}: `
+      return raise(code, `${where}${message}`, { ...about, job: name })
+    })
+  return [
+    ...ofJobs(failures?.jobs ?? [], { machine }),
+    ...(failures?.replicators ?? []).flatMap(({ host, jobs }) => ofJobs(jobs, { machine: host })),
+    // A store that is down counts too, or the alarm would end with each crash.
+    ...[...model.servers.keys()].flatMap((node) =>
+      ofJobs(facts.node(node).figures?.failingJobs ?? [], { node }),
+    ),
+  ]
+}

@@ -1,0 +1,27 @@
+// Reports a server that keeps crashing, or whose installed files have changed.
+import type { Closer } from '@backpack/cluster-model'
+import { CrashCount, type Jobs, runningFileIn, watchInstallation } from '@backpack/system'
+import { alertAtOnce } from './alert-at-once.js'
+import type { ServerOptions } from './server-options.js'
+
+const program = 'Backpack'
+
+/**
+ * Call it with the lock of the directory, and before the stores open, because a crash may happen there. Call the result when the start
+ * has succeeded. Never rejects.
+ */
+export async function watchProcess(
+  options: ServerOptions,
+  jobs: Jobs,
+  closers: Closer[],
+): Promise<() => void> {
+  const { directory, log, isCommand = false, isTemporary = false, isDevelopment = false } = options
+  if (isCommand || isTemporary || isDevelopment) return () => undefined
+  const installation = watchInstallation(jobs, program)
+  closers.push(async () => installation?.close())
+  const crashes = await CrashCount.open(runningFileIn(directory), { program, jobs, log })
+  let hasStarted = false
+  closers.push(() => (hasStarted ? crashes.close() : crashes.abandon()))
+  if (crashes.isReminderDue) await alertAtOnce(`${crashes.description}. Find the cause in its log.`, options)
+  return () => void (hasStarted = true)
+}
