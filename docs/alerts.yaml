@@ -373,6 +373,30 @@ groups:
         annotations:
           summary: "The machines of a cluster were started with different keys, access, retention or image settings"
           description: *remedy
+      - alert: BackpackCrashLoop
+        # Each crash interrupts the series.
+        expr: max(max_over_time(backpack_coordinator_alarms{code="CRASH_LOOP"}[5m])) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: "A process has crashed or was killed three times, with less than 30 minutes of running in between"
+          description: *remedy
+      - alert: BackpackRestartNeeded
+        expr: max(backpack_coordinator_alarms{code="RESTART_NEEDED"}) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The installed files of a running process were upgraded or removed"
+          description: *remedy
+      - alert: BackpackMachineStopping
+        expr: max(backpack_coordinator_alarms{code="MACHINE_STOPPING"}) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "A machine of a cluster is finishing its requests before it stops"
+          description: *remedy
       - alert: BackpackSingleMachine
         expr: max(backpack_coordinator_alarms{code="SINGLE_MACHINE"}) > 0
         for: 5m

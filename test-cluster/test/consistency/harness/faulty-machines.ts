@@ -161,14 +161,15 @@ export class FaultyMachines {
     }
   }
 
-  /** Until both data machines are ready, and report no alarm and an empty queue. */
+  /** Until both data machines are ready, and report an empty queue. Only the alarm for the repeated kills may remain. */
   async untilQuiet(): Promise<void> {
     for (const name of dataMachines) await this.untilReady(name)
     for (const name of dataMachines)
       await this.#poll(`${name} reports no trouble`, async () => {
         const output = await this.cluster.run(name, 'backpack status --json --file /var/lib/backpack')
         const { alarms, queue, servers } = JSON.parse(output) as Status
-        const found = { alarms, tasks: queue.figures?.total, stores: servers.length }
+        const others = alarms.filter(({ code }) => code !== 'CRASH_LOOP')
+        const found = { alarms: others, tasks: queue.figures?.total, stores: servers.length }
         expect(found).toEqual({ alarms: [], tasks: 0, stores: dataMachines.length })
       })
   }
@@ -181,7 +182,10 @@ export class FaultyMachines {
       // This comes first, so that the history shows a lost write even if an alarm never ends.
       await this.album.readAll(patientClient('one'))
       await this.untilQuiet()
-      expect(await this.cluster.follow('Checking the cluster', 'one')).toBe('')
+      await this.#poll('the check reports nothing but the repeated kills', async () => {
+        const output = await this.cluster.follow('Checking the cluster', 'one').catch(String)
+        expect(output).toMatch(/^$|failed:\n(WARNING: .* has crashed or was killed .*\n.*\n)+$/)
+      })
       expect.soft(await checkAtRest(this.workload, this.volumes, bucket), 'objects that lack a part').toBe(0)
       for (const [at, name] of alone.entries()) {
         if (at > 0) {
