@@ -38,11 +38,11 @@ async function smallStore(): Promise<{ path: string; volume: string; index: stri
   }
 }
 
-async function checkOne(path: string): Promise<{ clean: boolean; volume: VolumeReport }> {
+async function checkOne(path: string, volumes = 1): Promise<{ clean: boolean; volume: VolumeReport }> {
   const before = fingerprint(path)
   const report = await checkDirectory(path)
   expect(fingerprint(path)).toEqual(before)
-  expect(report.volumes).toHaveLength(1)
+  expect(report.volumes).toHaveLength(volumes)
   return { clean: report.clean, volume: report.volumes[0] as VolumeReport }
 }
 
@@ -91,7 +91,8 @@ test('damage that recovery quarantined is still reported, as known', async () =>
   flipByte(file, readFileSync(file).indexOf('dddd') + 10)
   rmSync(index)
   await (await openStore({ path })).close()
-  const { clean, volume } = await checkOne(path)
+  // The second volume has the loss marker.
+  const { clean, volume } = await checkOne(path, 2)
   expect(clean).toBe(false)
   expect(volume.damage).toMatchObject([{ quarantined: true, needles: 0 }])
   expect(volume.index).toMatchObject({ state: 'sound', missing: 0, extra: 0 })
