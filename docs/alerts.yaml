@@ -85,6 +85,14 @@ groups:
         annotations:
           summary: "A bucket cannot be listed, so its listings and multipart uploads fail"
           description: *remedy
+      - alert: BackpackPhotosLost
+        expr: max by (shard) (backpack_coordinator_alarms{code="PHOTOS_LOST"}) > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "The newest version of some photos is lost or damaged on every copy, so reading them fails"
+          description: *remedy
       - alert: BackpackPartsMissing
         expr: max(backpack_coordinator_alarms{code="PARTS_MISSING"}) > 0
         for: 1m

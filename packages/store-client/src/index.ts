@@ -58,7 +58,14 @@ export {
   errorResponseOf,
 } from './node-responses.js'
 export { type HistoryGap, historyReportSchema, sendHistoryGap } from './operations/history-gaps.js'
-export { listLosses, recordLoss } from './operations/store-losses.js'
+export {
+  foundIfLost,
+  isLostBlob,
+  listLosses,
+  lossPages,
+  lostVersionOf,
+  recordLoss,
+} from './operations/store-losses.js'
 export { ModelCopyClient } from './operations/model-copy-client.js'
 export {
   compareVersions,

@@ -77,9 +77,17 @@ export function presentVersion(headers: ResponseHeaders): string | undefined {
 /** For an unexpected status. Reads the body, and returns NODE_AWAY for a 503, else NODE_REFUSED. */
 export async function errorResponseOf(
   node: StoreNode,
-  { status, body }: NodeResponse,
+  { status, headers, body }: NodeResponse,
 ): Promise<ClusterError> {
-  return errorIn(node, status, await readText(body, errorResponseBytesMax))
+  const text = await readText(body, errorResponseBytesMax)
+  // The response to a HEAD has no body. No other error with this status names a version.
+  const version = status === 500 && text === '' ? presentVersion(headers) : undefined
+  if (version === undefined) return errorIn(node, status, text)
+  return errorIn(
+    node,
+    status,
+    JSON.stringify({ error: 'The blob is lost or damaged', code: 'BLOB_DAMAGED', version }),
+  )
 }
 
 /** Like errorResponseOf(), for a body that was read. */

@@ -25,6 +25,8 @@ const resultSchema = z.looseObject({
   equal: z.boolean(),
   /** The first half of `equal`. Missing before 1.2.0. */
   nodesEqual: z.boolean().optional(),
+  /** Set if the repair has finished, and its only problems are photos without an intact copy. Missing up to 1.5.0. */
+  hasOnlyLosses: z.boolean().optional(),
   /** The replicas of objects that were replaced or deleted in another shard of their bucket. Missing before 1.2.0. */
   superseded: z.number().optional(),
   /** The copies and deletes that were applied to nodes, and those that failed. */

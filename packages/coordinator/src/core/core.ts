@@ -89,6 +89,7 @@ import {
 } from './bucket/multipart/verify-parts.js'
 import { type Survey, type SurveyOptions, surveyOrigin } from './bucket/origin/survey-origin.js'
 import { afterFetch, afterFetchIfConditional, listIfComplete } from './bucket/origin/while-moving.js'
+import { type LostOptions, type LostReport, resolveLost } from './history/lost/resolve-lost.js'
 
 export interface Core {
   /** Stores a blob outside of buckets, in the requested shard or in one that the core chooses. See handlePut(). */
@@ -109,6 +110,8 @@ export interface Core {
   readonly versionTimes: () => Promise<VersionTimes>
   /** See emptyTrash(). It is for commands: no adapter may offer it to a key. */
   readonly emptyTrash: (options: EmptyTrashOptions) => Promise<EmptiedTrash>
+  /** See resolveLost(). It is for commands: it names the photos of all buckets. */
+  readonly resolveLost: (options: LostOptions) => Promise<LostReport>
   /** Queues the tasks and events of a command. Throws ACCESS_DENIED, and like ReplicationQueue.push(). */
   readonly queueTasks: (signed: SignedTasks) => Promise<void>
   readonly replicas: Replicas
@@ -239,6 +242,7 @@ export function coreOf(
     deliverRetention: (signal) => deliverRetention(context, signal),
     versionTimes: () => context.versions.times(),
     emptyTrash: (options) => emptyTrash(context, options),
+    resolveLost: (options) => resolveLost(context, options),
     queueTasks: async (signed) => {
       const { tasks, events } = verifyTasks(signed, clusterSecret)
       await Promise.all([context.queue.queue.push(tasks), events.length > 0 && context.events.push(events)])

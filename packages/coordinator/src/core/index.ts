@@ -119,6 +119,7 @@ export {
   msInEntry,
   writeMd5,
 } from './bucket/objects/photo-of.js'
+export type { LostOutcome, LostReport } from './history/lost/resolve-lost.js'
 export type { NodeTrash } from './history/trash/empty-trash.js'
 
 // For a command that writes to a running server.

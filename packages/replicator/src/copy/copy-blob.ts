@@ -4,6 +4,7 @@ import {
   checksumOfEtag,
   type GetResult,
   type HeadResult,
+  lostVersionOf,
   type NodeBlob,
   type PutNodeResult,
 } from '@backpack/store-client'
@@ -79,6 +80,11 @@ export async function copyBlob(
   if (areSourcesEmpty && version === undefined && versionIn(there) !== undefined) return done('present')
   const isNowhere = areSourcesEmpty && there?.outcome === 'missing'
   if (isNowhere && (await isSettled(context, { target, version, signal }))) return done('gone')
+  if (isHint && there === undefined && !misses.some(({ why }) => why === 'away')) {
+    // The target knows of the loss, so repairs look for a copy from now on. A parked task would outlast the owner's decision.
+    const lost = await context.nodes.head(target, path, signal).then(() => undefined, lostVersionOf)
+    if (lost !== undefined && !isOlder(lost, wanted)) return done('gone', { version: lost })
+  }
   return failedAtAll(limits, task.op, misses)
 }
 

@@ -3,15 +3,15 @@
 import type { ServerNode, Task } from '@backpack/cluster-model'
 import { pathOfName } from '@backpack/protocol'
 import type { DaemonLog } from '@backpack/system'
-import type { NodeClient } from '@backpack/store-client'
 import * as z from 'zod'
+import { type LossClient, spreadLosses } from '../copy/spread-losses.js'
 
 const statsSchema = z.object({
   damagedBlobs: z.object({ count: z.number(), names: z.array(z.string()).default([]) }),
 })
 
 export interface HealerContext {
-  readonly nodes: Pick<NodeClient, 'getJson'>
+  readonly nodes: LossClient
   readonly copyTask: (task: Task, signal: AbortSignal) => Promise<'done' | 'failed'>
   readonly log: Pick<DaemonLog, 'info' | 'warn'>
 }
@@ -30,10 +30,14 @@ export async function healDamage(
   signal: AbortSignal,
 ): Promise<number> {
   const parsed = statsSchema.safeParse(await nodes.getJson(node, '/-/stats', signal))
-  if (!parsed.success || siblings.length === 0) return 0
-  const { count, names } = parsed.data.damagedBlobs
+  const { count = 0, names = [] } = parsed.data?.damagedBlobs ?? {}
+  if (count === 0) return 0
+  if (siblings.length === 0) {
+    // Only damaged deletes can be restored without a sibling.
+    await spreadLosses(nodes, { sources: [node], targets: [node], signal })
+    return 0
+  }
   const from = siblings.map(({ id }) => id)
-  let healed = 0
   for (const name of names) {
     const task: Task = {
       op: 'copy',
@@ -43,8 +47,12 @@ export async function healDamage(
       from,
       to: node.id,
     }
-    if ((await copyTask(task, signal)) === 'done') healed++
+    await copyTask(task, signal)
   }
-  if (names.length > 0) log.info({ node: node.id, damaged: count, healed }, 'damaged photos were replaced')
-  return count - healed
+  // A task is also done if the node refuses the sibling's version as older.
+  const left =
+    statsSchema.safeParse(await nodes.getJson(node, '/-/stats', signal)).data?.damagedBlobs.count ?? count
+  const healed = count - left
+  if (healed > 0) log.info({ node: node.id, damaged: count, healed }, 'damaged photos were replaced')
+  return left
 }

@@ -22,7 +22,7 @@ import {
   verifiedVerdict,
 } from '@backpack/protocol'
 import type { DaemonLog, Jobs, PeriodicJob } from '@backpack/system'
-import { type NodeClient, sendHistoryGap } from '@backpack/store-client'
+import { sendHistoryGap } from '@backpack/store-client'
 import { healDamage, type HealerContext } from './heal-damage.js'
 import type { EpochRecords } from './epoch-records.js'
 import { isReachable, queryNodeState, isBack, isReport, type PollResult, watchNode } from './node-watch.js'
@@ -34,7 +34,7 @@ const unreachableMsMax = 10_000
 
 export interface ShardEpochsContext {
   readonly records: Pick<EpochRecords, 'read' | 'write' | 'noteLost'>
-  readonly nodes: Pick<NodeClient, 'getJson' | 'post'>
+  readonly nodes: HealerContext['nodes']
   /** Copies a photo to a node that has a damaged one. */
   readonly copyTask: HealerContext['copyTask']
   /** The shard of a server in the model. */

@@ -25,6 +25,7 @@ import type { CopyTask, CopyBatch } from './apply-tasks.js'
 import type { ShardLeadership } from './schedule/shard-leadership.js'
 import { queryTombstones } from './shard-tombstones.js'
 import type { CopyKeeper } from '../copies/copy-keeper.js'
+import { spreadLosses } from '../copy/spread-losses.js'
 
 /** A dry run omits younger photos, because they may still be in flight. */
 const inFlightMs = 10_000
@@ -225,7 +226,7 @@ export class RepairRunner {
       nodeIds: leadership.epochs.unverified(),
       forget: (task: Task) => this.#forget(shard, task),
     }
-    const report = await syncReplicas({
+    const synced = await syncReplicas({
       shard,
       nodes,
       beforeMs,
@@ -233,6 +234,7 @@ export class RepairRunner {
       copyBatch,
       supportsMetadata,
       tombstones,
+      damage,
       unverified,
       unreachable,
       targets,
@@ -243,6 +245,9 @@ export class RepairRunner {
       limits,
       sendGap: (node, gap) => sendHistoryGap(nodes, node, gap, signal),
     })
+    const { report, lossCounts } = dryRun
+      ? { report: synced, lossCounts: undefined }
+      : await this.#spreadLosses(shard, synced, { targets, signal })
     if (!dryRun) this.#report(report, tombstones.outdated)
     if (isWhole(report)) await kind.onNodesEqual?.()
     const isInterrupted = () => signal.aborted || !leadership.held()
@@ -259,7 +264,18 @@ export class RepairRunner {
       ? await queryTombstones(shard.nodes, { nodes, keepTombstonesMs, signal })
       : queried
     const model = this.#options.watch.snapshot
-    const ended = { model, report, progress, dryRun, onlyTo, damage, damageLeft, misplaced, across }
+    const ended = {
+      model,
+      report,
+      progress,
+      dryRun,
+      onlyTo,
+      damage,
+      damageLeft,
+      lossCounts,
+      misplaced,
+      across,
+    }
     const result = isInterrupted() ? undefined : resultOf(ended, thisProcess)
     if (result === undefined) await this.#states.leave(shard.id)
     else {
@@ -268,6 +284,26 @@ export class RepairRunner {
     }
     const isComplete = isWhole(report) && across.problem === undefined
     return { report, tombstones, acrossProblem: across.problem, safeBeforeMs, isComplete, result }
+  }
+
+  /** It follows the copies, which heal what a sibling has, and can find further damage. A failure makes the report incomplete. */
+  async #spreadLosses(
+    shard: Shard,
+    synced: RepairReport,
+    { targets, signal }: { targets: ReadonlySet<string>; signal: AbortSignal },
+  ) {
+    const sources = shard.nodes.filter(({ id }) => !synced.unreachable.some(({ nodeId }) => nodeId === id))
+    const { counts, failures } = await spreadLosses(this.#options.nodes, {
+      sources,
+      targets: sources.filter(({ id }) => targets.has(id)),
+      signal,
+    })
+    const unreachable = [
+      ...synced.unreachable,
+      ...[...failures].map(([nodeId, reason]) => ({ nodeId, reason })),
+    ]
+    const report: RepairReport = { ...synced, unreachable, complete: synced.complete && failures.size === 0 }
+    return { report, lossCounts: counts }
   }
 
   async #compareAcross(

@@ -46,6 +46,8 @@ export interface SyncOptions {
   readonly supportsMetadata?: ((node: ServerNode) => Promise<boolean>) | undefined
   /** Default: no node has dropped any. */
   readonly tombstones?: Pick<ShardTombstones, 'droppedBeforeMs' | 'canBeLeftOut' | 'outdated'> | undefined
+  /** Default: no node has any. */
+  readonly damage?: ShardTombstones['damage']
   /** The unverified nodes, and how to delete a photo there. Default: there are none. */
   readonly unverified?: { readonly nodeIds: ReadonlySet<string>; readonly forget: CopyTask } | undefined
   /** The errors of nodes that count as unreachable from the start, by id. */
@@ -142,7 +144,11 @@ class ReplicaSync {
       fingerprintsMax,
       isStopped: () => this.#stopped(),
     }
-    for await (const page of findDifferences(search, selected)) await this.#repairPage(page)
+    // A node whose needles are all damaged has an empty digest, but may know newer versions than its siblings.
+    const empty = new Set(
+      [...selected.empty].filter((id) => (this.#options.damage?.get(id)?.count ?? 0) === 0),
+    )
+    for await (const page of findDifferences(search, { ...selected, empty })) await this.#repairPage(page)
     return !this.#stopped()
   }
 

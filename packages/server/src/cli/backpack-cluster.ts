@@ -57,7 +57,7 @@ export const backpackCluster: ProgramOfCommands = {
       names: ['stats', 'trash', 'retention', 'compact'],
       isRare: true,
     },
-    { heading: 'Investigate', names: ['alarm', 'audit', 'check', 'why'], isRare: true },
+    { heading: 'Investigate', names: ['alarm', 'audit', 'check', 'lost', 'why'], isRare: true },
     { heading: 'Other tasks', names: ['sign', 'model', 'nginx'], isRare: true },
   ],
   examples: [

@@ -80,7 +80,11 @@ export const backpack: ProgramOfCommands = {
       names: ['grow', 'trash', 'retention', 'compact', 'erased', 'shard'],
       isRare: true,
     },
-    { heading: 'Watch and repair', names: ['alarm', 'audit', 'repair', 'queue', 'why'], isRare: true },
+    {
+      heading: 'Watch and repair',
+      names: ['alarm', 'audit', 'repair', 'lost', 'queue', 'why'],
+      isRare: true,
+    },
     { heading: 'Share a photo', names: ['sign'], isRare: true },
     { heading: 'Use several machines', names: ['takeover', 'migrate', 'machine'], isRare: true },
     {

@@ -1,7 +1,7 @@
 // Lists the versions that a store has lost, and tells a store about the loss of another. See docs/design/formats/losses.md.
 import { detailOf, type Loss, lossesTarget, type LossPage, versionPattern } from '@backpack/protocol'
 import * as z from 'zod'
-import type { NodeClient, StoreNode } from '../node-client.js'
+import type { HeadResult, NodeBlob, NodeClient, StoreNode } from '../node-client.js'
 import { notAStore } from '../node-responses.js'
 
 const pageSchema = z.object({
@@ -66,4 +66,44 @@ export async function recordLoss(
     if (detailOf(error, 'code') === 'NAME_RESERVED') return 'unsupported'
     throw error
   }
+}
+
+/** Yields at least one page, except for a store of 1.5.0 or earlier. Throws like getJson(). */
+export async function* lossPages(
+  nodes: Pick<NodeClient, 'getJson'>,
+  node: StoreNode,
+  signal?: AbortSignal,
+): AsyncGenerator<readonly Loss[], void, undefined> {
+  let after: string | undefined
+  do {
+    const page = await listLosses(nodes, node, { after, signal })
+    if (page !== undefined) yield page.losses
+    after = page?.next
+  } while (after !== undefined)
+}
+
+/** For the error of a read or lookup: the version that the store has lost, if it names one. */
+export function lostVersionOf(error: unknown): string | undefined {
+  const version = detailOf(error, 'code') === 'BLOB_DAMAGED' ? detailOf(error, 'version') : undefined
+  return typeof version === 'string' && versionPattern.test(version) ? version : undefined
+}
+
+/** Turns the error for a lost version into an empty placeholder, which outranks older versions like any blob. Rethrows other errors. */
+export function foundIfLost(error: unknown): HeadResult {
+  const version = lostVersionOf(error)
+  if (version === undefined) throw error
+  const blob = {
+    version,
+    etag: `"${version}-00000000"`,
+    sizeBytes: 0,
+    contentType: 'application/octet-stream',
+    lastModified: undefined,
+    isLost: true,
+  }
+  return { outcome: 'found', blob }
+}
+
+/** Whether it is a placeholder of foundIfLost(), which must never be served. */
+export function isLostBlob(blob: NodeBlob): boolean {
+  return 'isLost' in blob
 }

@@ -111,6 +111,10 @@ export const alarmKinds = {
     meaning: 'A bucket cannot be listed, so its listings and multipart uploads fail',
     severity: 'critical',
   },
+  PHOTOS_LOST: {
+    meaning: 'The newest version of some photos is lost or damaged on every copy, so reading them fails',
+    severity: 'critical',
+  },
   PARTS_MISSING: {
     meaning: 'Multipart objects are listed, but cannot be read because parts are missing',
     severity: 'critical',

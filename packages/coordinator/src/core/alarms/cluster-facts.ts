@@ -64,7 +64,7 @@ export interface ClusterFacts {
     ClusterSnapshot,
     'setup' | 'servers' | 'dataDirectory' | 'shards' | 'daemons' | 'problems'
   > &
-    Partial<Pick<ClusterSnapshot, 'buckets' | 'retention'>>
+    Partial<Pick<ClusterSnapshot, 'buckets' | 'retention' | 'requiresKeys'>>
   readonly isTreeUnreachable: boolean
   /** Undefined if no server of the queue responds. */
   readonly queue: QueueFigures | undefined

@@ -84,6 +84,18 @@ function bringBackDisk({ node, shard, facts, replaceDisk, rewindFromBackup }: Si
     : `${check} It has the only copy of its shard. If the disk is lost, run ${replaceDisk('--force')}, and then ${rewindFromBackup}.`
 }
 
+export function resolveLosses({ setup, facts, command, rewindFromBackup }: Situation): string {
+  const restore =
+    setup === 'daemons' || hasNoBackup(facts)
+      ? 'Upload them again.'
+      : `Restore them with ${rewindFromBackup}, or upload them again.`
+  return `${command('lost')} lists them all. ${restore} Otherwise choose their earlier versions with ${command('lost --earlier')}, or give them up with ${command('lost --delete')}. The commands first show their plans.`
+}
+
+function hasNoBackup({ backups }: Situation['facts']): boolean {
+  return backups?.every(({ succeededAtMs }) => succeededAtMs === undefined) === true
+}
+
 export function restoreDamaged({
   shard,
   facts,
@@ -92,8 +104,7 @@ export function restoreDamaged({
   rewindFromBackup,
 }: Situation): string {
   const check = 'Check the disk with `dmesg` and `smartctl`.'
-  const hasNoBackup = facts.backups?.every(({ succeededAtMs }) => succeededAtMs === undefined) === true
-  const restore = hasNoBackup
+  const restore = hasNoBackup(facts)
     ? `upload the photos again, because no backup is recorded. \`backpack volumes ${storeDirectory}\` lists them.`
     : `restore the photos of each bucket with ${rewindFromBackup}, which first shows its plan.`
   return shard?.nodes.length === 1

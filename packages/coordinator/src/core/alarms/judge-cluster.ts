@@ -26,6 +26,7 @@ import { alarmsOfMassDeletions } from './mass-deletion-alarms.js'
 import { alarmsOfMembers } from './member-alarms.js'
 import { alarmsOfFailures } from './failure-alarms.js'
 import { alarmsOfEvents } from './event-alarms.js'
+import { alarmsOfLosses, listRolledBack, type RolledBackWrites } from './loss-alarms.js'
 
 export interface ClusterCondition {
   /** The worst first. */
@@ -36,6 +37,8 @@ export interface ClusterCondition {
   readonly copies: ReadonlyMap<string, ShardCopies>
   /** Repairs in progress, by shard id. */
   readonly repairs: ReadonlyMap<string, ShownRepair>
+  /** Missing if there are none. */
+  readonly rolledBack?: readonly RolledBackWrites[]
   /** The time of the state that the last successful backup has saved. */
   readonly backups?: readonly BackupRecord[] | undefined
 }
@@ -68,6 +71,7 @@ export function judgeCluster(facts: ClusterFacts): ClusterCondition {
     ...ofNodes,
     ...alarmsOfCopies(facts, ofNodes),
     ...alarmsOfSpool(facts),
+    ...alarmsOfLosses(facts),
     ...alarmsOfBuckets(facts),
     ...alarmsOfRepairs(facts),
     ...alarmsOfQueue(facts),
@@ -85,12 +89,14 @@ export function judgeCluster(facts: ClusterFacts): ClusterCondition {
     ...(facts.workAlarms ?? []),
   ]
   const alarms = sortAlarms([...specific, ...alarmsOfFailures(facts, specific)])
+  const rolledBack = listRolledBack(facts)
   return {
     alarms: alarms.map((alarm) => withRemedy(alarm, facts)),
     underReplicated: sumOfMissing(copies.values()),
     copies,
     repairs: new Map([...facts.repairs].flatMap(([id, state]) => showRepair(id, state))),
     backups: facts.backups,
+    ...(rolledBack.length > 0 && { rolledBack }),
   }
 }
 
@@ -175,6 +181,8 @@ function alarmsOfRepairs({ model, repairs, node }: ClusterFacts): RaisedAlarm[] 
   return [...model.shards.values()].flatMap(({ id, nodes }) => {
     const { last, phase } = repairs.get(id) ?? {}
     if (phase !== 'done' || last === undefined || last.problems.length === 0) return []
+    // Losses have their own alarms, which end without another repair.
+    if (last.hasOnlyLosses === true) return []
     // If its own nodes are equal, the cause is in another shard.
     const needed = last.nodesEqual === true ? [...model.shards.values()].flatMap((each) => each.nodes) : nodes
     if (!needed.every((each) => node(each.id).isUp)) return []

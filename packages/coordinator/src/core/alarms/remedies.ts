@@ -11,6 +11,7 @@ import {
   deliverEvents,
   freeSpace,
   onItsMachine,
+  resolveLosses,
   restoreDamaged,
   undoDeletion,
   unlessAtCapacity,
@@ -77,6 +78,7 @@ const remedies: Record<AlarmCode, Record<Setup, Remedy>> = {
     daemons:
       'If the shard waits for a current copy, follow `COPY_OUTDATED`. Otherwise start the stores of the shard that the message names, but not as `backpack serve --no-name-index`. If they are building their name index, wait. If their disks are full, free some space.',
   },
+  PHOTOS_LOST: everywhere(resolveLosses),
   PARTS_MISSING: {
     ...serverAndMember(
       ({ command, rewindFromBackup }) =>

@@ -2,18 +2,20 @@
 // so it reads only what a store has reported as damaged, unless it is told otherwise. Missing parts show without a read.
 import { codeOf, detailOf } from '@backpack/protocol'
 import { Sequence } from '@backpack/system'
+import { lossPages } from '@backpack/store-client'
 import { Readable } from 'node:stream'
 import { finished } from 'node:stream/promises'
 import * as z from 'zod'
 import { bucketOf } from '../consistency/current-bucket.js'
 import { isWhole } from './multipart/verify-parts.js'
-import { type BucketWriteScope, folderOfUpload, storedNameOf } from './objects/bucket-scope.js'
+import { type BucketWriteScope, folderOfUpload, prefixOf, storedNameOf } from './objects/bucket-scope.js'
 import type { PhotoBody } from './objects/bucket.js'
 import type { PartsPointer } from './objects/photo-of.js'
 import { getPhoto } from './objects/read-photo.js'
 
 const readsAtOnce = 8
 const readTriesMax = 3
+const reportedMax = 1_000_000
 
 const statsSchema = z.object({
   damagedBlobs: z.object({ count: z.number(), names: z.array(z.string()).default([]) }),
@@ -37,7 +39,8 @@ export async function damageCheck(
     const isSuspect =
       reported === undefined ||
       name === prefix ||
-      reported.some((each) => each === stored || (folder !== undefined && each.startsWith(folder)))
+      reported.has(stored) ||
+      (folder !== undefined && reported.has(folder))
     if (isSuspect) return !(await limit(() => isReadable(async () => (await getPhoto(scope, name))?.body)))
     return pointer !== undefined && !(await limit(() => isWhole(scope, pointer)))
   }
@@ -61,18 +64,30 @@ export async function isReadable(open: () => Promise<PhotoBody | undefined>): Pr
   }
 }
 
-/** The stored names that the stores know to be damaged. Undefined if there are more than they list, or one does not tell. */
-async function queryDamaged(scope: BucketWriteScope): Promise<string[] | undefined> {
+/** The stored names that the stores know to be damaged, with folders in place of parts. Undefined if a store does not list them all. */
+async function queryDamaged(scope: BucketWriteScope): Promise<ReadonlySet<string> | undefined> {
   const { nodes, isUp } = scope.context
-  const names: string[] = []
+  const names = new Set<string>()
+  const partPrefix = prefixOf(scope, 'part')
+  const add = (name: string) =>
+    names.add(name.startsWith(partPrefix) ? name.slice(0, name.indexOf('/', partPrefix.length) + 1) : name)
   for (const node of bucketOf(scope).shards.flatMap((shard) => shard.nodes.filter(isUp))) {
-    const stats = await nodes.getJson(node, '/-/stats').catch((error: unknown) => {
+    try {
+      const stats = await nodes.getJson(node, '/-/stats')
+      const { count = 0, names: listed = [] } = statsSchema.safeParse(stats).data?.damagedBlobs ?? {}
+      for (const name of listed) add(name)
+      if (count <= listed.length) continue
+      if (count > reportedMax) return undefined
+      let isListed = false
+      for await (const losses of lossPages(nodes, node)) {
+        isListed = true
+        for (const { name } of losses) add(name)
+      }
+      if (!isListed) return undefined
+    } catch (error) {
       if (codeOf(error) === undefined) throw error
-    })
-    if (stats === undefined) return undefined
-    const { count = 0, names: listed = [] } = statsSchema.safeParse(stats).data?.damagedBlobs ?? {}
-    if (count > listed.length) return undefined
-    names.push(...listed)
+      return undefined
+    }
   }
   return names
 }

@@ -3,7 +3,7 @@
 // tombstone. name-query.ts decides which of them read their disks. See docs/design/protocol.md#leases-and-rechecks.
 import { copyEntryOf, type ServerNode, type Shard } from '@backpack/cluster-model'
 import { ClusterError, msOfVersion, pathOfName } from '@backpack/protocol'
-import { type HeadResult, isOutrun, type NodeBlob } from '@backpack/store-client'
+import { foundIfLost, type HeadResult, isLostBlob, isOutrun, type NodeBlob } from '@backpack/store-client'
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import { orderNodes } from '../nodes/node-order.js'
 import { mayBeSuperseded } from './completeness.js'
@@ -23,7 +23,7 @@ import { revealFromOne, revealVersion } from './reveal-version.js'
 export interface Needle {
   readonly shard: Shard
   readonly version: string
-  /** Undefined for a tombstone. */
+  /** Undefined for a tombstone. A lost version has a placeholder: see isLost(). */
   readonly blob: NodeBlob | undefined
 }
 
@@ -93,8 +93,8 @@ export async function findIn(
     }
     if (newest === undefined || outranks(needle, newest)) newest = needle
   }
-  if (purpose === 'read' && newest !== undefined) queueReadRepair(context, { name, newest, responses })
-  if (purpose !== 'write' && newest !== undefined) {
+  if (purpose !== 'write' && newest !== undefined && !isLost(newest)) {
+    if (purpose === 'read') queueReadRepair(context, { name, newest, responses })
     if (!vouched.some((node) => newest.shard.nodes.includes(node)))
       await reveal(context, { name, newest, responses })
     await untilVisible(context, { name, newest }, { responses, isComplete })
@@ -195,7 +195,12 @@ async function sendQueries(
     const firstNodes = leaseUse && firstNodesInSync(context, shards, name, leaseUse)
     const responses =
       (firstNodes && (await queryFirstNodes(query, lookup, firstNodes))) ??
-      (await collectResponses(context, shards, (shard, node) => query.at(shard, node), lookup.vouched))
+      (await collectResponses(
+        context,
+        shards,
+        (shard, node) => query.at(shard, node).catch(foundIfLost),
+        lookup.vouched,
+      ))
     const { diskError: cause } = query
     // By now the disk is known to be slow, so the next try chooses another one.
     if (isOutrun(cause) && tries < roundsMax) continue
@@ -333,8 +338,22 @@ export async function findName(
   }
 }
 
-/** Undefined if there is no such blob. Throws NODES_AWAY if an unreachable shard may have one, or its successor. */
+/** Like existingIn(), but throws NODES_AWAY for a lost version. `details.damaged` is true if no other node can have it. */
 export function liveIn(lookup: NameLookup): LiveNeedle | undefined {
+  const live = existingIn(lookup)
+  if (!isLost(live)) return live
+  const { isComplete: damaged, cause } = lookup
+  const message = `The newest version of the photo is lost or damaged on every ${damaged ? 'copy' : 'reachable copy'}`
+  throw new ClusterError('NODES_AWAY', message, { cause, damaged })
+}
+
+/** Whether only the version is known, so that the size and the headers of the blob mean nothing. */
+export function isLost(needle: Needle | undefined): boolean {
+  return needle?.blob !== undefined && isLostBlob(needle.blob)
+}
+
+/** Undefined if there is no such blob, not even a lost one. Throws NODES_AWAY if an unreachable shard may have one, or its successor. */
+export function existingIn(lookup: NameLookup): LiveNeedle | undefined {
   if (isLive(lookup.newest) && !lookup.mayBeSuperseded) return lookup.newest
   requireEveryShard(lookup)
   return undefined
@@ -352,5 +371,6 @@ export function versionIn(result: HeadResult): string {
 
 function outranks(one: Needle, other: Needle): boolean {
   if (one.version !== other.version) return one.version > other.version
+  if (isLost(one) !== isLost(other)) return isLost(other)
   return isLive(one) === isLive(other) ? one.shard.id > other.shard.id : !isLive(one)
 }

@@ -5,7 +5,7 @@
 import type { ServerNode, Shard, Task } from '@backpack/cluster-model'
 import type { Requester } from '@backpack/http-server'
 import { type BlobAddress, checkName, ClusterError, pathOfName } from '@backpack/protocol'
-import type { DeleteNodeResult, WriteFence } from '@backpack/store-client'
+import { type DeleteNodeResult, foundIfLost, type WriteFence } from '@backpack/store-client'
 import type { WritePlan } from '../consistency/conditional-write.js'
 import type { UnconditionalWrite } from '../consistency/unconditional-write.js'
 import { writeConflict } from '../consistency/write-conflict.js'
@@ -147,7 +147,9 @@ async function findPresent(
 ): Promise<Present | undefined> {
   const queried = nodesToQuery(context, nodes)
   const responses = (
-    await Promise.all(queried.map((node) => tryNode(context, node, () => context.nodes.head(node, path))))
+    await Promise.all(
+      queried.map((node) => tryNode(context, node, () => context.nodes.head(node, path).catch(foundIfLost))),
+    )
   ).filter((response) => response !== undefined)
   const live = responses.flatMap((response) => (response.outcome === 'found' ? [response.blob.version] : []))
   const dead = responses.flatMap((response) =>

@@ -11,7 +11,7 @@ import type { PeriodicJob } from '@backpack/system'
 import * as z from 'zod'
 import { type BucketWriteContext, storedNameOf } from '../bucket/objects/bucket-scope.js'
 import { reportRemoval } from '../bucket/objects/report-change.js'
-import { findName, liveIn } from '../consistency/find-name.js'
+import { findName, existingIn } from '../consistency/find-name.js'
 import { targetsIn } from '../events/event-link.js'
 import { pendingEventsCodec, removePending, runningSuffix } from '../events/pending-events.js'
 
@@ -88,7 +88,7 @@ export class LostEvents {
       const isOver = performance.now() - seenAtMs > 2 * context.limits.writeMs
       const scope = { context, bucketName: bucket }
       const lookup = await findName(scope, storedNameOf(scope, expired.name), 'write')
-      const isGone = liveIn(lookup) === undefined && (lookup.newest !== undefined || lookup.isComplete)
+      const isGone = existingIn(lookup) === undefined && (lookup.newest !== undefined || lookup.isComplete)
       if (isGone)
         await reportRemoval(scope, { ...expired, version: lookup.newest?.version ?? expired.version })
       else if (!isOver || !lookup.isComplete) return

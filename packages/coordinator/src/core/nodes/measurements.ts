@@ -65,6 +65,12 @@ export interface NodeFigures {
   readonly sealedVolumes?: number | undefined
   /** Photos that are known to be damaged. */
   readonly damagedBlobs?: number | undefined
+  /** The stored names of up to 100 of them. Strangers must not see them. */
+  readonly damagedNames?: readonly string[] | undefined
+  /** The incomplete writes that the node has recently discarded at a start. Undefined up to 1.5.0. */
+  readonly rolledBack?:
+    | { readonly count: number; readonly writes: readonly { readonly name: string }[] }
+    | undefined
   /** Undefined unless the node erases. */
   readonly isErasureFailing?: boolean | undefined
   readonly failingJobs?: readonly ReportedJob[] | undefined

@@ -67,7 +67,11 @@ const statsSchema = z.object({
     .optional()
     .catch(undefined),
   damagedBlobs: z
-    .object({ count: count.min(0) })
+    .object({ count: count.min(0), names: z.array(z.string()).optional() })
+    .optional()
+    .catch(undefined),
+  rolledBack: z
+    .object({ count: count.min(0), writes: z.array(z.object({ name: z.string() })).default([]) })
     .optional()
     .catch(undefined),
   nameIndex: indexSchema,
@@ -118,6 +122,8 @@ export function figuresOf(stats: unknown, queriedAtMs: number): NodeFigures | un
     diskLoad: parsed.data.diskLoad,
     sealedVolumes: parsed.data.volumes?.filter(({ sealed }) => sealed).length,
     damagedBlobs: parsed.data.damagedBlobs?.count,
+    damagedNames: parsed.data.damagedBlobs?.names,
+    rolledBack: parsed.data.rolledBack,
     isErasureFailing: parsed.data.jobs?.find(({ name }) => name === 'erasure')?.failing,
     failingJobs: parsed.data.jobs?.filter(({ failing }) => failing),
     indexBuilds: indexBuildsOf(parsed.data),

@@ -1,11 +1,20 @@
 // The loop that reads from the replicas of a shard, and the reads that use it. An attempt only sends the request and classifies the
 // response: the rules for order, node health, tombstones, read repair and errors are in readReplicas().
 import type { ServerNode, Shard } from '@backpack/cluster-model'
-import { type BlobAddress, checkName, ClusterError, codeOf, detailOf, pathOfName } from '@backpack/protocol'
+import {
+  type BlobAddress,
+  checkName,
+  ClusterError,
+  codeOf,
+  detailOf,
+  namespaceInName,
+  pathOfName,
+} from '@backpack/protocol'
 import {
   blobOf,
   drain,
   errorResponseOf,
+  foundIfLost,
   isOutrun,
   type NodeBlob,
   type ReadEnd,
@@ -65,11 +74,13 @@ export async function readReplicas<Result extends AttemptResult>(
 ): Promise<Exclude<Result, Failure> | typeof missing> {
   const lacking: ServerNode[] = []
   let failures: Failure[] | undefined
+  let damagedVersion = ''
   const left = [...order]
   for (const node of left) {
     const wasUp = context.isUp(node)
     let result: AttemptResult
     try {
+      if (damagedVersion !== '' && (await versionAt(context, node, name)) < damagedVersion) continue
       result = await attempt(node, context.reads)
       noteHealth(context.health, node, result)
     } catch (error) {
@@ -88,6 +99,9 @@ export async function readReplicas<Result extends AttemptResult>(
       left.push(node)
     } else if (result.outcome === 'failed') {
       if (result.damaged === true) lacking.push(node)
+      // An older version must not take the place of a damaged one. In a bucket, the lookup has seen to that.
+      if (result.status === 500 && node !== left.at(-1) && namespaceInName(name) === undefined)
+        damagedVersion = await versionAt(context, node, name).catch(() => damagedVersion)
       failures = [...(failures ?? []), result]
       const fields = { err: result.cause, status: result.status, node: node.id, shard: shard.id }
       if (wasUp) context.log.warn(fields, 'a read failed on a node')
@@ -99,6 +113,13 @@ export async function readReplicas<Result extends AttemptResult>(
   }
   if (failures === undefined) return missing
   throw unavailable(shard, failures)
+}
+
+/** Empty if the node has none. Throws the errors of the node. */
+async function versionAt({ nodes }: ReadContext, node: ServerNode, name: string): Promise<string> {
+  const result = await nodes.head(node, pathOfName(name)).catch(foundIfLost)
+  if (result.outcome === 'missing') return ''
+  return result.outcome === 'found' ? result.blob.version : (result.version ?? '')
 }
 
 /** The order that all coordinators share, but with slow disks last. */

@@ -227,6 +227,7 @@ async function describeCluster({
     atMs: Date.now(),
     alarms: condition.alarms,
     work: condition.work,
+    rolledBack: condition.rolledBack,
     // Null stands for an unknown number.
     underReplicated: condition.underReplicated ?? null,
     shards: [...snapshot.shards.values()].map(({ nodes, leaving = [], access, ...shard }) => ({

@@ -256,6 +256,7 @@ test('a shard with no node up is more severe than one node down, and comes first
 test('every alarm has a case here, or a test of its own', () => {
   const elsewhere = [
     'SHARD_AWAY',
+    'PHOTOS_LOST',
     'COPY_OUTDATED',
     'JOB_FAILING',
     'CRASH_LOOP',

@@ -2,7 +2,8 @@
 // a tombstone. Until then, only the newer needle keeps that photo from being served.
 import type { ClusterSnapshot, ServerNode, Shard } from '@backpack/cluster-model'
 import { codeOf, messageOf, namespaceInName, pathOfName, versionBefore } from '@backpack/protocol'
-import type { NodeClient } from '@backpack/store-client'
+import { foundIfLost, lossPages, type NodeClient } from '@backpack/store-client'
+import pMap from 'p-map'
 import { queryTombstoneTime } from '../../tombstone-time.js'
 import { bucketAfter, type ListedNeedle, slotsPerHour } from './digest-lines.js'
 import { fingerprintOf, FingerprintSet } from './fingerprint-set.js'
@@ -16,6 +17,8 @@ const lookupsAtOnce = 250
 
 /** A time range of versions: from and to, in ms since 1970. */
 export type Span = readonly [number, number]
+
+type NamedVersion = Pick<ListedNeedle, 'name' | 'version'>
 
 export interface ShardComparisonOptions extends DigestQuery {
   readonly nodes: Pick<NodeClient, 'getJson' | 'getStream' | 'lookUp' | 'delete'>
@@ -111,23 +114,26 @@ class Comparison {
     targetsOf: (namespace: string) => readonly ServerNode[],
   ): Promise<void> {
     const listed = new FingerprintSet()
+    const apply = async (needle: NamedVersion) => {
+      const targets = targetsOf(namespaceInName(needle.name) ?? '')
+      await Promise.all(
+        targets.map((target) => this.#tryNode(target, () => this.#dropIfOlder(target, needle))),
+      )
+    }
     for (const source of sources) {
       await this.#tryNode(source, async () => {
-        for await (const needles of needlesOf(source, { ...this.#options, spans }, listed)) {
-          const requests = needles.flatMap((needle) =>
-            targetsOf(namespaceInName(needle.name) ?? '').map((target) =>
-              this.#tryNode(target, () => this.#dropIfOlder(target, needle)),
-            ),
-          )
-          await Promise.all(requests)
-        }
+        for await (const needles of needlesOf(source, { ...this.#options, spans }, listed))
+          await Promise.all(needles.map(apply))
+        // Listings omit lost versions, which have replaced the older photos all the same.
+        for await (const losses of lossPages(this.#options.nodes, source, this.#options.signal))
+          await pMap(losses, apply, { concurrency: lookupsAtOnce })
       })
     }
   }
 
-  async #dropIfOlder(node: ServerNode, { name, version }: ListedNeedle): Promise<void> {
+  async #dropIfOlder(node: ServerNode, { name, version }: NamedVersion): Promise<void> {
     const { nodes, signal, dryRun } = this.#options
-    const there = await nodes.lookUp(node, name)
+    const there = await nodes.lookUp(node, name).catch(foundIfLost)
     if (there.outcome !== 'found' || there.blob.version >= version) return
     if (!dryRun) await nodes.delete(node, pathOfName(name), versionBefore(version), signal)
     this.#superseded++

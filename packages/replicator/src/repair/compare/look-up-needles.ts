@@ -1,7 +1,7 @@
 // Asks a node what it has now in place of needles that it did not list. A name that it does not know costs it no disk read.
 import type { ServerNode } from '@backpack/cluster-model'
 import { codeOf, detailOf, pathOfName } from '@backpack/protocol'
-import { checksumOfEtag, type HeadResult, type NodeClient } from '@backpack/store-client'
+import { checksumOfEtag, type HeadResult, lostVersionOf, type NodeClient } from '@backpack/store-client'
 import { sleep } from '@backpack/system'
 import pMap from 'p-map'
 import { queryTombstoneTime } from '../../tombstone-time.js'
@@ -41,7 +41,7 @@ export async function lookUpNeedles(
   const found = new Map<string, LookedUp>()
   const equal: string[] = []
   const read = async (needle: ListedNeedle) => {
-    const present = await head(lookup, node, needle.name)
+    const present = await head(lookup, node, needle)
     if (present === undefined) return
     found.set(needle.name, present)
     if (present !== 'unreadable' && compareNeedles(present, needle) === 0) equal.push(needle.name)
@@ -67,12 +67,14 @@ export async function lookUpNeedles(
 async function head(
   { nodes, signal }: NeedleLookup,
   node: ServerNode,
-  name: string,
+  { name, version }: ListedNeedle,
 ): Promise<LookedUp | undefined> {
   for (let attempt = 1; ; attempt++) {
     try {
       return needleOf(name, await nodes.head(node, pathOfName(name), signal))
     } catch (error) {
+      const lost = lostVersionOf(error)
+      if (lost !== undefined && lost > version) return { name, version: lost, checksum: '', tombstone: false }
       // A good copy replaces a needle that cannot be read. The store itself rejects a copy that is older.
       if (codeOf(error) === 'NODE_REFUSED')
         return detailOf(error, 'status') === 500 ? 'unreadable' : undefined

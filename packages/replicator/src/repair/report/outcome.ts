@@ -34,6 +34,8 @@ export interface EndedRepair {
   /** The damage when the comparison began, and when it had ended. */
   readonly damage: KnownDamage
   readonly damageLeft: KnownDamage
+  /** By node id: the losses that it has listed after the copies. Undefined for a dry run. */
+  readonly lossCounts?: ReadonlyMap<string, number> | undefined
   /** Nodes that were excluded, because they have the disk of another shard. */
   readonly misplaced: Iterable<string>
   /** The comparison with the other shards of its buckets. */
@@ -63,7 +65,8 @@ export function resultOf(ended: EndedRepair, by: RepairResult['by']): RepairResu
   const { report, progress, dryRun, onlyTo, across } = ended
   const { copied, deleted, failed } = report
   const { nodes } = progress.figures()
-  const problems = problemsOf(ended, nodes)
+  const losses = isWhole(report) ? describeLosses(ended, nodes) : []
+  const problems = [...problemsOf(ended), ...losses]
   const isSame = !dryRun || Object.values(nodes).every((found) => sumOf(found) === 0)
   const nodesEqual = isSame && problems.length === 0
   const { superseded } = across
@@ -81,28 +84,32 @@ export function resultOf(ended: EndedRepair, by: RepairResult['by']): RepairResu
     failed,
     nodes,
     problems,
+    ...(losses.length > 0 && losses.length === problems.length && { hasOnlyLosses: true }),
     node: onlyTo,
   }
 }
 
-function problemsOf(
-  { model, report, damage, damageLeft, misplaced }: EndedRepair,
-  nodes: RepairResult['nodes'],
-) {
+function problemsOf({ model, report, misplaced }: EndedRepair): string[] {
   const nameOf = (id: string) => nameOfStore(model, 'server', id)
   const problems = [...misplaced].map((id) => `${nameOf(id)} has the disk of another shard`)
   for (const { nodeId, reason } of report.unreachable)
     problems.push(`${nameOf(nodeId)} was not compared completely: ${reason}`)
   if (report.failed > 0) problems.push(`${report.failed} copies failed`)
   if (!report.complete && report.unreachable.length === 0) problems.push('the comparison ended early')
-  if (!isWhole(report)) return problems
-  for (const [id, { count }] of damage) {
-    const unrepaired = count - (nodes[id]?.damaged ?? count)
-    const lost = Math.min(unrepaired, damageLeft.get(id)?.count ?? unrepaired)
-    const photos = lost === 1 ? '1 damaged photo' : `${lost} damaged photos`
-    if (lost > 0) problems.push(`${nameOf(id)} has ${photos} that no other server can give`)
-  }
   return problems
+}
+
+function describeLosses(
+  { model, dryRun, damage, damageLeft, lossCounts }: EndedRepair,
+  nodes: RepairResult['nodes'],
+): string[] {
+  return Object.entries(nodes).flatMap(([id, { damaged }]) => {
+    const unrepaired = (damage.get(id)?.count ?? 0) - damaged
+    const left = lossCounts?.get(id) ?? damageLeft.get(id)?.count ?? unrepaired
+    const lost = dryRun ? Math.min(unrepaired, left) : left
+    const photos = lost === 1 ? '1 damaged photo' : `${lost} damaged photos`
+    return lost > 0 ? `${nameOfStore(model, 'server', id)} has ${photos} that no other server can give` : []
+  })
 }
 
 function sumOf({ missing, extra, different, damaged }: RepairResult['nodes'][string]): number {

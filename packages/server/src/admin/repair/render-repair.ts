@@ -3,6 +3,7 @@ import {
   type NamedStores,
   nameOfStore,
   type NodeDifferences,
+  programFor,
   type RepairResult,
   type RepairState,
 } from '@backpack/cluster-model'
@@ -53,6 +54,9 @@ export function renderResult(
   return [
     `Shard ${shard}: ${[...changes, outcome].join(', ')}`,
     ...[...found, ...problems].map((line) => `  ${showName(line)}`),
+    ...(result.hasOnlyLosses === true
+      ? [`  \`${programFor(model)} lost\` lists them, and shows the choices.`]
+      : []),
   ]
 }
 

@@ -17,7 +17,13 @@ import { readOpening } from '../../directory/opening-report.js'
 import { coordinatorUrls } from '../coordinator-urls.js'
 import type { HistoryStatus } from './collect-history.js'
 import { collectRetention, type RetentionStatus } from './collect-retention.js'
-import { queryCondition, type ShownAlarm, type ShownBacklog, type ShownWork } from './query-condition.js'
+import {
+  queryCondition,
+  type ShownAlarm,
+  type ShownBacklog,
+  type ShownCondition,
+  type ShownWork,
+} from './query-condition.js'
 import { queryJobs, type ShownJob } from './query-jobs.js'
 import type { NodeState } from './query-nodes.js'
 import type { Server } from '../with-server.js'
@@ -38,6 +44,7 @@ export interface ClusterStatus {
   readonly origins?: readonly OriginReport[] | undefined
   /** Missing unless a bucket sends events, and a coordinator responds. */
   readonly events?: readonly ShownBacklog[] | undefined
+  readonly rolledBack?: ShownCondition['rolledBack']
   /** The long work that is in progress. */
   readonly work?: readonly ShownWork[] | undefined
   /** Only for a server that was observed for a day. */
@@ -157,6 +164,7 @@ export async function collectStatus(server: Server, signal: AbortSignal): Promis
     backups,
     origins: origins.length === 0 ? undefined : origins,
     events: reported?.events,
+    rolledBack: reported?.rolledBack,
     work: [...starting, ...work],
     queue,
     daemons,

@@ -32,6 +32,9 @@ const backlogSchema = z.object({
 const shownWorkSchema = workSchema.extend({ kind: z.string() })
 
 const conditionSchema = z.object({
+  rolledBack: z
+    .array(z.object({ node: z.string(), count: z.number(), names: z.array(z.string()) }))
+    .optional(),
   work: z.array(shownWorkSchema).optional(),
   events: z.array(backlogSchema).optional(),
   alarms: z.array(shownAlarmSchema),
@@ -48,6 +51,8 @@ export type ShownBacklog = z.output<typeof backlogSchema>
 export type ShownWork = z.output<typeof shownWorkSchema>
 
 export interface ShownCondition {
+  /** The incomplete writes that stores have recently discarded at a start. Missing if there are none. */
+  readonly rolledBack?: z.output<typeof conditionSchema>['rolledBack']
   /** Only from a coordinator after 1.5.0. */
   readonly work?: readonly ShownWork[] | undefined
   /** One entry for each bucket that sends events. */
@@ -85,8 +90,11 @@ export async function queryCondition(
 }
 
 async function queryOne(request: JsonRequest): Promise<ShownCondition> {
-  const { alarms, underReplicated, shards, events, work } = await requestJson(conditionSchema, request)
+  const { alarms, underReplicated, shards, events, work, rolledBack } = await requestJson(
+    conditionSchema,
+    request,
+  )
   const ofShards = new Map(shards.map((shard) => [shard.id, shard.underReplicated]))
   const repairs = new Map(shards.flatMap(({ id, repair }) => (repair === null ? [] : [[id, repair]])))
-  return { alarms, underReplicated, ofShards, repairs, events, work }
+  return { alarms, underReplicated, ofShards, repairs, events, work, rolledBack }
 }

@@ -24,7 +24,7 @@ export function renderVerdict(
   const problems = listProblems(status)
   const unchecked = listUnchecked(status, model, disks)
   const jobs = renderFailingJobs(status, model)
-  const notices = listNotices(status)
+  const notices = [...listNotices(status), ...describeRolledBack(status, model)]
   const { text } = verdictOf({
     severities: [
       ...problems.map(({ severity }) => severity),
@@ -103,6 +103,14 @@ function listNotices({ backups = [] }: ClusterStatus): string[] {
       (record) =>
         `The last backup to ${nameOfTarget(record)} may lack changes. Back up again while all copies are reachable.`,
     )
+}
+
+function describeRolledBack({ rolledBack = [] }: ClusterStatus, model: NamedStores): string[] {
+  return rolledBack.flatMap(({ node, count, names }) => [
+    `${nameOfStore(model, 'Node', node)} has rolled back ${countOf(count, 'incomplete write')} after a crash, so an earlier version may be served. Repeat any that was acknowledged.`,
+    ...names.map((name) => `  ${name}`),
+    ...(names.length < count ? ['  The log of the store has all names.'] : []),
+  ])
 }
 
 function hasOwnDisks({ servers }: ClusterStatus): boolean {

@@ -17,6 +17,7 @@ import { statusCommand } from './status.js'
 import { trashCommands } from './trash.js'
 import type { WorkName } from '../server-work.js'
 import { alarmCommands } from './alarm.js'
+import { lostCommand } from './lost.js'
 
 /** In the order of the help. The programs place the other commands of this folder themselves. */
 export const commonCommands: readonly (SharedCommand | SharedGroup)[] = [
@@ -28,6 +29,7 @@ export const commonCommands: readonly (SharedCommand | SharedGroup)[] = [
   retentionCommand,
   auditCommand,
   repairCommand,
+  lostCommand,
   alarmCommands,
 ]
 

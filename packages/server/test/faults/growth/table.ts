@@ -107,6 +107,7 @@ export const table: Readonly<Record<string, Entry>> = {
   'backpack alarm test': unmeasured('nothing', needs.receiver),
   'backpack alarm dismiss': nothing(edit('backpack alarm dismiss BUCKET --always')),
   'backpack audit': nothing(command('backpack audit')),
+  'backpack lost': changes(command('backpack lost')),
   'backpack repair': names(),
   'backpack queue show': nothing(command('backpack queue show')),
   'backpack queue parked': nothing(command('backpack queue parked')),

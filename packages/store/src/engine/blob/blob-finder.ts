@@ -1,6 +1,6 @@
 // Finds the needle of a name and verifies it. This takes one lookup in the key map and one read.
 import { StoreError } from '../../errors.js'
-import { isErased } from '../volume/index-format.js'
+import { type IndexRecord, isErased } from '../volume/index-format.js'
 import type { KeyMap } from '../key-map/key-map.js'
 import { hasExpired } from '../volume/blob-metadata.js'
 import { compareRank, type NeedleRank } from '../volume/blob-version.js'
@@ -41,9 +41,13 @@ export interface PresentNeedle {
   readonly sound: boolean
 }
 
+const rememberedRecordsMax = 4_096
+
 export class BlobFinder {
   readonly #keyMap: KeyMap
   readonly #volumes: VolumeSet
+  /** The index records of unreadable needles, by place. Finding one reads a whole log, which no client may cause again and again. */
+  readonly #records = new Map<string, Promise<IndexRecord | undefined>>()
   /** The number of reads that were refused because a checksum did not match. */
   damagedReads = 0
 
@@ -70,12 +74,15 @@ export class BlobFinder {
     if (this.#keyMap.exact && found.fault === 'past-end') return undefined
     const { fault, entry } = found
     this.noteDamage(entry)
+    // If only the data is damaged, a lookup of the header finds the version.
+    const record = fault === 'data' ? undefined : await this.#recordAt(entry).catch(() => undefined)
     throw new StoreError(
       'BLOB_DAMAGED',
       `The blob at volume ${entry.volumeId}, offset ${entry.offsetBytes} is damaged: ${fault}`,
       {
         fault,
         location: entry,
+        ...(record?.name.equals(name) === true && { version: record.version }),
       },
     )
   }
@@ -151,7 +158,7 @@ export class BlobFinder {
 
   /** The header of the needle cannot be read. Its index record still has the name and the version. */
   async #presentFromIndex(name: Buffer, entry: NeedleLocation): Promise<PresentNeedle | undefined> {
-    const record = await this.#volumes.get(entry.volumeId)?.index.recordAt(entry.offsetBytes)
+    const record = await this.#recordAt(entry)
     if (record === undefined) {
       if (!this.#keyMap.exact) return undefined
       const rank = { version: 0n, tombstone: false, dataChecksum: 0, detailsChecksum: 0 }
@@ -161,6 +168,21 @@ export class BlobFinder {
     const { tombstone, dataLength, expirySeconds } = record
     const live = !tombstone && !hasExpired(expirySeconds)
     return { entry, rank: record, dataLength, expirySeconds, live, sound: false }
+  }
+
+  async #recordAt({ volumeId, offsetBytes }: NeedleLocation): Promise<IndexRecord | undefined> {
+    const key = `${volumeId}:${offsetBytes}`
+    const reading = this.#records.get(key) ?? this.#volumes.get(volumeId)?.index.recordAt(offsetBytes)
+    if (reading === undefined) return undefined
+    if (this.#records.size === rememberedRecordsMax) this.#records.clear()
+    this.#records.set(key, reading)
+    let record: IndexRecord | undefined
+    try {
+      record = await reading
+      return record
+    } finally {
+      if (record === undefined) this.#records.delete(key)
+    }
   }
 
   /** Whether a needle that a replica sends is newer than, equal to, or older than the present one. */

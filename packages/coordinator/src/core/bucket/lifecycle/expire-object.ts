@@ -6,7 +6,7 @@ import { requireComplete } from '../../consistency/completeness.js'
 import { bucketOf } from '../../consistency/current-bucket.js'
 import { type BucketWriteScope, storedNameOf } from '../objects/bucket-scope.js'
 import { requireEveryNode } from '../../consistency/query-shards.js'
-import { findName, liveIn } from '../../consistency/find-name.js'
+import { existingIn, findName, isLost } from '../../consistency/find-name.js'
 import { photoOf } from '../objects/photo-of.js'
 import { deleteObject } from '../objects/delete-object.js'
 import { expirationOf } from './expiration.js'
@@ -24,7 +24,9 @@ export async function expireObject(
 ): Promise<boolean> {
   const lookup = await findName(scope, storedNameOf(scope, name))
   requireEveryNode(lookup)
-  const live = liveIn(lookup)
+  const live = existingIn(lookup)
+  // Its size and its tags are unknown, so no rule is known to apply.
+  if (isLost(live)) return false
   const photo = live && photoOf(name, live.shard.id, live.blob)
   const expiration = photo && expirationOf(rules, photo)
   if (photo === undefined || expiration === undefined || expiration.atMs > passedMs(scope)) return false

@@ -5,12 +5,12 @@
 // So only needles that are present count as evidence. For example, a marker says that the upload was completed as version 5, and the
 // name now has version 8, which does not use it. Without such evidence the upload is an orphan, which only an operator's command
 // removes. See docs/design/protocol.md#when-data-may-be-deleted.
-import { msOfVersion } from '@backpack/protocol'
+import { detailOf, msOfVersion } from '@backpack/protocol'
 import { requireCaughtUp, requireComplete } from '../../consistency/completeness.js'
 import { type BucketWriteScope, folderOfUpload, storedNameOf } from '../objects/bucket-scope.js'
 import { requireEveryNode, requireEveryShard } from '../../consistency/query-shards.js'
 import type { UploadAddress } from '../objects/bucket.js'
-import { findName, isLive, type LiveNeedle, type Needle } from '../../consistency/find-name.js'
+import { findName, isLive, isLost, type LiveNeedle, type Needle } from '../../consistency/find-name.js'
 import { walkNames } from '../objects/list-names.js'
 import { listPrefix, readPartList } from '../objects/part-list.js'
 import { pointerIn } from '../objects/photo-of.js'
@@ -39,7 +39,7 @@ export type Verdict = { readonly name: string | undefined } & (
       readonly photo: LiveNeedle
       readonly isMarked: boolean
     }
-  /** A photo uses it, but its part list is missing. */
+  /** A photo uses it, but its part list is missing. Or a needle that would decide is lost. */
   | { readonly kind: 'damaged' }
   /** Its photo of this version was replaced or deleted, or has expired. */
   | { readonly kind: 'replaced'; readonly version: string }
@@ -70,7 +70,15 @@ export async function judgeUpload(scope: BucketWriteScope, known: KnownUpload): 
   return verdict
 }
 
-async function findVerdict(scope: BucketWriteScope, known: KnownUpload): Promise<Verdict> {
+/** One lost marker or list must not stop the cleanup of the other uploads. */
+function findVerdict(scope: BucketWriteScope, known: KnownUpload): Promise<Verdict> {
+  return weighEvidence(scope, known).catch((error: unknown) => {
+    if (detailOf(error, 'damaged') !== true) throw error
+    return { name: known.name, kind: 'damaged' }
+  })
+}
+
+async function weighEvidence(scope: BucketWriteScope, known: KnownUpload): Promise<Verdict> {
   const { uploadId } = known
   const { partUploadMs, partsGraceMs } = scope.context.limits
   const folder = await readFolder(scope, known)
@@ -84,6 +92,8 @@ async function findVerdict(scope: BucketWriteScope, known: KnownUpload): Promise
   const evidence = { upload, folder, record }
   const newest = await findSurely(scope, storedNameOf(scope, name), known)
   if (isLive(newest) && pointerIn(newest.blob)?.uploadId === uploadId) return usedBy(scope, evidence, newest)
+  // The lost version may have used these parts, or the owner may return to the one that did. Only a due erasure goes on.
+  if (isLost(newest) && known.isUrgent !== true) return { name, kind: 'damaged' }
   const version = newest && (await replacedVersion(scope, evidence, newest))
   if (version !== undefined) return { name, kind: 'replaced', version }
   if (await isAbandoned(scope, evidence)) return { name, kind: 'abandoned' }
@@ -135,7 +145,10 @@ async function replacedVersion(
   const isLater = (list: string) => list > listVersion && msOfVersion(list) > msOfVersion(version)
   if (listsIn(folder).some((list) => isLater(list.version))) return undefined
   // Tagging raises a version within its millisecond. The store may only believe that such a needle has expired, or it has changed shards.
-  if (newest.version > version && (isLive(newest) || msOfVersion(newest.version) > msOfVersion(version)))
+  if (
+    newest.version > version &&
+    ((isLive(newest) && !isLost(newest)) || msOfVersion(newest.version) > msOfVersion(version))
+  )
     return version
   // An expired needle keeps its version. The clock of its store alone proves nothing.
   if (isUrgent === true && !scope.context.clock.agrees) return undefined

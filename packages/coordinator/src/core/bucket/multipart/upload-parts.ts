@@ -29,7 +29,7 @@ import {
 } from '../objects/photo-of.js'
 import { writeObject } from '../objects/write-object.js'
 import { type BucketBlob, uploadToBucket } from '../objects/upload-to-bucket.js'
-import { findName, liveIn, type LiveNeedle } from '../../consistency/find-name.js'
+import { findName, existingIn, type LiveNeedle } from '../../consistency/find-name.js'
 import { walkNames } from '../objects/list-names.js'
 import type { NameQuery } from '../objects/node-pages.js'
 import { listPrefix, type PartList, placeParts, readPartList, readPlacedParts } from '../objects/part-list.js'
@@ -260,7 +260,7 @@ async function completedBefore(
   upload: UploadAddress,
   { wanted, ...options }: CompleteOptions & InternalOptions & { readonly wanted: readonly WantedPart[] },
 ): Promise<LiveNeedle | undefined> {
-  const live = liveIn(await findName(scope, storedNameOf(scope, upload.name), 'write'))
+  const live = existingIn(await findName(scope, storedNameOf(scope, upload.name), 'write'))
   const pointer = live && pointerIn(live.blob)
   if (live === undefined || pointer?.uploadId !== upload.uploadId) return undefined
   const listed = (await readPartList(scope, pointer)).parts.map(({ id }) => id)

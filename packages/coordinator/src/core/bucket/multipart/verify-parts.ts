@@ -2,7 +2,7 @@
 import { detailOf, formatVersion, msOfVersion } from '@backpack/protocol'
 import { bucketOf } from '../../consistency/current-bucket.js'
 import { type BucketScope, folderOfUpload, prefixOf, storedNameOf } from '../objects/bucket-scope.js'
-import { findIn, findName, isLive, liveIn } from '../../consistency/find-name.js'
+import { findIn, findName, isLive, existingIn } from '../../consistency/find-name.js'
 import { listNames, walkNames } from '../objects/list-names.js'
 import { listPrefix, readPartList } from '../objects/part-list.js'
 import { type PartsPointer, pointerIn } from '../objects/photo-of.js'
@@ -142,7 +142,7 @@ export async function isWhole(scope: BucketScope, pointer: PartsPointer): Promis
   for (let at = 0; at < list.parts.length; at += partsAtOnce) {
     const found = list.parts.slice(at, at + partsAtOnce).map(async ({ id, shardId, sizeBytes }) => {
       const shards = bucketOf(scope).shards.filter((shard) => shard.id === shardId)
-      return liveIn(await findIn(scope.context, shards, folder + id))?.blob.sizeBytes === sizeBytes
+      return existingIn(await findIn(scope.context, shards, folder + id))?.blob.sizeBytes === sizeBytes
     })
     if ((await Promise.all(found)).includes(false)) return false
   }

@@ -10,7 +10,7 @@
 import { noVersion, pathOfName } from '@backpack/protocol'
 import { ConditionalWrite } from '../../consistency/conditional-write.js'
 import { bucketOf } from '../../consistency/current-bucket.js'
-import { findName, liveIn, type NameLookup, type Needle } from '../../consistency/find-name.js'
+import { findName, existingIn, type NameLookup, type Needle } from '../../consistency/find-name.js'
 import { UnconditionalWrite } from '../../consistency/unconditional-write.js'
 import { type BeforeSend, WriteDeadline } from '../../consistency/write-deadline.js'
 import { writeTombstones } from '../../delete/handle-delete.js'
@@ -62,7 +62,7 @@ async function deleteUnconditionally(
 ): Promise<Deletion> {
   const before = await findName(scope, name, 'write')
   // This throws, before anything is written, if a whole shard is unreachable and may have the object.
-  const existed = liveIn(before) !== undefined
+  const existed = existingIn(before) !== undefined
   const place = tombstonePlaceOf(scope, before)
   if (place === undefined) return { existed, version: before.newest?.version }
   const review = new UnconditionalWrite(scope, name, before)
@@ -96,7 +96,7 @@ async function deleteConditionally(
     } finally {
       await removeOlderCopies(scope, name, { shardId: place.shard.id, version })
     }
-    return { existed: liveIn(guard.lookup) !== undefined, version }
+    return { existed: existingIn(guard.lookup) !== undefined, version }
   } finally {
     await guard.release()
   }

@@ -15,7 +15,7 @@ import * as z from 'zod'
 import { prefixOf, type BucketScope } from './bucket-scope.js'
 import { bucketOf } from '../../consistency/current-bucket.js'
 import type { PageOptions, PhotoPage } from './bucket.js'
-import { findName, liveIn, lookUp, versionIn } from '../../consistency/find-name.js'
+import { existingIn, findName, isLost, lookUp, versionIn } from '../../consistency/find-name.js'
 import { isUnknownEntry, type MergedLine, type MergedPage, readMergedPage } from './merge-pages.js'
 import type { NameQuery } from './node-pages.js'
 import { averagedShares, pageLimitsOf, sharesIn } from './page-limits.js'
@@ -181,8 +181,11 @@ function verifierOf(
 ): (line: MergedLine) => VerifiedLine | Promise<VerifiedLine | undefined> {
   // Other buckets may be on stores of 1.1.0, where a lookup of every name would slow all listings down.
   const needsAttributes = bucketOf(scope).etags === 'md5' && !prefix.startsWith(prefixOf(scope, 'upload'))
-  const find = async ({ name, entry }: MergedLine): Promise<VerifiedLine | undefined> => {
-    const live = liveIn(await findName(scope, prefix + name))
+  const find = async (line: MergedLine): Promise<VerifiedLine | undefined> => {
+    const { name, entry } = line
+    const live = existingIn(await findName(scope, prefix + name))
+    // The index may still know the size of a damaged photo.
+    if (isLost(live) && live?.version === versionInEntry(entry)) return line
     return live && { name, entry, source: { shard: live.shard, dissenters: [] }, blob: live.blob }
   }
   const unlessNewer = (line: MergedLine) => {

@@ -9,6 +9,7 @@ import {
   agrees,
   findName,
   isLive,
+  isLost,
   liveIn,
   type LiveNeedle,
   lookUp,
@@ -129,6 +130,12 @@ async function lookUpLive(
   if (lookup.newest === undefined && (await fetchMissing(scope, name, lookup)))
     lookup = await findName(scope, name, 'read', { read })
   const { newest, unreachable } = lookup
+  if (isLost(newest)) {
+    if (scope.isPublicOnly !== true) return liveIn(lookup)
+    // Its ACL is lost too, so it counts as private.
+    requireEveryShard(lookup)
+    return undefined
+  }
   // Its replacement is on a node that does not respond.
   if (isLive(newest) && newest.version < versionMin) requireEveryNode(lookup)
   if (newest !== undefined && unreachable.length === 0)

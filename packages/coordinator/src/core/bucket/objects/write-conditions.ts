@@ -1,6 +1,6 @@
 // Evaluates If-Match and If-None-Match. conditional-write.ts keeps the result true until the write has taken effect.
 import { ClusterError } from '@backpack/protocol'
-import { liveIn, type NameLookup } from '../../consistency/find-name.js'
+import { existingIn, type NameLookup } from '../../consistency/find-name.js'
 import { lockName } from '../../consistency/name-lock.js'
 import { requireEveryShard } from '../../consistency/query-shards.js'
 import { writeConflict } from '../../consistency/write-conflict.js'
@@ -19,7 +19,7 @@ export function checkConditions(
   lookup: NameLookup,
   { ifMatch, ifNoneMatch, comparesS3Etag }: WriteConditions & InternalOptions,
 ): void {
-  const live = liveIn(lookup)
+  const live = existingIn(lookup)
   // The node that has responded for this shard may have missed a change.
   if (
     live !== undefined &&

@@ -11,7 +11,7 @@ import {
 } from '@backpack/protocol'
 import { anySignal, formatBytes, formatTime, type Throttle, within } from '@backpack/system'
 import type { Origin, SourceEntry, SourceItem, SourceRejection } from '@backpack/transfer'
-import { findName, liveIn } from '../../consistency/find-name.js'
+import { findName, existingIn } from '../../consistency/find-name.js'
 import { fetchedVersionOf } from '../../origin-reader.js'
 import type { DamageCheck } from '../find-damage.js'
 import { type BucketWriteScope, storedNameOf } from '../objects/bucket-scope.js'
@@ -162,7 +162,7 @@ export class EntryJudge {
   async #lastWriteOf(name: string): Promise<Write | undefined> {
     const { scope } = this.#comparison
     const lookup = await findName(scope, storedNameOf(scope, name))
-    const live = liveIn(lookup)
+    const live = existingIn(lookup)
     const photo = live && photoOf(name, live.shard.id, live.blob)
     const versionMs = photo?.modifiedAtMs ?? 0
     const isRetagged = writtenAtMs(versionMs, live?.blob.headers) > versionMs

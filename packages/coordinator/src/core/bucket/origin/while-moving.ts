@@ -1,5 +1,5 @@
 // What the calls of a bucket do differently while objects may be only in its origin.
-import { ClusterError } from '@backpack/protocol'
+import { ClusterError, detailOf } from '@backpack/protocol'
 import { isMoving } from '../../origin-reader.js'
 import type { BucketScope } from '../objects/bucket-scope.js'
 import { headPhoto } from '../objects/read-photo.js'
@@ -12,7 +12,12 @@ export function afterFetch<Result>(
   name: string,
   call: () => Promise<Result>,
 ): Promise<Result> {
-  return movingOf(scope) === undefined ? call() : headPhoto(scope, name).then(call)
+  if (movingOf(scope) === undefined) return call()
+  return headPhoto(scope, name).then(call, (error: unknown) => {
+    // A lost object needs no fetch, and can still be replaced.
+    if (detailOf(error, 'damaged') !== true) throw error
+    return call()
+  })
 }
 
 export function afterFetchIfConditional<Result>(

@@ -21,6 +21,8 @@ export interface ChooseVersion {
   (object: ObjectHistory): { readonly version: ObjectVersion; readonly mayReplace: boolean } | undefined
   /** Set if it picks only versions that are in the trash. The other objects are then not read. */
   isTrashOnly?: boolean
+  /** Set if it picks only objects that cannot be read. They are written even if they seem to have the chosen content. */
+  isLostOnly?: boolean
 }
 
 export function historySource(
@@ -57,7 +59,8 @@ export function historySource(
             if (choose === undefined) yield { ...changeOf(scope, object, signal), ...later }
             else if (chosen !== undefined) {
               const change = changeOf(scope, { ...object, earlier: chosen.version, isComplete: true }, signal)
-              yield { ...change, ...later, isProtected: !chosen.mayReplace }
+              const current = { ...change.current, isDamaged: choose.isLostOnly }
+              yield { ...change, ...later, current, isProtected: !chosen.mayReplace }
             }
           }
         },

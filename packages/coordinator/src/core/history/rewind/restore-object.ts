@@ -1,7 +1,7 @@
 // The writes of a rewind for one object. Each is conditional on the version that the rewind has seen.
 import { ClusterError, codeOf, messageOf, pathOfName } from '@backpack/protocol'
 import { bucketOf } from '../../consistency/current-bucket.js'
-import { findName, isLive, liveIn, type NameLookup } from '../../consistency/find-name.js'
+import { findName, isLive, existingIn, type NameLookup } from '../../consistency/find-name.js'
 import { requireEveryShard } from '../../consistency/query-shards.js'
 import { attributesOfCopy, s3ListedAtMs } from '../../object-attributes.js'
 import { markCompleted } from '../../bucket/multipart/upload-markers.js'
@@ -82,7 +82,7 @@ export async function writeEarlier(
 /** Throws PRECONDITION_FAILED if the object has changed, and like a conditional delete. */
 export async function deleteNewer(scope: BucketWriteScope, change: Change): Promise<void> {
   const lookup = await findName(scope, storedNameOf(scope, change.name), 'write')
-  const live = liveIn(lookup)
+  const live = existingIn(lookup)
   if (live === undefined)
     return lookup.newest && reportRemoval(scope, { name: change.name, version: lookup.newest.version })
   if (live.version !== change.current.version) throw changed()

@@ -11,7 +11,7 @@
 // A kill between the list and the object leaves an orphan, as it does in a completion. A repeated rewind takes that over.
 import { codeOf } from '@backpack/protocol'
 import { noteProgress } from '@backpack/system'
-import { findName, liveIn, versionIn } from '../../consistency/find-name.js'
+import { existingIn, findName, isLost, versionIn } from '../../consistency/find-name.js'
 import { json } from 'node:stream/consumers'
 import { gone } from '../versions/deleted-versions.js'
 import { readNeedle } from '../../read/read-replicas.js'
@@ -105,9 +105,9 @@ export async function findBlob(
 ): Promise<FoundBlob> {
   const name = folderOfUpload(scope, upload.uploadId) + id
   const lookup = await findName(scope, name, 'write')
-  const live = liveIn(lookup)
+  const live = existingIn(lookup)
   const missing = () => gone('A part of the object is no longer stored')
-  if (live === undefined) {
+  if (live === undefined || isLost(live)) {
     const blob = upload.blobs.get(id)
     if (blob === undefined) throw missing()
     return { ...blob, isInPlace: false }

@@ -47,7 +47,7 @@ export interface CurrentVersion {
   readonly pointer: PartsPointer | undefined
   /** Whether a node of its shard lacks it, although that node is up. */
   readonly lacksCopy: boolean
-  /** Whether it is listed, but cannot be read to its end. Only a rewind from a backup checks that. */
+  /** Whether it is listed, but cannot be read to its end. A rewind to a time in the history does not check that. */
   readonly isDamaged?: boolean | undefined
 }
 

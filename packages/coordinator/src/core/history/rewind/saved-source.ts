@@ -11,7 +11,7 @@ import type { NodeBlob } from '@backpack/store-client'
 import { pMapIterable } from 'p-map'
 import { bucketOf } from '../../consistency/current-bucket.js'
 import { fetchedVersionOf } from '../../origin-reader.js'
-import { findName, liveIn, versionIn } from '../../consistency/find-name.js'
+import { existingIn, findName, isLost, versionIn } from '../../consistency/find-name.js'
 import type { PhotoBody } from '../../bucket/objects/bucket.js'
 import { type BucketWriteScope, prefixOf, storedNameOf } from '../../bucket/objects/bucket-scope.js'
 import { walkNames } from '../../bucket/objects/list-names.js'
@@ -226,11 +226,20 @@ async function repairOf(
   if (isReplaced || !(await isDamaged(name, pointerIn(listed)))) return undefined
   const current = await currentOf(scope, name)
   if (current.version !== listed.version) return undefined
+  if (current.photo === undefined) {
+    // Only the version of a lost object is known. The backup has the ACL of that version too.
+    const earlier = earlierOf(
+      name,
+      [saved, newer].find((each) => each?.blob.version === current.version),
+    )
+    if (typeof earlier === 'string') return { name, current, earlier: 'lost', isCertain: true }
+    return { name, current: { ...current, photo: earlier.photo }, earlier, isCertain: true }
+  }
   const earlier = [saved, newer]
     .map((each) => earlierOf(name, each))
     .find((blob) => hasContentOf(current, blob))
   // A repair leaves the ACL as it is.
-  const repaired = typeof earlier === 'object' ? withAcl(earlier, current.photo?.attributes?.acl) : 'lost'
+  const repaired = typeof earlier === 'object' ? withAcl(earlier, current.photo.attributes?.acl) : 'lost'
   return { name, current: { ...current, isDamaged: true }, earlier: repaired, isCertain: true }
 }
 
@@ -242,13 +251,14 @@ function earlierOf(name: string, saved: SavedVersion | undefined): Change['earli
 
 async function currentOf(scope: BucketWriteScope, name: string): Promise<CurrentVersion> {
   const lookup = await findName(scope, storedNameOf(scope, name), 'write')
-  const live = liveIn(lookup)
+  const live = existingIn(lookup)
   const version = lookup.newest?.version ?? noVersion
   return {
     version,
     writtenAtMs: live === undefined ? msOfVersion(version) : timeOf(live.blob),
     isDeletion: live === undefined,
-    photo: live && photoOf(name, live.shard.id, live.blob),
+    isDamaged: isLost(live),
+    photo: isLost(live) ? undefined : live && photoOf(name, live.shard.id, live.blob),
     pointer: live && pointerIn(live.blob),
     lacksCopy: lookup.responses.some(
       ({ shard, result }) => shard === live?.shard && versionIn(result) < version,
