@@ -14,7 +14,7 @@ export {
   withBackupRecord,
 } from './backup-records.js'
 export { setStoreUuid } from './store-uuid.js'
-export { type EpochProblem, judgeEpochs, lineageReportSchema } from './judge-epochs.js'
+export { type EpochProblem, hasBeenFilled, judgeEpochs, lineageReportSchema } from './judge-epochs.js'
 export { claimIncomplete, markIncomplete, readIncomplete } from './incomplete-shards.js'
 export { requestRepair, type RequestedRepair } from './request-repair.js'
 export {
@@ -177,7 +177,7 @@ export {
 } from './tree/checkpoints.js'
 export { keepNode, type HeldNode } from './tree/keep-node.js'
 export { takeLock, type TreeLock } from './tree/tree-lock.js'
-export { makeFolder, writeNode } from './tree/write-node.js'
+export { makeFolder, retryOnConflict, writeNode } from './tree/write-node.js'
 export { ZooKeeperTree } from './tree/zookeeper/zookeeper-tree.js'
 export { WatchedFolder } from './watch/watched-folder.js'
 export { treePaths } from './znode-paths.js'
@@ -231,6 +231,7 @@ export {
   planMissedWrite,
   planPromotion,
   planRemovals,
+  planReturned,
   type ShardNodes,
 } from './copies/copy-plans.js'
 export { hasOlderRelease, hasOlderReleaseRun } from './copies/older-releases.js'

@@ -35,7 +35,8 @@ const fileTimesMs = 1_000
  *     a, b, e           has blobs                 unverified: restored from a snapshot that was taken during b
  *     f                 empty                     emptied
  *
- * The store remembers a limited number of epochs. If c has dropped out of them, the store counts as unverified, which costs one repair.
+ * The store remembers a limited number of epochs. If c has dropped out of them, the store counts as unverified.
+ * docs/design/replication.md lists all cases in which an intact store does.
  */
 export function judgeEpochs(
   known: Pick<EpochRecord, 'run' | 'changedAtMs'> | undefined,
@@ -47,7 +48,14 @@ export function judgeEpochs(
   if (isUnverified) return unverifiedProblem
   if (known?.run === undefined) return 'new'
   if (known.run === run) return undefined
-  if (!earlierRuns.includes(known.run)) return isEmpty ? 'emptied' : unverifiedProblem
+  // A new disk may have taken writes before its first report.
+  const beganEmpty = isEmpty || (node === undefined && openedWithChangeMs === 0)
+  if (!earlierRuns.includes(known.run)) return beganEmpty ? 'emptied' : unverifiedProblem
   // The epoch began with less data than the previous one had: the disk was rolled back, or lost what was never synced.
   return openedWithChangeMs + fileTimesMs < (known.changedAtMs ?? 0) ? unverifiedProblem : undefined
+}
+
+/** Whether the store has had all photos of its shard at some time, and was at worst restored since. The owner may promote such a store. */
+export function hasBeenFilled(record: EpochRecord | undefined): boolean {
+  return record?.problem === undefined ? record?.run !== undefined : record.problem === unverifiedProblem
 }

@@ -171,7 +171,7 @@ export const errorCatalogue = {
   STORE_IN_DOUBT: { status: 502 },
   /**
    * The disk belongs to another shard, so the store neither serves nor accepts photos.
-   * Remedy: Mount the correct disk, or start the store with an empty directory.
+   * Remedy: Keep the files of this disk. Mount the correct disk, or start the store with another, empty directory.
    */
   STORE_MISPLACED: { status: 502 },
   /** A disk read failed. Remedy: Check the disk. */

@@ -76,7 +76,16 @@ export function planLost({ stores }: CopyRecord, nodeIds: readonly string[]): Co
   )
 }
 
-/** The owner declares that one node of each of these shards is current, although it has missed writes. */
+/** The last current store of the shard is back with all that it had, after an older disk was in its place. */
+export function planReturned(
+  record: CopyRecord,
+  { shard, node }: { readonly shard: Shard; readonly node: ServerNode },
+): CopyEntries {
+  if (copyEntryOf(record, shard, node)?.state === 'current') return record.stores
+  return { ...record.stores, [node.id]: entryFor(shard, node, 'current', record.revision + 1) }
+}
+
+/** The owner declares that one node of each of these shards is current, although it has missed writes or was restored. */
 export function planPromotion(
   record: CopyRecord,
   promoted: readonly { readonly shard: Shard; readonly node: ServerNode }[],
@@ -92,6 +101,12 @@ export function planPromotion(
         entry.state === 'current'
           ? { ...entry, state: 'outdated', revision, sinceMs: nowMs, isUnmerged: true }
           : entry
+    }
+    // The age of a restored store is unknown, so even an outdated sibling may have writes that it lacks.
+    const isRestored = copyEntryOf(record, shard, node)?.state !== 'outdated'
+    for (const sibling of isRestored ? shard.nodes : []) {
+      const entry = copyEntryOf({ stores }, shard, sibling) ?? entryFor(shard, sibling, 'new', revision)
+      stores[sibling.id] = { ...entry, sinceMs: entry.sinceMs ?? nowMs, isUnmerged: true }
     }
     stores[node.id] = { ...entryFor(shard, node, 'current', revision), isPromoted: true }
   }

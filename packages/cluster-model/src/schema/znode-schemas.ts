@@ -121,6 +121,18 @@ export const epochRecordSchema = z.looseObject({
   sinceMs: z.number().optional(),
   /** Missing if version 1.4.0 or earlier wrote it. See copies/older-releases.ts. */
   keepsCopies: z.boolean().optional(),
+  /** See docs/design/formats/current-copies.md#the-record-of-a-stop. One of another format proves nothing. */
+  stop: z
+    .object({
+      format: z.literal(1),
+      run: z.string(),
+      contents: z.string(),
+      changedAtMs: z.number(),
+      witness: z.string().optional(),
+      currentIn: z.int().optional(),
+    })
+    .optional()
+    .catch(undefined),
 })
 
 export type EpochRecord = z.output<typeof epochRecordSchema>

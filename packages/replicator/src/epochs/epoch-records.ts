@@ -5,6 +5,7 @@ import {
   epochRecordCodec,
   hasOlderReleaseRun,
   planLost,
+  readCopyRecord,
   reduceCopyRecord,
   treePaths,
   writeNode,
@@ -39,6 +40,12 @@ export class EpochRecords {
   /** Resolves when no coordinator takes the node for current any more. Throws the errors of the tree. */
   async noteLost(nodeId: string): Promise<void> {
     if (this.#keepsCopies()) await reduceCopyRecord(this.#tree, (copies) => planLost(copies, [nodeId]))
+  }
+
+  /** Whether the owner has made the node current. Throws the errors of the tree. */
+  async isPromoted(nodeId: string): Promise<boolean> {
+    const entry = this.#keepsCopies() ? (await readCopyRecord(this.#tree)).stores[nodeId] : undefined
+    return entry?.state === 'current' && entry.isPromoted === true
   }
 
   /** Throws TREE_AWAY, TREE_CLOSED, and VERSION_MISMATCH or NODE_EXISTS if another replicator writes at the same time. */

@@ -6,6 +6,7 @@
 // 3. The store is told that it is unverified, and stops serving its old blobs. While no sibling can serve reads, it is told that it is
 //    alone instead, and serves them.
 // 4. A repair makes the nodes equal. The store is told that it is verified, and only then is its new epoch recorded as healthy.
+//    The owner can promote the store instead of waiting for that repair.
 import {
   type EpochProblem,
   type EpochRecord,
@@ -33,7 +34,7 @@ const recordEveryMs = 10 * 60_000
 const unreachableMsMax = 10_000
 
 export interface ShardEpochsContext {
-  readonly records: Pick<EpochRecords, 'read' | 'write' | 'noteLost'>
+  readonly records: Pick<EpochRecords, 'read' | 'write' | 'noteLost' | 'isPromoted'>
   readonly nodes: HealerContext['nodes']
   /** Copies a photo to a node that has a damaged one. */
   readonly copyTask: HealerContext['copyTask']
@@ -198,18 +199,27 @@ export class ShardEpochs {
       if (begun.get(id)?.healed === known.healed) known.hasMoreDamage = false
       if (record?.problem === undefined || record.problem === 'misplaced') continue
       if (!isReport(polled) || begun.get(id)?.run !== polled.run) continue
-      if (!(await this.#sendGap(known)) || !(await this.#sendVerdict(known, verifiedVerdict))) {
-        areNotified = false
-        continue
-      }
-      this.#context.log.info(
-        { node: id, shard: this.#shardId, was: record.problem },
-        'a node is complete again',
-      )
-      await this.#record(known, { run: polled.run, changedAtMs: polled.changedAtMs })
-      this.#context.onIntact?.()
+      if (!(await this.#markHealthy(known, polled))) areNotified = false
     }
     return areNotified
+  }
+
+  /** Returns false if the node could not be notified. */
+  async #markHealthy(known: KnownNode, { run, changedAtMs }: LineageReport): Promise<boolean> {
+    const about = { node: known.node.id, shard: this.#shardId, was: known.record?.problem }
+    if (!(await this.#sendGap(known)) || !(await this.#sendVerdict(known, verifiedVerdict))) return false
+    this.#context.log.info(about, 'a node is complete again')
+    await this.#record(known, { run, changedAtMs })
+    this.#context.onIntact?.()
+    return true
+  }
+
+  /** A restored node has lost its entry when this epoch was judged. So a promotion that it has now is not that of an earlier disk. */
+  async #acceptPromotion(known: KnownNode, report: LineageReport): Promise<void> {
+    if (known.judged !== report || known.record?.problem !== unverifiedProblem) return
+    // This is retried with the next report.
+    const isPromoted = await this.#context.records.isPromoted(known.node.id).catch(() => false)
+    if (isPromoted) await this.#markHealthy(known, report)
   }
 
   /**
@@ -244,6 +254,7 @@ export class ShardEpochs {
         this.#context.onAllUnreachable?.()
       if (isReport(polled)) await this.#judge(known, polled)
       await this.#sendVerdicts()
+      if (isReport(polled)) await this.#acceptPromotion(known, polled)
       if (this.isIntact(node.id) && known.judged?.run !== runBefore) this.#context.onIntact?.()
       if (isReport(polled)) await this.#heal(known, polled)
       if ((wasUnreachable || needOf(known) !== before) && this.inNeed().length > 0) this.#context.onNeed()

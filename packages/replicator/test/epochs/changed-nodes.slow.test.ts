@@ -1,5 +1,5 @@
 // A wiped or restored node is detected, compared immediately, and serves no stale data meanwhile.
-import { requestRepair, epochRecordCodec } from '@backpack/cluster-model'
+import { requestRepair, epochRecordCodec, judgeEpochs } from '@backpack/cluster-model'
 import type { StoreNode } from '@backpack/test-cluster/store-node'
 import { until } from '@backpack/test-cluster/until'
 import { cp, readdir, readFile, rm, writeFile } from 'node:fs/promises'
@@ -73,6 +73,12 @@ test('a wiped node is refilled immediately', async () => {
   await until(async () => (await nodes[1].read('b')) !== undefined, 'the node has its photos again')
   await until(async () => reports.length > before && (await settled()), 'the node is known again')
   expect(await contentsOf(nodes[1].store)).toEqual(await contentsOf(nodes[0].store))
+})
+
+test('a new disk counts as emptied even if it takes a write before its first report', async () => {
+  const [{ store }] = (await startNodes(1)) as [StoreNode]
+  await store.put('early', Buffer.from('photo'))
+  expect(judgeEpochs({ run: 'of the old disk' }, store.lineage.report(), () => false)).toBe('emptied')
 })
 
 test('a store that was filled before it joined is compared immediately', async () => {

@@ -20,6 +20,7 @@ test('a failed write to the tree is retried at the next check, even if nothing c
     records: {
       read: (id) => Promise.resolve(written.get(id)),
       noteLost: () => Promise.resolve(),
+      isPromoted: () => Promise.resolve(false),
       write: (id, next) => {
         if (next.problem === undefined && failures++ < 2) {
           return Promise.reject(new ClusterError('VERSION_MISMATCH', 'Somebody else wrote it'))

@@ -144,6 +144,30 @@ const ofCurrentCopies: readonly Mutant[] = [
       },
     ],
   },
+  {
+    title: 'takes a partial copy of a disk for complete',
+    suite: 'server/test/disks/promote.slow',
+    test: 'the last stop left',
+    edits: [
+      {
+        file: 'server/src/disks/stop-records.ts',
+        text: ' && stop.contents === lineage.openedContents',
+        replacement: '',
+      },
+    ],
+  },
+  {
+    title: 'trusts the record of a stop in a restored data directory',
+    suite: 'server/test/disks/promote.slow',
+    test: 'the last stop left',
+    edits: [
+      {
+        file: 'server/src/disks/stop-records.ts',
+        text: ' && stop.witness === (await readWitness(store))',
+        replacement: '',
+      },
+    ],
+  },
 ]
 
 const ofBackups: readonly Mutant[] = [

@@ -65,7 +65,7 @@ export async function surveyDisks(given: readonly string[]): Promise<DiskSurvey>
     paths = places.filter((place) => isAbsolute(place) && !tried.has(place))
   }
   const judged = newest === undefined ? [] : disks.map((disk) => judge(disk, newest, disks))
-  const best = bestOfEachShard(judged)
+  const best = bestOfEachShard(judged, newest?.copy)
   const advised = best.length > 0 ? best : given.slice(0, 1)
   const unseen = (newest?.stores ?? []).filter(
     ({ uuid, shardId }) => shardId !== undefined && !disks.some((disk) => disk.uuid === uuid),
@@ -81,11 +81,14 @@ export async function surveyDisks(given: readonly string[]): Promise<DiskSurvey>
   }
 }
 
-function bestOfEachShard(disks: readonly SurveyedDisk[]): string[] {
+/** Without a current disk, the best is the one that was current last. An outdated disk can have the newest model all the same. */
+function bestOfEachShard(disks: readonly SurveyedDisk[], newest: ModelCopy | undefined): string[] {
+  const currentUntilMs = ({ lack, uuid, copy }: SurveyedDisk) =>
+    lack === undefined ? Infinity : (copy.outdatedStores?.[uuid] ?? newest?.outdatedStores?.[uuid] ?? 0)
   return [...new Set(disks.flatMap(({ shardId }) => shardId ?? []))].map((id) => {
     const all = disks.filter(({ shardId }) => shardId === id)
-    const current = all.filter(({ lack }) => lack === undefined)
-    const candidates = current.length > 0 ? current : all
+    const latestMs = Math.max(...all.map(currentUntilMs))
+    const candidates = all.filter((disk) => currentUntilMs(disk) === latestMs)
     return candidates.reduce((best, next) => (isOlder(best, next) ? next : best)).path
   })
 }

@@ -87,7 +87,10 @@ async function requireEmpty(disk: string, { isRegistered }: { isRegistered: bool
   if (entries.length === 0) return
   if (!isRegistered && entries.includes(dataFiles.modelCopy)) await refuseForeignCopy(disk)
   if (!entries.includes(dataFiles.store) || hasVolumes(disk))
-    refuseStart(`${disk} is not empty: it has ${entries[0]}`, 'Give an empty directory on the new disk.')
+    refuseStart(
+      `${disk} is not empty: it has ${entries[0]}`,
+      'Keep its files. Give an empty directory on the new disk.',
+    )
 }
 
 /** A store creates its first volume with its first photo. */

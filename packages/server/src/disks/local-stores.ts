@@ -39,6 +39,7 @@ import { describeFullDisk, isPresent, readStoreIdentity } from '../directory/dat
 import type { OpeningReport } from '../directory/opening-report.js'
 import { refuseSupersedingStore } from '../takeover/refuse-replaced.js'
 import { readIdentity } from '../takeover/server-identity.js'
+import { compareWithStop, recordStop } from './stop-records.js'
 
 const mebibyte = 1024 ** 2
 const volumeBytes = { min: 8 * mebibyte, max: 3500 * mebibyte, diskRatioMax: 0.1 }
@@ -46,6 +47,8 @@ const volumeBytes = { min: 8 * mebibyte, max: 3500 * mebibyte, diskRatioMax: 0.1
 const retryMs = { missing: 2_000, full: 10_000, failed: 60_000 }
 /** Neither the start nor the end of the server waits longer for a disk that finishes nothing. */
 const hangMs = 10_000
+/** How long a stop waits for a ZooKeeper that does not respond. */
+const recordStopMsMax = 3_000
 
 export interface LocalStoresOptions {
   readonly directory: string
@@ -166,6 +169,7 @@ export class LocalStores {
     // The setting may have changed while the store was closed. offerRetention() or the coordinator brings it.
     store.retention.expectOffer()
     try {
+      await compareWithStop({ ...this.#options, id: wanted.id, lineage: store.lineage })
       const daemon = await this.#listen(wanted, (options) => startDaemon({ store, ...options }))
       this.#running.set(wanted.id, { ...wanted, port: daemon.port, storeUuid: store.uuid, store, daemon })
       this.#direct.set(this.#urlAt(daemon.port), daemon.direct)
@@ -346,9 +350,11 @@ export class LocalStores {
     if (running === undefined) return
     this.#direct.delete(this.#urlAt(running.port))
     const { store, daemon } = running
+    let lastRun: string | undefined
     const close = async () => {
       try {
         await daemon.drain()
+        if (this.#isClosed && store.ready()) lastRun = await store.lineage.endEpoch()
       } finally {
         await store.close()
       }
@@ -360,6 +366,13 @@ export class LocalStores {
       this.#noteHanging(resolve(this.#options.directory, running.directory), closing)
       return
     }
+    if (lastRun === undefined) return
+    const { tree, log } = this.#options
+    const recording = recordStop({ ...this.#options, id, lineage: store.lineage }, lastRun).catch(
+      (err: unknown) =>
+        log.info({ err, store: id }, 'the stop was not recorded, so a copy of this disk counts as restored'),
+    )
+    await (tree.machine === undefined ? recording : within(recordStopMsMax, recording))
   }
 
   #noteProblem(id: string, text: string, waitMs: number): void {

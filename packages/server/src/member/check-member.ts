@@ -147,7 +147,7 @@ export async function refuseRunningTwin(
   if (await pollUntil(isAlone, { everyMs: 500, withinMs: sessionEndMsMax, signal })) return
   refuseStart(
     `The data directory or the disks are a copy of those of ${host}, which is running`,
-    'A further machine needs an empty data directory and empty disks.',
+    'A further machine needs an empty data directory and empty disks. Keep these files, and give it other directories.',
   )
 }
 

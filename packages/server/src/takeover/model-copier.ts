@@ -219,8 +219,7 @@ export class ModelCopier {
         `It has the buckets and keys of another server. If this server's are correct, remove ${modelCopyFile} from the store's directory`,
       )
     const { directory } = this.#options
-    this.#supersededError ??=
-      order === 'newer' ? restoredError(directory, place) : await markSuperseded(directory, place)
+    this.#supersededError ??= await (order === 'newer' ? restoredError : markSuperseded)(directory, place)
     this.#onSuperseded(this.#supersededError)
     throw this.#supersededError
   }

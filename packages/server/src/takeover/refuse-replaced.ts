@@ -12,7 +12,7 @@ import {
   type StoreNode,
 } from '@backpack/store-client'
 import { existsSync } from 'node:fs'
-import { join, resolve } from 'node:path'
+import { isAbsolute, join, resolve } from 'node:path'
 import { refuseStart } from '../directory/data-directory.js'
 import { surveyDisks } from '../directory/survey-disks.js'
 import { readIdentity } from './server-identity.js'
@@ -86,11 +86,13 @@ export async function refuseSupersedingStore(
   const held = await readModelCopy(path).catch(() => undefined)
   const order = typeof held === 'object' ? compareVersions(held, version) : undefined
   if (order === 'superseding') throw await markSuperseded(directory, path)
-  if (order === 'newer') throw restoredError(directory, path, (await surveyDisks([path])).takeoverCommand)
+  if (order === 'newer') throw await restoredError(directory, path)
 }
 
-/** Serving the older model would revive the keys that were revoked since. */
-export function restoredError(directory: string, place: string, command = 'backpack takeover'): ClusterError {
+/** Serving the older model would revive the keys that were revoked since. `place` is a URL or an absolute path. */
+export async function restoredError(directory: string, place: string): Promise<ClusterError> {
+  // The disk with the newer model may itself have missed writes. On a replica's machine, the takeover checks that.
+  const command = isAbsolute(place) ? (await surveyDisks([place])).takeoverCommand : 'backpack takeover'
   const advice = `To keep the newer ones, run \`${command}\` on that store's machine. To keep the older ones, remove ${modelCopyFile} from the store's directory.`
   return new ClusterError(
     'START_REFUSED',

@@ -3,8 +3,19 @@ import { addStores, FileTree } from '@backpack/cluster-model'
 import { runHosted } from '@backpack/test-cluster/command-host'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { untilSettled } from '@backpack/test-cluster/until-settled'
-import { cpSync, mkdirSync, readFileSync, renameSync, rmSync, symlinkSync } from 'node:fs'
+import {
+  cpSync,
+  mkdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  truncateSync,
+  writeFileSync,
+} from 'node:fs'
 import { join } from 'node:path'
+import { setTimeout as delay } from 'node:timers/promises'
 import { expect, test } from 'vitest'
 import { Machine, serve, unmount } from '../backup/machine.js'
 import { startedCommand } from '../start/started.js'
@@ -75,6 +86,107 @@ test('a promotion frees a shard whose only current disk was restored from a snap
   expect(await run('machine', 'promote')).toMatchObject(saying(0, cost))
   await untilSettled(directory)
   expect(await anonymous.keys('photos')).toEqual(['cat'])
+})
+
+/** A file counts as a copy if it is a second newer than its volume. */
+const copyAgeMs = 1_100
+
+function copyOf(path: string): string {
+  const copy = temporaryDirectory()
+  cpSync(path, copy, { recursive: true, preserveTimestamps: true })
+  return copy
+}
+
+function putBack(copy: string, path: string): void {
+  rmSync(path, { recursive: true })
+  cpSync(copy, path, { recursive: true, preserveTimestamps: true })
+}
+
+function shorten(disk: string): void {
+  const volume = join(disk, 'volumes', '00000001.volume')
+  truncateSync(volume, statSync(volume).size - 16)
+}
+
+async function expectWaiting(directory: string): Promise<void> {
+  await using server = await serve({ directory })
+  await expect(server.objects()).rejects.toThrow('503')
+}
+
+test('a copy of the last current disk serves only if it has all that the last stop left', async () => {
+  const { directory, disks, snapshot } = await withOutdatedDisk()
+  const [disk] = disks
+  unmount(disks[1])
+  await delay(copyAgeMs)
+  const [complete, partial] = [copyOf(disk), copyOf(disk)]
+  shorten(partial)
+  for (const wrong of [partial, snapshot]) {
+    putBack(wrong, disk)
+    await expectWaiting(directory)
+  }
+  putBack(complete, disk)
+  await using server = await serve({ directory })
+  expect(await server.objects()).toEqual({ cat: 'cat', dog: 'dog' })
+  await server.close()
+
+  const moved = copyOf(disk)
+  unmount(disk)
+  const [oldDisk, oldDirectory] = [copyOf(moved), copyOf(directory)]
+  await using next = await serve({ directory, disks: [moved] })
+  await next.send('PUT', 'eel', 'eel')
+  await next.close()
+
+  // The original stays current if it loses data, so its other photos keep working.
+  shorten(moved)
+  await using damaged = await serve({ directory })
+  expect((await damaged.send('GET', 'dog')).text).toBe('dog')
+  await damaged.send('PUT', 'fox', 'fox')
+  await damaged.close()
+
+  putBack(oldDisk, disk)
+  putBack(oldDirectory, directory)
+  await expectWaiting(directory)
+})
+
+test('a snapshot of the running disk waits for the advised promotion, which survives a restart', async () => {
+  const { directory, disks, run } = await withOutdatedDisk()
+  const mount = unmount(disks[1])
+  await using first = await serve({ directory })
+  const files = ['lineage.json', 'volumes/00000001.volume', 'volumes/00000001.index']
+  const saved = files.map((name) => [join(disks[0], name), readFileSync(join(disks[0], name))] as const)
+  await first.send('PUT', 'eel', 'eel')
+  await first.close()
+  for (const [path, bytes] of saved) writeFileSync(path, bytes)
+
+  await using waiting = await serve({ directory })
+  await expect(waiting.objects()).rejects.toThrow('503')
+  const status = async () => (await run('status', '--check')).stdout
+  await expect.poll(status).toMatch(/was restored[^]*machine promote/)
+  expect(await status()).not.toMatch(/No action is needed|other copies serve/)
+  expect(await run('disk', 'replace', disks[1], temporaryDirectory())).toMatchObject(
+    saying(1, /may have changes/),
+  )
+  await waiting.close()
+  expect(await run('machine', 'promote')).toMatchObject(saying(0, /may be a copy or snapshot/))
+
+  await using promoted = await serve({ directory })
+  await promoted.send('PUT', 'fox', 'fox')
+  expect(await promoted.objects()).toEqual({ cat: 'cat', dog: 'dog', fox: 'fox' })
+  expect((await run('disk', 'list')).stdout).toContain(`${disks[1]} is UNMERGED`)
+  mount()
+  await untilSettled(directory)
+})
+
+test('the alarm about a restored disk without a sibling ends with the advised repair', async () => {
+  const { directory, disks, snapshot, run } = await withOutdatedDisk()
+  unmount(disks[1])
+  expect(await run('disk', 'remove', disks[1], '--force')).toMatchObject({ code: 0 })
+  putBack(snapshot, disks[0])
+  await using server = await serve({ directory })
+  const status = async () => (await run('status', '--check')).stdout
+  await expect.poll(status).toContain('To accept it, run `backpack repair')
+  expect(await run('repair')).toMatchObject({ code: 0 })
+  await expect.poll(status).not.toContain('was restored')
+  expect(await server.objects()).toEqual({ cat: 'cat' })
 })
 
 test('a takeover says since when writes may be missing', async () => {

@@ -5,7 +5,7 @@ import { runHosted } from '@backpack/test-cluster/command-host'
 import { readProcedures } from '@backpack/test-cluster/page-commands'
 import { runCommand } from '@backpack/test-cluster/run-command'
 import { sharedServers } from '@backpack/test-cluster/shared-servers'
-import { readFileSync } from 'node:fs'
+import { cpSync, readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { filesBelow, unmount } from '../backup/machine.js'
@@ -100,6 +100,34 @@ test('a promoted machine serves with restrictions, until the other one returns a
   })
   for (const machine of [one, two]) await machine.untilOnDisk(['dog', 'eel'])
   expect(await two.run(...rewind)).toMatchObject({ code: 0 })
+})
+
+test('while the other machine is off, a complete copy of a disk serves, and an older one can be promoted', async () => {
+  const { one, two } = await twoMachines()
+  await one.stop()
+  await two.stop()
+  const snapshot = `${two.disk}-snapshot`
+  cpSync(two.disk, snapshot, { recursive: true })
+  const startFromSnapshot = () => {
+    rmSync(two.disk, { recursive: true })
+    cpSync(snapshot, two.disk, { recursive: true })
+    return two.start()
+  }
+  await startFromSnapshot()
+  await expect.poll(() => photosOn(two)).toEqual(['photo cat', 404])
+  await one.start()
+  await two.put('dog')
+  await one.untilHealthy()
+  await Promise.all([one.stop(), two.stop()])
+
+  await startFromSnapshot()
+  expect(await photosOn(two)).toEqual([503, 503])
+  await expect.poll(async () => (await two.run('status', '--check')).stdout).toContain('machine promote')
+  expect(await two.run('machine', 'promote')).toMatchObject(saying(0, /may be a copy or snapshot/))
+  await expect.poll(() => photosOn(two)).toEqual(['photo cat', 404])
+  await two.put('eel')
+  await one.start()
+  for (const machine of [one, two]) await machine.untilOnDisk(['cat', 'dog', 'eel'])
 })
 
 test('the removal of the only current machine says what is lost, and its photos can be rescued', async () => {

@@ -108,6 +108,6 @@ export function rejectionOf({ fences }: Pick<Store, 'fences'>, admission: Admiss
   if (admission !== 'misplaced') return undefined
   return new StoreError(
     'STORE_MISPLACED',
-    'This store has the disk of another shard. Return the disks to their own stores, or start it with an empty directory',
+    'This store has the disk of another shard. Return the disks to their own stores, or keep these files and start it with another, empty directory',
   )
 }

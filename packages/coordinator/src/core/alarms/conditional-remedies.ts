@@ -1,11 +1,14 @@
 // The entries of the table in remedies.ts that depend on more than the setup, such as on the copies that remain. Pure.
 import {
   copyEntryOf,
+  hasBeenFilled,
   isMachineRunning,
   machinesOf,
+  nameOfStore,
   type ServerNode,
   shardCopiesOf,
   shortfallOf,
+  unverifiedProblem,
 } from '@backpack/cluster-model'
 import { recommendedGarbagePercent } from '@backpack/protocol'
 import { formatBytes, formatLocalTime, shellWord } from '@backpack/system'
@@ -67,7 +70,23 @@ export function bringBackStore(situation: Situation): string {
     : textOf(unlessStopped(bringBackDisk), situation)
 }
 
-function bringBackDisk({ node, shard, facts, replaceDisk, rewindFromBackup }: Situation): string {
+/** Whether requests fail until another copy returns, or the owner promotes one. */
+function lacksCurrentCopy({ shard, facts }: Situation): boolean {
+  if (shard === undefined || facts.copyRecord === undefined) return false
+  const isUp = ({ id }: ServerNode) => facts.node(id).isUp
+  const copies = shardCopiesOf(facts.copyRecord, shard)
+  if (copies !== undefined) return !copies.current.some(isUp)
+  const problems = shard.nodes.filter(isUp).map(({ id }) => facts.epochs?.get(id)?.problem)
+  return !shard.nodes.every(isUp) && problems.includes(unverifiedProblem) && !problems.includes(undefined)
+}
+
+/** For a remedy that relies on a current copy. */
+export function whileCurrent(remedy: Remedy): Remedy {
+  return (situation) => textOf(lacksCurrentCopy(situation) ? catchUp : remedy, situation)
+}
+
+function bringBackDisk(situation: Situation): string {
+  const { node, shard, facts, replaceDisk, rewindFromBackup } = situation
   const check = 'Check that the disk is mounted: the log of the server has the cause.'
   if (node === undefined || shard === undefined) return `${check} If the disk is lost, run ${replaceDisk()}.`
   const isCurrent = ({ id }: ServerNode) => facts.copyRecord?.stores[id]?.state === 'current'
@@ -75,6 +94,8 @@ function bringBackDisk({ node, shard, facts, replaceDisk, rewindFromBackup }: Si
   if (up.length > 0 && isCurrent(node) && !up.some(isCurrent))
     return `${check} It has writes that the reachable copies lack. If the disk is lost, run ${replaceDisk('--force')}.`
   if (up.length > 0 && facts.isTreeUnreachable === true) return check
+  if (up.length > 0 && lacksCurrentCopy(situation))
+    return `${check} No reachable copy is current, so keep its files. If the disk is lost, run ${replaceDisk('--force')}.`
   if (up.length > 0)
     return `${check} The other copies serve its photos. If the disk is lost, run ${replaceDisk()}.`
   if (shard.nodes.length > 1)
@@ -125,6 +146,11 @@ export function catchUp({ setup, node, shard, facts, command }: Situation): stri
   const canPromote = behind.some(
     (each) => isUp(each) && copyEntryOf(copyRecord, shard, each)?.state === 'outdated',
   )
+  const hasRestored = shard.nodes.some((each) => isUp(each) && hasBeenFilled(facts.epochs?.get(each.id)))
+  if (!canPromote && hasRestored) {
+    const names = current.map(({ id }) => nameOfStore(facts.model, 'node', id)).join(' or ')
+    return `Requests fail until you decide. Bring back ${names || 'the original disk or another copy'} if you can. To serve from the restored disk, which may lack recent writes, run ${command('machine promote')}.`
+  }
   const remove = setup === 'member' ? '`backpack machine remove`' : '`backpack disk remove`'
   if (!canPromote)
     return `Bring back another copy of the shard. If all are lost, give them up with ${remove}.`

@@ -59,7 +59,7 @@ export function describeLag(
   const name = nameOfStore(model, 'Node', node.id)
   if (sinceMs === undefined) return `${name} has not been compared with a current copy`
   return isUnmerged
-    ? `${name} is unmerged since the promotion of ${formatTime(sinceMs)}, so it may have writes that no other copy has`
+    ? `${name} is unmerged after a promotion, so it may have writes that no other copy has`
     : `${name} has missed writes since ${formatTime(sinceMs)}`
 }
 

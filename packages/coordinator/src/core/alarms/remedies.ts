@@ -16,11 +16,14 @@ import {
   undoDeletion,
   unlessAtCapacity,
   unlessStopped,
+  whileCurrent,
 } from './conditional-remedies.js'
 import { generalSituation, type Remedy, type RemedyFacts, situationOf, textOf } from './situation.js'
 
 const growServer =
   'Add disks with `backpack grow`, delete photos, or enlarge the disk. `backpack start` still serves reads and deletes.'
+
+const keepOldDisk = 'Keep the old disk until you know that the other stores have its photos.'
 
 const remedies: Record<AlarmCode, Record<Setup, Remedy>> = {
   SHARD_AWAY: {
@@ -37,7 +40,8 @@ const remedies: Record<AlarmCode, Record<Setup, Remedy>> = {
     ...serverAndMember(
       onItsMachine(({ replaceDisk }) => `Mount the disks where they belong, or run ${replaceDisk()}.`),
     ),
-    daemons: 'Mount the correct disk, or start the store with an empty directory.',
+    daemons:
+      'Keep the files of this disk. Mount the correct disk, or start the store with another, empty directory.',
   },
   NO_WRITABLE_SHARD: {
     ...serverAndMember(
@@ -131,8 +135,7 @@ const remedies: Record<AlarmCode, Record<Setup, Remedy>> = {
   NODE_DOWN: {
     server: bringBackStore,
     member: bringBackMachine,
-    daemons:
-      'Start the store, and check its log if it exits again. If its disk has failed, start it with an empty directory, and replication refills it. If its machine is lost, run `backpack-cluster server replace`.',
+    daemons: `Start the store, and check its log if it exits again. If its disk has failed, start it on a new disk, and replication refills it. ${keepOldDisk} If its machine is lost, run \`backpack-cluster server replace\`.`,
   },
   NODE_NOT_READY: {
     ...serverAndMember(
@@ -144,8 +147,9 @@ const remedies: Record<AlarmCode, Record<Setup, Remedy>> = {
   NODE_EMPTIED: {
     ...serverAndMember(
       byCopies({
-        several:
+        several: whileCurrent(
           'No action is needed if you replaced the disk: it is refilled from the other copies. Otherwise check that the disk is mounted.',
+        ),
         one: ({ rewindFromBackup }) =>
           `Check that the right disk is mounted. If it is lost, run ${rewindFromBackup}.`,
       }),
@@ -156,10 +160,11 @@ const remedies: Record<AlarmCode, Record<Setup, Remedy>> = {
   NODE_PUT_BACK: {
     ...serverAndMember(
       byCopies({
-        several:
+        several: whileCurrent(
           'No action is needed: it catches up with the other copies, which serve its requests until then.',
-        one: ({ rewindFromBackup }) =>
-          `Check that the right disk is mounted. If a backup is newer than the disk, run ${rewindFromBackup}.`,
+        ),
+        one: ({ command, rewindFromBackup }) =>
+          `Check that the right disk is mounted. To accept it, run ${command('repair')}. If a backup is newer than the disk, then run ${rewindFromBackup}.`,
       }),
     ),
     daemons:
@@ -167,8 +172,10 @@ const remedies: Record<AlarmCode, Record<Setup, Remedy>> = {
   },
   NODE_INCOMPLETE: {
     ...serverAndMember(
-      ({ command }) =>
-        `No action is needed while the other copies are reachable. ${command('repair --watch')} shows the progress.`,
+      whileCurrent(
+        ({ command }) =>
+          `No action is needed while the other copies are reachable. ${command('repair --watch')} shows the progress.`,
+      ),
     ),
     daemons: 'No action is needed while replicators and the other stores of the shard are running.',
   },
@@ -189,8 +196,7 @@ const remedies: Record<AlarmCode, Record<Setup, Remedy>> = {
           `Check the disk with \`dmesg\` and \`smartctl\`. It is used again when it recovers. If it fails, run ${replaceDisk()}.`,
       ),
     ),
-    daemons:
-      'Check the disk with `dmesg` and `smartctl`. The store returns by itself if the disk recovers. If it is failing, stop the store, replace the disk and start the store with an empty directory.',
+    daemons: `Check the disk with \`dmesg\` and \`smartctl\`. The store returns by itself if the disk recovers. If it is failing, restart the store on a new disk. ${keepOldDisk}`,
   },
   VOLUME_SEALED: {
     ...serverAndMember(
@@ -199,8 +205,7 @@ const remedies: Record<AlarmCode, Record<Setup, Remedy>> = {
           `Check the disk soon, with \`dmesg\` and \`smartctl\`. If it fails, run ${replaceDisk()}.`,
       ),
     ),
-    daemons:
-      'Check the disk soon with `dmesg` and `smartctl`. If it is failing, replace it and start the store with an empty directory.',
+    daemons: `Check the disk soon with \`dmesg\` and \`smartctl\`. If it is failing, restart the store on a new disk. ${keepOldDisk}`,
   },
   PHOTOS_DAMAGED: {
     ...serverAndMember(onItsMachine(restoreDamaged)),
@@ -235,7 +240,7 @@ const remedies: Record<AlarmCode, Record<Setup, Remedy>> = {
   ),
   MASS_DELETION: everywhere(undoDeletion),
   ERASURE_LATE: everywhere(
-    'Fix the cause that the message names: erasure then continues by itself. Wipe or destroy a disk that does not return. `backpack erased` shows what remains of an object.',
+    'Fix the cause that the message names: erasure then continues by itself. Wipe or destroy a disk that does not return, once you know that other copies have its photos. `backpack erased` shows what remains of an object.',
   ),
   TIME_IN_FUTURE: everywhere(
     ({ command }) =>
@@ -302,7 +307,7 @@ const remedies: Record<AlarmCode, Record<Setup, Remedy>> = {
     daemons: 'Correct the cluster configuration with `backpack-cluster`.',
   },
   NODE_NEW: {
-    server: 'No action is needed: the copies are compared automatically.',
+    server: whileCurrent('No action is needed: the copies are compared automatically.'),
     member: compareMachines,
     daemons: 'No action is needed: a replicator compares the stores automatically.',
   },

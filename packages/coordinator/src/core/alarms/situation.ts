@@ -9,7 +9,7 @@ export type RemedyFacts = Pick<
   ClusterFacts,
   'model' | 'node' | 'copyRecord' | 'backups' | 'events' | 'isStopped'
 > &
-  Partial<Pick<ClusterFacts, 'isTreeUnreachable'>>
+  Partial<Pick<ClusterFacts, 'isTreeUnreachable' | 'epochs'>>
 
 export interface Situation {
   readonly setup: Setup

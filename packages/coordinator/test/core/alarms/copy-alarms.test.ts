@@ -44,6 +44,17 @@ test('a promotion is offered only if no current copy is reachable', () => {
   expect(linesOf({ 2: outdated }).at(-1)).toMatch(/last current copy was lost.*machine promote/)
 })
 
+test.each<CopyEntries>([{ 1: current }, { 1: outdated }, {}])(
+  'without its sibling, a restored store can be promoted, and an emptied one cannot: %j',
+  (stores) => {
+    const textWith = (problem: 'put back' | 'emptied') =>
+      linesOf(stores, { nodes: { 1: 'down' }, epochs: new Map([['2', { run: 'a', problem }]]) }).join()
+    expect(textWith('put back')).toContain('machine promote')
+    expect(textWith('put back')).not.toMatch(/No action|other copies serve/)
+    expect(textWith('emptied')).not.toContain('machine promote')
+  },
+)
+
 test('a store that is down or being refilled gets a second alarm only if it is unmerged', () => {
   const epochs = new Map([['2', { problem: 'emptied' as const }]])
   expect(alarmsOf({ 1: current }, { epochs })).toMatchObject([{ code: 'NODE_EMPTIED' }])

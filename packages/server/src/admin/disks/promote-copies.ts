@@ -1,18 +1,30 @@
-// The owner's choice to serve from a copy that has missed writes. See docs/design/protocol.md#lost-nodes-and-the-owners-choice.
+// The owner's choice to serve from a copy that has missed writes, or was restored. See docs/design/protocol.md#lost-nodes-and-the-owners-choice.
 import {
   type ClusterSnapshot,
   type ClusterTree,
   copyEntryOf,
   type CopyRecord,
+  hasBeenFilled,
+  lineageReportSchema,
   nameOfStore,
   planPromotion,
   processActor,
+  readCluster,
+  readLatestCopyRecord,
   reduceCopyRecord,
   type ServerNode,
   type Shard,
   withAudit,
 } from '@backpack/cluster-model'
 import { CliError, printNote } from '@backpack/command-line'
+import { lineageTarget } from '@backpack/protocol'
+import { HttpNodeClient } from '@backpack/store-client'
+import { pollUntil } from '@backpack/system'
+import { readEpochRecord } from '../../takeover/server-identity.js'
+import type { DiskContext } from './disk-commands.js'
+
+/** The replicator that led the shard may have died with another machine, and its session must expire first. */
+const acceptMsMax = 60_000
 
 export interface Promotion {
   readonly shard: Shard
@@ -21,6 +33,8 @@ export interface Promotion {
   readonly sinceMs: number | undefined
   /** The revision in which it became outdated. */
   readonly revision: number
+  /** It has lost its entry, so nobody knows what it lacks. */
+  readonly isRestored?: true
 }
 
 /** The available store that was current last, and among equals a local one. Undefined if none of them has ever been current. */
@@ -35,10 +49,29 @@ export function choosePromotion(
       ? { shard, node, sinceMs: entry.sinceMs, revision: entry.revision }
       : []
   })
-  const distanceOf = ({ node }: Promotion) => (node.localDirectory === undefined ? 1 : 0)
   return candidates.sort(
     (one, other) => other.revision - one.revision || distanceOf(one) - distanceOf(other),
   )[0]
+}
+
+/** For a shard without an outdated store that is available. A store that was never filled is no candidate. */
+export async function chooseRestored(
+  tree: ClusterTree,
+  shard: Shard,
+  availableIds: readonly string[],
+): Promise<Promotion | undefined> {
+  const candidates: Promotion[] = []
+  for (const node of shard.nodes) {
+    // A disk that has replaced another has the epoch record of that one until its first start.
+    if (!availableIds.includes(node.id) || node.storeUuid === undefined) continue
+    if (hasBeenFilled(await readEpochRecord(tree, node.id)))
+      candidates.push({ shard, node, sinceMs: undefined, revision: 0, isRestored: true })
+  }
+  return candidates.sort((one, other) => distanceOf(one) - distanceOf(other))[0]
+}
+
+function distanceOf({ node }: Promotion): number {
+  return node.localDirectory === undefined ? 1 : 0
 }
 
 /** Changes all shards at once, and writes the audit log. Throws CliError if a store was wiped since it was chosen, and the errors of the tree. */
@@ -55,7 +88,9 @@ export async function promoteCopies(
     },
   }))
   const plan = (record: CopyRecord) => {
-    if (promotions.some(({ shard, node }) => (copyEntryOf(record, shard, node)?.state ?? 'new') === 'new'))
+    const isLost = ({ shard, node, isRestored }: Promotion) =>
+      !isRestored && (copyEntryOf(record, shard, node)?.state ?? 'new') === 'new'
+    if (promotions.some(isLost))
       throw new CliError('The copies have changed meanwhile, so none was promoted.', {
         advice: '`backpack status` shows their state.',
       })
@@ -65,4 +100,40 @@ export async function promoteCopies(
   await withAudit(tree, { actor: processActor('command'), events, onWarning }, () =>
     reduceCopyRecord(tree, plan),
   )
+}
+
+/**
+ * Resolves when the replicator has recorded the present epoch of a promoted store as healthy. Until then a restored store may refuse
+ * reads, and a restart would undo its promotion. The server must be open. Throws CliError, and the errors of the tree and the store.
+ */
+export async function untilAccepted(
+  { tree, snapshot, clusterSecret, signal }: DiskContext,
+  promotion: Promotion,
+): Promise<void> {
+  const { shard } = promotion
+  // A store that was opened just now may have another port.
+  const node = (await readCluster(tree)).servers.get(promotion.node.id) ?? promotion.node
+  await using client = new HttpNodeClient({ clusterSecret })
+  const query = async () => lineageReportSchema.parse(await client.getJson(node, lineageTarget, signal))
+  const { run } = await query()
+  const failure = new CliError(
+    `The promotion of ${nameOfStore(snapshot, 'node', node.id)} has not taken effect.`,
+    {
+      advice: 'Check `backpack status`, finish any upgrade, and repeat the command.',
+    },
+  )
+  const isAccepted = async () => {
+    const epoch = await readEpochRecord(tree, node.id)
+    const report = await query()
+    if (report.run !== run || !hasBeenFilled(epoch)) throw failure
+    if (copyEntryOf(await readLatestCopyRecord(tree), shard, node)?.state === 'current')
+      return epoch?.run === run && epoch.problem === undefined && !report.isUnverified
+    // A replicator removes the entry when it first sees this epoch, which may be after the promotion.
+    await reduceCopyRecord(tree, (record) => {
+      if (shard.nodes.some((each) => copyEntryOf(record, shard, each)?.state === 'current')) throw failure
+      return planPromotion(record, [promotion], Date.now())
+    })
+    return false
+  }
+  if (!(await pollUntil(isAccepted, { everyMs: 200, withinMs: acceptMsMax, signal }))) throw failure
 }

@@ -15,7 +15,7 @@ import { readBacklog } from '../../backup/read-backlog.js'
 import { readStoreIdentity } from '../../directory/data-directory.js'
 import { costOfMissedWrites } from '../../takeover/operator-messages.js'
 import { readEpochRecord } from '../../takeover/server-identity.js'
-import { choosePromotion, type Promotion } from './promote-copies.js'
+import { choosePromotion, chooseRestored, type Promotion } from './promote-copies.js'
 
 interface Server {
   readonly tree: ClusterTree
@@ -28,6 +28,8 @@ export interface Loss {
   readonly lack?: string | undefined
   /** Set if another copy is recorded as current, so that no acknowledged write is lost. */
   readonly isCovered?: boolean
+  /** Set if the only survivors count as restored, so that they may lack nothing at all. */
+  readonly isUncertain?: boolean
   /** The copy that must serve instead, although it is outdated. */
   readonly promotion?: Promotion | undefined
 }
@@ -56,16 +58,25 @@ export async function findLoss(
     ...lagging.map((node) => describeLag(server.snapshot, record, { shard, node })),
     ...(promotion === undefined ? [] : [costOfMissedWrites]),
   ]
+  const isUncertain =
+    isLastCurrent &&
+    promotion === undefined &&
+    (await chooseRestored(server.tree, shard, survivors)) !== undefined
   return sentences.length === 0
     ? { isCovered: copies.current.some(survives) }
-    : { lack: sentences.join('. '), promotion }
+    : { lack: sentences.join('. '), promotion, isUncertain }
 }
 
 /** A sentence without a full stop about an unavailable disk that is given up. */
-export function describeLoss({ place, lack, isCovered }: Loss & { readonly place: string }): string {
+export function describeLoss({
+  place,
+  lack,
+  isCovered,
+  isUncertain,
+}: Loss & { readonly place: string }): string {
   if (isCovered === true)
     return `${place} is unavailable. Another copy is current, so no acknowledged write is lost`
-  return `${place} is unavailable, and ${lack === undefined ? 'may have photos that no other copy has' : `has changes that no other copy has: ${lack}`}`
+  return `${place} is unavailable, and ${lack === undefined ? 'may have photos that no other copy has' : `${isUncertain === true ? 'may have' : 'has'} changes that no other copy has: ${lack}`}`
 }
 
 /** What the queue and the epoch records say that each survivor lacks, unless they have everything together. */

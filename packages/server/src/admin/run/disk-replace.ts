@@ -119,8 +119,9 @@ async function replaceFailed(
         advice: 'If it can be started again, do that first. If it has failed, repeat this with --force.',
       },
     )
+  const has = old.isUncertain === true ? 'may have' : 'has'
   if (lack !== undefined && !args.force)
-    throw new CliError(`${place} has changes that no other copy has: ${lack}.`, {
+    throw new CliError(`${place} ${has} changes that no other copy has: ${lack}.`, {
       advice:
         'Mount or start it, and wait for `backpack repair --watch`. If it is lost, repeat this with --force, and then restore what the backup has: backpack rewind BUCKET --to now --from-backup TARGET',
     })
@@ -149,7 +150,7 @@ async function replaceFailed(
         `To wait until it is complete: ${commandText(args, ['repair', '--watch'])}`,
       ]
   const warnings = [
-    ...(lack === undefined ? [] : [`The changes that only ${place} has are given up: ${lack}`]),
+    ...(lack === undefined ? [] : [`The changes that only ${place} ${has} are given up: ${lack}`]),
     ...revivals,
     ...ofHistory,
     ...plan.warnings,

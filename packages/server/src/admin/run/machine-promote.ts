@@ -1,10 +1,12 @@
-// `backpack machine promote`: lets outdated copies serve while no current one is reachable.
+// `backpack machine promote`: lets outdated or restored copies serve while no current one is reachable.
 import {
   isMachineRunning,
   nameOfStore,
   readLatestCopyRecord,
   type ServerNode,
+  type Shard,
   shardCopiesOf,
+  unverifiedProblem,
 } from '@backpack/cluster-model'
 import { CliError, confirm, parseArguments, printJson, showName } from '@backpack/command-line'
 import { describeLag } from '@backpack/coordinator/core'
@@ -14,8 +16,15 @@ import { isDeepStrictEqual } from 'node:util'
 import * as z from 'zod'
 import { sessionEndMsMax } from '../../member/check-member.js'
 import { costOfMissedWrites } from '../../takeover/operator-messages.js'
+import { readEpochRecord } from '../../takeover/server-identity.js'
 import { type DiskContext, diskContextOf, diskShape } from '../disks/disk-commands.js'
-import { choosePromotion, promoteCopies, type Promotion } from '../disks/promote-copies.js'
+import {
+  choosePromotion,
+  chooseRestored,
+  promoteCopies,
+  type Promotion,
+  untilAccepted,
+} from '../disks/promote-copies.js'
 import { isAvailable, surveyDisks } from '../disks/survey-disks.js'
 import { printReport } from '../run-edit.js'
 import { withServer } from '../with-server.js'
@@ -46,7 +55,12 @@ export function runMachinePromote(given: unknown, signal: AbortSignal): Promise<
     // The other machine may have returned while the owner was thinking.
     if (answer === true && !isDeepStrictEqual(await planPromotions(context), plan))
       throw new CliError('The copies have changed meanwhile.', { advice: 'Repeat the command.' })
-    if (!dryRun) await promoteCopies(context, plan.promotions)
+    if (!dryRun) {
+      const restored = plan.promotions.filter(({ isRestored }) => isRestored)
+      if (restored.length > 0) await server.openIfStopped()
+      await promoteCopies(context, plan.promotions)
+      for (const promotion of restored) await untilAccepted(context, promotion)
+    }
     const done = plan.promotions.map(({ shard, node }) =>
       showName(
         `${nameOfStore(context.snapshot, 'Node', node.id)} is now the current copy of shard ${shard.id}.`,
@@ -62,15 +76,21 @@ export function runMachinePromote(given: unknown, signal: AbortSignal): Promise<
   })
 }
 
-/** Throws CliError unless a shard waits for a current copy, and has an outdated one that is available. */
+/** Throws CliError unless a shard waits for a current copy, and has an outdated or restored one that is available. */
 async function planPromotions(context: DiskContext): Promise<Plan> {
   const { tree, snapshot } = context
   const available = (await surveyDisks(context)).flatMap((disk) => (isAvailable(disk) ? (disk.id ?? []) : []))
   const record = await readLatestCopyRecord(tree)
-  const lagging = [...snapshot.shards.values()].flatMap((shard) => {
-    const { current = [], behind = [] } = shardCopiesOf(record, shard) ?? {}
-    return behind.length === 0 ? [] : { shard, current, promotion: choosePromotion(record, shard, available) }
-  })
+  const lagging: { shard: Shard; current: readonly ServerNode[]; promotion: Promotion | undefined }[] = []
+  for (const shard of snapshot.shards.values()) {
+    const copies = shardCopiesOf(record, shard)
+    const lags =
+      copies === undefined ? await awaitsComparison(context, shard, available) : copies.behind.length > 0
+    if (!lags) continue
+    const promotion =
+      choosePromotion(record, shard, available) ?? (await chooseRestored(tree, shard, available))
+    lagging.push({ shard, current: copies?.current ?? [], promotion })
+  }
   if (lagging.length === 0)
     throw new CliError('No copy is recorded as outdated, so there is nothing to promote.', {
       advice: 'If requests fail, `backpack status` says why.',
@@ -90,16 +110,38 @@ async function planPromotions(context: DiskContext): Promise<Plan> {
         'Bring back one of its disks. If they are lost, give them up with `backpack machine remove` or `backpack disk replace`.',
     })
   const passedOver = waiting.flatMap(({ current, promotion }) => (promotion === undefined ? [] : current))
+  const siblingsOfRestored = promotions.flatMap(({ shard, node, isRestored }) =>
+    isRestored ? shard.nodes.filter((each) => each !== node) : [],
+  )
   const warnings = [
-    ...promotions.map((promotion) => describeLag(snapshot, record, promotion)),
+    ...promotions.map((promotion) =>
+      promotion.isRestored
+        ? `${nameOfStore(snapshot, 'Node', promotion.node.id)} may be a copy or snapshot, and then lacks any writes since that was made`
+        : describeLag(snapshot, record, promotion),
+    ),
     costOfMissedWrites,
-    ...passedOver.map(
+    ...[...new Set([...passedOver, ...siblingsOfRestored])].map(
       ({ id }) =>
         `Until ${nameOfStore(snapshot, 'node', id)} is merged or removed, rewinds and lifecycle deletions are refused, and backups are uncertain. If it returns, the newest version of each name wins`,
     ),
     ...unserved,
   ]
   return { promotions, passedOver, warnings }
+}
+
+/** For a shard to which the record does not apply: whether a restored store cannot be compared, and no sibling serves in its place. */
+async function awaitsComparison(
+  { tree }: DiskContext,
+  { nodes }: Shard,
+  availableIds: readonly string[],
+): Promise<boolean> {
+  const available = nodes.filter(({ id }) => availableIds.includes(id))
+  const problems = await Promise.all(
+    available.map(async ({ id }) => (await readEpochRecord(tree, id))?.problem),
+  )
+  return (
+    available.length < nodes.length && problems.includes(unverifiedProblem) && !problems.includes(undefined)
+  )
 }
 
 /** The promoted copy has not seen the missed versions, so only the clock can put new ones above them. Returns warnings, or throws CliError. */

@@ -66,7 +66,9 @@ async function replaceLocalDisk(
   await replaceDisk(tree, { id, directory }, { dryRun: true })
   // Unlike `backpack disk replace`, this command refuses even a store without photos, which may be the old store and still in use.
   if (existsSync(directory) && statSync(directory).isDirectory() && entriesOf(directory).length > 0)
-    throw new CliError(`${directory} is not empty.`, { advice: 'Give an empty directory on the new disk.' })
+    throw new CliError(`${directory} is not empty.`, {
+      advice: 'Keep its files. Give an empty directory on the new disk.',
+    })
   const address = clusterAddress(args)
   const base = 'file' in address ? dirname(address.file) : '.'
   // Only the checks of a replica need the secret and the version.

@@ -115,7 +115,7 @@ export const machineCommands: CommandGroup = {
   commands: [
     {
       usage: 'promote',
-      describe: 'Serve from outdated copies while no current one is reachable',
+      describe: 'Serve from outdated or restored copies while no current one is reachable',
       options: {
         ...changeOptions,
         yes: { type: 'boolean', default: false, describe: 'Promote without asking' },

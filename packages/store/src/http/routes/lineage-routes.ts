@@ -57,7 +57,7 @@ const meanings: Readonly<Record<Exclude<LineageVerdict, 'known'>, string>> = {
   alone:
     'this store was restored from a copy. It serves everything, because no other node of its shard is reachable',
   misplaced:
-    'this store has the disk of another shard, and serves nothing. Return the disks to their own stores, or start it with an empty directory',
+    'this store has the disk of another shard, and serves nothing. Return the disks to their own stores, or keep these files and start it with another, empty directory',
 }
 
 export function registerLineageRoutes(

@@ -10,7 +10,7 @@
 //   rolled back to b. judge-epochs.ts in cluster-model decides that, and the replicator sends the store its verdict.
 import { Sequence } from '@backpack/system'
 import type { LineageReport } from '@backpack/protocol'
-import { randomBytes } from 'node:crypto'
+import { createHash, randomBytes } from 'node:crypto'
 import { isDeepStrictEqual } from 'node:util'
 import { writeError } from '../../engine/disk/disk-errors.js'
 import { StateFile, type StateFileContext } from '../../engine/disk/state-file.js'
@@ -49,6 +49,8 @@ function fileOf(context: StateFileContext): StateFile<EpochHistoryState> {
 }
 
 export class Lineage {
+  /** @internal What contents() was when the store was opened. */
+  readonly openedContents: string
   readonly #file: StateFile<EpochHistoryState>
   readonly #volumes: VolumeSet
   readonly #epoch = randomBytes(8).toString('hex')
@@ -66,6 +68,8 @@ export class Lineage {
   /** Neither this nor `#misplaced` is saved: a replicator sends its verdict again in every epoch. */
   #isAlone = false
   #misplaced = false
+  /** The store is known to have every write up to this time, whatever the times of its files are. */
+  #completeUntilMs = 0
 
   private constructor(context: LineageContext) {
     const { volumes, volumeFiles, standalone } = context
@@ -75,6 +79,7 @@ export class Lineage {
     this.#copies = copiedVolumes(volumeFiles, volumes.all())
     this.#openedWithChangeMs = lastChangeMs(volumeFiles)
     this.#ends = new Map(volumes.all().map(({ id, file }) => [id, file.committedBytes]))
+    this.openedContents = this.contents()
   }
 
   /** If the file cannot be read, the store counts as one that no replicator has compared. */
@@ -88,7 +93,7 @@ export class Lineage {
     if (isCopy && !context.standalone && context.writable) {
       context.log.warn(
         { node: state.node },
-        'volumes were copied here, perhaps from a backup. Their blobs are served once a replicator has repaired this store',
+        'volumes were copied here, perhaps from a backup. Their blobs are served once this store is known to be complete',
       )
     }
     // Without the file the store would be compared once more than necessary.
@@ -159,13 +164,42 @@ export class Lineage {
       run: this.#epoch,
       earlierRuns,
       changedAtMs: Math.max(this.#openedWithChangeMs, this.#volumes.changedAtMs),
-      openedWithChangeMs: this.#openedWithChangeMs,
+      openedWithChangeMs: Math.max(this.#openedWithChangeMs, this.#completeUntilMs),
       node: this.#state?.node,
       isUnverified: this.isUnverified,
       awaitsVerdict: this.verdictAwaited !== undefined,
       damagesNoted: this.#volumes.damaged.notedCount + this.#volumes.markersNoted,
       isEmpty: this.#volumes.all().every(({ usedBytes }) => usedBytes === 0),
     }
+  }
+
+  /** @internal A fingerprint of where the volumes end. A complete copy of the files has the same one. */
+  contents(): string {
+    const ends = this.#volumes
+      .all()
+      .filter(({ usedBytes }) => usedBytes > 0)
+      .sort((one, other) => one.id - other.id)
+      .map(({ id, file, usedBytes, index }) => [id, file.seed, usedBytes, index.recordCount])
+    return createHash('sha256').update(ends.join(' ')).digest('hex')
+  }
+
+  /**
+   * @internal Call it after the last request. It adds an epoch to the file, which a copy of the running store therefore lacks, and returns
+   * its ID. Undefined if the store is not verified, or the file cannot be written.
+   */
+  endEpoch(): Promise<string | undefined> {
+    return this.#saves.run(async () => {
+      if (this.#state?.inDoubt !== false) return undefined
+      const run = randomBytes(8).toString('hex')
+      const state = { ...this.#state, runs: [run, ...this.#state.runs].slice(0, epochsMax) }
+      return (await this.#file.tryWrite(state, 'the end of this run could not be saved')) ? run : undefined
+    })
+  }
+
+  /** @internal For a store that has all that it had at its last stop, even if it is a copy. Throws like markVerified(). */
+  async markComplete(node: string, changedAtMs: number): Promise<void> {
+    if (this.isUnverified) await this.markVerified(node)
+    this.#completeUntilMs = changedAtMs
   }
 
   /**
