@@ -16,6 +16,7 @@ import { type BackupContents, readManifest, segmentsOf, spareManifest, writeMani
 import { NameIndex } from './names/name-index.js'
 import type { Target } from './open-target.js'
 import { Pruner } from './prune.js'
+import { reviewFindings } from './review-findings.js'
 import { needsSplit, SplitRun } from './split-run.js'
 import { type References, referencesOf } from './unused-files.js'
 import { TargetSpace } from './target-space.js'
@@ -275,6 +276,7 @@ async function copyAndCommit(run: Run): Promise<Committed> {
   space.plannedBytes = 0
   const context = { ...run, index }
   const indexed = await indexAndCompare(context, { ...copied.contents, keep, split: split?.facts })
+  const unsettled = await reviewFindings(context, copied.findings, indexed)
   const createdAtMs = Date.parse(indexed.contents.createdAt)
   const reviewed = await reviewHeld(context, indexed.contents)
   const retired = indexed.retired && releasedIfWanted(run, generationOf(indexed.retired))
@@ -301,7 +303,7 @@ async function copyAndCommit(run: Run): Promise<Committed> {
     held: pruner.held,
     writtenBytes: segments.writtenBytes,
     freedBytes: pruner.freedBytes,
-    problems,
+    problems: [...problems, ...unsettled],
   }
 }
 

@@ -5,7 +5,9 @@ import { snapshotSource, type Source, type SourceSnapshot } from './backup-sourc
 import { lagsOf, type NodeState } from './choose-stores.js'
 import { keepsHistory } from './keep-policy.js'
 import { type BackupContents, totalsOf, volumesOf } from './manifest.js'
+import { type Findings, refuseToReplace } from './review-findings.js'
 import type { SplitRun } from './split-run.js'
+import type { SourceProblem } from './volumes/copy-volume.js'
 import { segmentBytesOf, type SegmentFiles } from './volumes/segment-files.js'
 import type { SegmentNeedle } from './volumes/source-volume.js'
 import { StoreCopier } from './volumes/store-copier.js'
@@ -38,10 +40,11 @@ export interface Copied {
   /** The store directories that the backup is made of. */
   readonly stores: readonly string[]
   readonly problems: readonly string[]
+  /** The caller must pass these to reviewFindings() before it commits. */
+  readonly findings: Findings
 }
 
 const consequences = {
-  covered: 'the backup keeps its intact copy',
   damaged: 'the backup has no intact copy of that data',
   reverted: 'the backup no longer has that data',
 }
@@ -198,7 +201,11 @@ function conclude(
   const shards = snapshot.shards.map(({ id, nodes, stores, gap }) => ({
     id,
     nodeUuids: nodes.flatMap(({ uuid }) => uuid ?? []),
-    stores: stores.map(({ uuid = '' }) => ({ uuid, volumes: copiers.get(uuid)?.volumes ?? [] })),
+    stores: stores.map(({ uuid = '' }) => ({
+      uuid,
+      volumes: copiers.get(uuid)?.volumes ?? [],
+      lost: copiers.get(uuid)?.lostWithVolumes,
+    })),
     history:
       gap === undefined &&
       lagsOf({ nodes, stores }).length === 0 &&
@@ -209,7 +216,12 @@ function conclude(
   const chosen = snapshot.shards.flatMap(({ stores }) => stores)
   const isChosen = (uuid: string | undefined) => chosen.some((store) => store.uuid === uuid)
   const found = [...copiers].flatMap(([uuid, { problems }]) =>
-    problems.map(({ kind, path, text }) => ({ kind, text: `${path} ${text}`, isInBackup: isChosen(uuid) })),
+    problems.map(({ kind, path, text, needles }) => ({
+      kind,
+      text: `${path} ${text}`,
+      isInBackup: isChosen(uuid),
+      needles,
+    })),
   )
   // Compaction moves a damaged photo as it is, so its intact copy may be in a volume that this backup would drop.
   const retained = new Set(volumesOf({ shards }).map(({ superblock }) => superblock))
@@ -220,17 +232,14 @@ function conclude(
     .filter((old) => totalsOf({ shards: [old] }).sizeBytes > 0)
     .filter((old) => totalsOf({ shards: shards.filter(({ id }) => id === old.id) }).sizeBytes === 0)
     .map(({ id }) => `Shard ${id} is empty, but was not empty at the last backup`)
-  const losses = found
-    .filter(
-      ({ kind, isInBackup }) => isInBackup && (kind === 'reverted' || (kind === 'damaged' && dropsVolumes)),
-    )
-    .map(({ text }) => text)
+  const inBackup = (wanted: SourceProblem['kind']) =>
+    found.filter(({ kind, isInBackup }) => isInBackup && kind === wanted)
+  const reverted = inBackup('reverted').map(({ text }) => text)
+  const damage = inBackup('damaged').map(({ text }) => text)
+  const losses = [...(dropsVolumes ? damage : []), ...emptied]
   // A promoted disk is expected to lack data, and its run removes no generation.
-  if (!force && !snapshot.shards.some(isServedByPromotion) && losses.length + emptied.length > 0)
-    refuse(
-      [...losses, ...emptied].join('\n'),
-      'The previous backup is unchanged, because it may have the only intact copy. Restore what you need from it, then use --force; or back up to a new target.',
-    )
+  const mayLose = force || snapshot.shards.some(isServedByPromotion)
+  if (!mayLose && losses.length > 0) refuseToReplace([...reverted, ...losses])
   const gaps = [...gapsOf(snapshot), ...snapshot.shards.flatMap(lagsOf)]
   const brokenCount = [...copiers.values()].reduce((sum, { brokenSegments }) => sum + brokenSegments.size, 0)
   const isUncertain = isUncertainSource(snapshot) || undefined
@@ -238,21 +247,19 @@ function conclude(
     ...gaps,
     ...(isUncertain ? ['This backup is therefore marked as uncertain, and no generation was removed'] : []),
     ...emptied,
-    ...found.map(
-      ({ kind, text, isInBackup }) =>
-        `${text}; ${isInBackup ? consequences[kind] : 'another disk was backed up instead'}`,
-    ),
+    ...found.flatMap(({ kind, text, isInBackup }) => {
+      if (!isInBackup) return `${text}; another disk was backed up instead`
+      return kind === 'covered' || (kind === 'reverted' && !mayLose) ? [] : `${text}; ${consequences[kind]}`
+    }),
     ...(brokenCount > 0
       ? [`Damaged or missing files of the backup were copied again: ${brokenCount}. Check its disk`]
       : []),
   ]
   const { createdAt, model, isSingleStore, serverId, startOptions } = snapshot
-  const damage = found
-    .filter(({ kind, isInBackup }) => isInBackup && kind === 'damaged')
-    .map(({ text }) => text)
   return {
     contents: { createdAt, model, shards, gaps, isUncertain, damage, isSingleStore, serverId, startOptions },
     stores: chosen.map(({ place }) => place),
     problems,
+    findings: { reverted: mayLose ? [] : reverted, covered: inBackup('covered') },
   }
 }

@@ -41,6 +41,7 @@ export async function indexAndCompare(
         ...copied,
         indexes: known,
         objects: previous.objects,
+        markedObjects: previous.markedObjects,
         firstExpirySeconds: previous.firstExpirySeconds,
       },
       retired: previous,
@@ -51,21 +52,22 @@ export async function indexAndCompare(
     const dropped = filesWithDroppedTombstones(context.source, earlier)
     const mayBeDeleted = (needle: IndexedNeedle) =>
       dropped.has(needle.segment) || dropped.has(needle.file) || isInRemovedBucket(needle, context.source)
+    const comparesAll = verify || earlier?.markedObjects !== undefined
     const estimate =
-      earlier && !verify ? await ruleOutLosses(context, { earlier, later, mayBeDeleted }) : undefined
+      earlier && !comparesAll ? await ruleOutLosses(context, { earlier, later, mayBeDeleted }) : undefined
     if (estimate !== undefined && later.split !== undefined) {
       const { objects, uncounted } = estimate
       return { contents: { ...later, objects, split: { ...later.split, uncounted } }, retired: earlier }
     }
     const ofChanges =
-      earlier && !verify && !later.split
+      earlier && !comparesAll && !later.split
         ? await compareChanges(context, { earlier, later, mayBeDeleted })
         : undefined
-    const { before, after, lost, vanished, firstExpirySeconds } =
+    const { before, after, lost, marked, vanished, firstExpirySeconds } =
       ofChanges ?? (await compareStates(context, { earlier, later, mayBeDeleted }))
     const loss = isLargeLoss(lost, before) && !force ? { objects: lost, atMs: Date.now() } : undefined
     return {
-      contents: { ...later, objects: after, firstExpirySeconds },
+      contents: { ...later, objects: after, markedObjects: marked || undefined, firstExpirySeconds },
       retired: earlier && { ...earlier, objects: before, loss, vanished },
     }
   })

@@ -10,7 +10,12 @@ import { keepsHistory } from './keep-policy.js'
 import { DecryptionError } from './off-site/encryption.js'
 import { writeJsonFile } from './state-file.js'
 import type { BackupFiles } from './volumes/backup-files.js'
-import { type IndexFile, segmentBytesOf, type SegmentFile } from './volumes/segment-files.js'
+import {
+  type IndexFile,
+  type LostVersion,
+  segmentBytesOf,
+  type SegmentFile,
+} from './volumes/segment-files.js'
 import { segmentsSchema } from './volumes/segment-list.js'
 
 const format = 1
@@ -31,12 +36,25 @@ const indexesSchema = z
 
 const splitSchema = z.object({ runsSinceSurvey: count, uncounted: count })
 
+const lostSchema = z
+  .array(
+    z.object({
+      name: z.string().min(1),
+      version: z.string().regex(/^[0-9a-f]{16}$/),
+      kind: z.enum(['lost', 'tombstone']),
+      expirySeconds: count,
+    }),
+  )
+  .readonly()
+
 export const volumeSchema = z.object({
   id: z.int().min(1),
   superblock: z.string().regex(/^[0-9a-f]{128}$/),
   stamp: z.string().optional(),
   compared: z.object({ mark: z.string(), inode: z.string(), indexAtBytes: count }).partial().optional(),
   segments: segmentsSchema,
+  torn: z.array(z.string()).readonly().optional(),
+  lost: lostSchema.optional(),
   list: z
     .object({
       files: z.tuple([storedSchema, storedSchema]).readonly(),
@@ -56,7 +74,9 @@ const contentsSchema = z.object({
         id: z.string(),
         nodeUuids: z.array(z.string()),
         ownerUuids: z.array(z.string()).optional(),
-        stores: z.array(z.object({ uuid: z.string(), volumes: z.array(volumeSchema) })),
+        stores: z.array(
+          z.object({ uuid: z.string(), volumes: z.array(volumeSchema), lost: lostSchema.optional() }),
+        ),
         history: z
           .object({
             keptSinceMs: count,
@@ -75,6 +95,7 @@ const contentsSchema = z.object({
   keep: z.object({ daily: z.int().min(1), weekly: count, isChosen: z.boolean() }).optional(),
   indexes: indexesSchema.optional(),
   objects: count.optional(),
+  markedObjects: count.optional(),
   firstExpirySeconds: count.optional(),
   loss: z.object({ objects: count, atMs: count }).optional(),
   vanished: z
@@ -156,6 +177,10 @@ export function volumesOf(contents: Pick<BackupContents, 'shards'> | undefined) 
 /** None of a split state: segmentsIn() reads those of one volume. */
 export function segmentsOf(contents: Pick<BackupContents, 'shards'> | undefined) {
   return volumesOf(contents).flatMap(({ segments }) => segments)
+}
+
+export function lostVersionsOf({ stores }: BackupContents['shards'][number]): LostVersion[] {
+  return stores.flatMap((store) => [store, ...store.volumes].flatMap(({ lost = [] }) => lost))
 }
 
 /** The files of the catalogue. */

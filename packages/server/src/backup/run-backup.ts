@@ -174,6 +174,11 @@ function describeHeld(
     ...(buckets.length > 0
       ? buckets.map(rewind)
       : [command(['restore', target, 'NEW-DIRECTORY', '--at', time])]),
+    ...(latest.markedObjects === undefined || buckets.length === 0
+      ? []
+      : [
+          `If an object is unavailable, the backup has only an earlier version. To take that, rewind the object --to ${time}.`,
+        ]),
     'To give them up instead, back up once with --release',
   ].join('\n')
 }

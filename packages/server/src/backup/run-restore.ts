@@ -11,6 +11,7 @@ import {
   printLine,
   printNote,
   Progress,
+  showName,
   untilTimeArgument,
   usageError,
 } from '@backpack/command-line'
@@ -29,6 +30,7 @@ import { listGenerations } from './list-generations.js'
 import {
   type BackupContents,
   bucketsOf,
+  lostVersionsOf,
   readManifest,
   type RestoreChoice,
   totalsOf,
@@ -37,6 +39,7 @@ import {
 import { type Target, targetShape, withTarget } from './open-target.js'
 import { planRestore } from './plan-restore.js'
 import { oneAtATime, readingInTurns, restoreInParallel } from './restore-in-parallel.js'
+import { describeLosses, type RestoredLosses, restoreLosses } from './restore-losses.js'
 import { findUnfinished, placeStores, removeAllButVolumes } from './restore-places.js'
 import { turnEventsOff, withoutAlerts } from './drill.js'
 import { directoryFiles } from './volumes/directory-files.js'
@@ -84,6 +87,8 @@ export async function runRestore(given: unknown, signal: AbortSignal): Promise<n
   })
   const { createdAt, sizeBytes, resumedBytes, problems, startCommand, startNotes } = report
   for (const problem of problems) printNote(`${problem}.`)
+  for (const name of report.tornNames)
+    printNote(`Warning: the source had an incomplete last write of ${showName(name)}, which is rolled back.`)
   if (options.json) printJson(report)
   else {
     printLine(
@@ -173,12 +178,19 @@ async function restore(
     let resumedBytes = 0
     const files = disks.length > 1 && !target.isOffSite ? readingInTurns(target.files) : target.files
     const stores: ShardStore[] = []
+    const losses: RestoredLosses[] = []
     const backupMs = Date.parse(createdAt)
     await restoreInParallel(storePaths, claimed, async (at, stopped) => {
       const shard = contents.shards[at] as BackupContents['shards'][number]
       const name = names[at] as string
-      const storeUuid = await restoreStore(resolve(directory, name), {
-        segments: new SegmentFiles(files, { signal: stopped }),
+      const path = resolve(directory, name)
+      const segments = new SegmentFiles(files, { signal: stopped })
+      const {
+        uuid: storeUuid,
+        lost,
+        broken,
+      } = await restoreStore(path, {
+        segments,
         signal: stopped,
         onBrokenSegment,
         finished,
@@ -188,6 +200,8 @@ async function restore(
         history: contents.damage.length === 0 && shard.history ? { ...shard.history, backupMs } : undefined,
         onBytes: (bytes) => progress.advance(bytes / 2),
       })
+      const damage = { lost: [...lost, ...lostVersionsOf(shard)], broken }
+      losses.push(await restoreLosses(path, damage, { segments, contents }))
       stores[at] = { shardId: shard.id, directory: name, storeUuid }
     })
     for (const claim of claims) claim.confirm()
@@ -215,6 +229,7 @@ async function restore(
     const advice = isSingleStore
       ? { startCommand: `backpack serve ${shellWord(directory)}`, startNotes: [] }
       : adviseStart(directory, inherited)
+    const { problems: ofLosses, ...named } = describeLosses(losses, contents)
     return {
       directory,
       createdAt,
@@ -222,7 +237,8 @@ async function restore(
       resumedBytes,
       isDrill: drill,
       damagedBytes,
-      problems,
+      ...named,
+      problems: [...problems, ...ofLosses],
       isSingleStore,
       startCommand: advice.startCommand,
       startNotes: [...drillNotes, ...advice.startNotes],

@@ -15,7 +15,7 @@ import { Pruner } from '../../src/backup/prune.js'
 import { directoryFiles } from '../../src/backup/volumes/directory-files.js'
 import { SegmentFiles } from '../../src/backup/volumes/segment-files.js'
 import { dataFiles } from '../../src/directory/data-directory.js'
-import { damage, Machine, serve, unmount } from './machine.js'
+import { damage, lost, Machine, serve, unmount } from './machine.js'
 
 test('a disk that lags is never taken alone', async () => {
   const machine = new Machine()
@@ -169,6 +169,17 @@ test('a store that went back in time does not replace the backup', async () => {
   await machine.expectRejection(/lacks volume 1\nShard 1 is empty/)
 })
 
+test('a restore names the torn last write that it rolls back', async () => {
+  const machine = new Machine()
+  const volumes = join(machine.directory, 'store-1', 'volumes')
+  await machine.put({ cat: 'a cat', dog: 'a dog' })
+  rmSync(join(volumes, '00000001.index'))
+  damage(volumes, 'a dog')
+  await machine.backUp()
+  const { code, stderr } = await runHosted('backpack', ['restore', machine.target, temporaryDirectory()])
+  expect([code, stderr]).toEqual([0, expect.stringContaining('incomplete last write of photos/dog')])
+})
+
 test('a restore reports a volume that was missing when the backup was made', async () => {
   const machine = new Machine()
   await machine.put({ lost: 'lost' })
@@ -176,5 +187,5 @@ test('a restore reports a volume that was missing when the backup was made', asy
   expect((await machine.backUp({ endsWith: 'problems' })).problems).toEqual([
     expect.stringContaining('no intact copy'),
   ])
-  expect(await machine.restoredObjects({ endsWith: 'problems' })).toEqual({})
+  expect(await machine.restoredObjects({ endsWith: 'problems' })).toEqual({ lost })
 })

@@ -50,6 +50,9 @@ interface RunOptions extends CommandOptions {
   readonly endsWith?: keyof typeof exitCodes
 }
 
+/** What objects() gives for a name whose newest version is lost. */
+export const lost = 'status 503'
+
 export async function serve(options: BackpackOptions) {
   const backpack = await startBackpack({ ...options, store: { reserveBytes: 0, ...options.store } })
   onTestFinished(backpack.close)
@@ -62,8 +65,11 @@ export async function serve(options: BackpackOptions) {
 
   async function objects(): Promise<Record<string, string>> {
     const found: Record<string, string> = {}
-    for (const [, key = ''] of (await send('GET', '')).text.matchAll(/<Key>([^<]*)/g))
-      found[key] = (await send('GET', key)).text
+    for (const [, key = ''] of (await send('GET', '')).text.matchAll(/<Key>([^<]*)/g)) {
+      const response = await fetch(`${backpack.url}/photos/${key}`)
+      const text = await response.text()
+      found[key] = response.ok ? text : `status ${response.status}`
+    }
     return found
   }
   return { ...backpack, send, objects }

@@ -17,7 +17,7 @@ import { join } from 'node:path'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { ownFilesOf, readManifest, segmentsOf } from '../../src/backup/manifest.js'
 import { sharedFixture } from '../../../coordinator/test/helpers/shared-fixture.js'
-import { damage, filesBelow, hashesBelow, Machine, serve, unmount, withFault } from './machine.js'
+import { damage, filesBelow, hashesBelow, lost, Machine, serve, unmount, withFault } from './machine.js'
 import { directoryFiles } from '../../src/backup/volumes/directory-files.js'
 
 test('a backup that is killed at any step leaves a complete one, and the next run finishes', async () => {
@@ -203,7 +203,7 @@ test('damage in the source is reported, and never replaces an intact copy', asyn
     code: 0,
     stderr: expect.stringContaining('damaged in the source') as unknown,
   })
-  expect(await machine.restoredObjects({ endsWith: 'problems' })).toEqual({ dog: 'new' })
+  expect(await machine.restoredObjects({ endsWith: 'problems' })).toEqual({ cat: lost, dog: 'new' })
 })
 
 test('damage in the backup stops a restore, and --verify repairs it', async () => {
@@ -217,6 +217,7 @@ test('damage in the backup stops a restore, and --verify repairs it', async () =
     /backup|restore/,
   )
   expect(await machine.restoredObjects({ args: ['--skip-damaged'], endsWith: 'problems' })).toEqual({
+    cat: lost,
     dog: 'dog',
   })
   expect((await machine.backUp()).writtenBytes).toBe(0)

@@ -20,6 +20,8 @@ export interface Comparison {
   readonly after: number
   /** Objects of the earlier state that were deleted, or replaced by other bytes. Those that have expired by their own time do not count. */
   readonly lost: number
+  /** Objects whose newest needle in the later state is a loss marker. */
+  readonly marked: number
   readonly vanished: Vanished | undefined
   /** No object of the later state expires before this time, in seconds since 1970. */
   readonly firstExpirySeconds: number
@@ -109,7 +111,7 @@ async function compareNames(
       ? needle
       : undefined
   const lostToOrigin = lostToOriginIn(later)
-  const counts = { before: 0, after: 0, lost: 0 }
+  const counts = { before: 0, after: 0, lost: 0, marked: 0 }
   const vanished = new VanishedList(segments)
   /** The lists that the later state uses of the selected uploads. The names of objects come before those of parts. */
   const lists = new Map<string, string>()
@@ -123,10 +125,13 @@ async function compareNames(
     const before = ifLive(previous)
     const after = ifLive(newest)
     const isLostToOrigin = previous !== undefined && lostToOrigin(previous, newest)
+    // A loss marker replaces nothing, and proves that the name was not deleted.
+    const isMarked = newest?.isMarker === true
+    const stored = isMarked ? needles.find(({ file, isMarker }) => ofLater.has(file) && !isMarker) : newest
     const hasVanished =
       before !== undefined &&
-      ((newest?.version ?? '') < before.version || isLostToOrigin) &&
-      !mayBeDeleted(before)
+      ((stored?.version ?? '') < before.version || isLostToOrigin) &&
+      (isMarked || !mayBeDeleted(before))
     if (!isObject(name)) {
       const [, uploadId = '', id = ''] = (hasVanished && partPattern.exec(name)) || []
       if (uploadId !== '' && after === undefined) incomplete.add(uploadId)
@@ -137,6 +142,7 @@ async function compareNames(
     const [, uploadId, listId] = pointerPattern.exec(after?.metadata ?? '') ?? []
     if (uploadId !== undefined && listId !== undefined && uploads?.has(uploadId)) lists.set(uploadId, listId)
     if (after !== undefined) counts.after++
+    if (isMarked) counts.marked++
     firstExpirySeconds = Math.min(firstExpirySeconds, after?.expirySeconds || neverSeconds)
     if (isLostToOrigin && before === undefined) await vanished.add(previous, name)
     if (before === undefined) continue

@@ -29,7 +29,7 @@ export interface IndexedNeedle extends SegmentNeedle {
   readonly file?: string
 }
 
-type Row = [string, string, SegmentNeedle['kind'], number, number, number, number, string, string, number]
+type Row = [string, string, SegmentNeedle['kind'], number, number, number, number, string, string, number, 1?]
 
 /** The file has been marked as damaged, so the next NameIndex.cover() replaces it. */
 export class DamagedIndex extends Error {}
@@ -45,7 +45,7 @@ export function encodeIndexFile(
     const { name, version, kind, offsetBytes, sizeBytes, checksum, contentType, metadata, expirySeconds } =
       needle
     const segment = numbers.get(needle.segment) as number
-    return [
+    const row: Row = [
       name,
       version,
       kind,
@@ -57,6 +57,8 @@ export function encodeIndexFile(
       metadata,
       expirySeconds,
     ]
+    if (needle.isMarker) row.push(1)
+    return row
   }
   needles.sort((one, other) => compareCodePoints(one.name, other.name))
   const header: IndexHeader = { format, needles: needles.length, segments: [...segments], blocks: [] }
@@ -171,12 +173,14 @@ function needleOf(row: Row, { segments }: IndexHeader, file: string): IndexedNee
     contentType,
     metadata,
     expirySeconds,
+    marker,
   ] = row
   const segment = segments[number] as string
   return {
     name,
     version,
     kind,
+    isMarker: marker === 1,
     segment,
     file,
     offsetBytes,

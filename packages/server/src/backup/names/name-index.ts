@@ -42,6 +42,8 @@ interface Cursor {
 export interface NameIndexOptions {
   /** It writes the catalogue of one volume of a split backup. */
   readonly isOfVolume?: boolean
+  /** See InspectedRange. A stored catalogue must not have them, because the segment may be repaired later. */
+  readonly listsDamaged?: boolean
   /** Called before each segment that has to be read. */
   readonly onScan?: (() => void) | undefined
   /** Called for a volume whose catalogue cannot be rebuilt, because its list is damaged too. */
@@ -130,7 +132,7 @@ export class NameIndex {
       for (const [at, { sha256 }] of volume.segments.entries()) {
         if (!uncovered.delete(sha256)) continue
         this.#options.onScan?.()
-        await this.add(sha256, await needlesInSegment(this.#segments, volume, at))
+        await this.add(sha256, await needlesInSegment(this.#segments, volume, at, this.#options))
       }
     }
     await this.#flush()

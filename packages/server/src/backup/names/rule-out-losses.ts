@@ -39,6 +39,8 @@ export async function ruleOutLosses(
     if (!isObject(name) && !isPart(name)) continue
     const dropped = needles.filter(({ file }) => ofEarlier.has(file))
     const added = needles.filter(({ file }) => ofLater.has(file))
+    if (added[0]?.isMarker && identityOf(added[0]) !== (dropped[0] && identityOf(dropped[0])))
+      return undefined
     const known = new Set(dropped.map(identityOf))
     for (const needle of isObject(name) ? added : []) {
       if (known.has(identityOf(needle))) continue
@@ -105,7 +107,7 @@ async function dropSuperseded(
     const header = await readIndexHeader(segments, file)
     if (names.length > 2 * absent.size) names = [...absent.keys()]
     for await (const block of readIndexBlocks(segments, file, { header, prefix: '', names, readBytesMax }))
-      for (const { name, version } of block) see(name, version)
+      for (const { name, version, isMarker } of block) if (!isMarker) see(name, version)
   })
 }
 

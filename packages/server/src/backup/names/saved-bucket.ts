@@ -5,18 +5,21 @@ import { formatLocalTime } from '@backpack/system'
 import { buffer } from 'node:stream/consumers'
 import { refuse } from '../problems.js'
 import { byTime, pickGeneration, readGenerations } from '../generations.js'
-import { type BackupContents, bucketsOf, indexesOf, volumesOf } from '../manifest.js'
+import { type BackupContents, bucketsOf, indexesOf, lostVersionsOf, volumesOf } from '../manifest.js'
 import type { Target } from '../open-target.js'
-import type { IndexedNeedle } from './index-file.js'
+import { encodeIndexFile, type IndexedNeedle } from './index-file.js'
 import { NameIndex } from './name-index.js'
 import type { BackupFiles } from '../volumes/backup-files.js'
+import { needlesInSegment } from '../volumes/needles-in-segment.js'
 import {
+  hasDamage,
   type IndexFile,
   type SegmentFile,
   SegmentFiles,
   type VolumeBackup,
 } from '../volumes/segment-files.js'
 import { listIdOf, segmentsIn } from '../volumes/segment-list.js'
+import { withoutData } from '../volumes/source-volume.js'
 
 const bufferedBytesMax = 1024 * 1024
 
@@ -65,6 +68,7 @@ export async function withSavedBucket<Result>(
     )
   const segments = new SegmentFiles(writingToMemory(target.files), { signal })
   const index = new NameIndex(segments, {
+    listsDamaged: true,
     onScan: wanted.onScan,
     onLostVolume({ id }) {
       const problem = `The backup has lost the catalogue and the list of volume ${id}, so its objects are left out`
@@ -76,6 +80,13 @@ export async function withSavedBucket<Result>(
   // The files that list vanished objects belong to no volume.
   for (const state of states)
     await places.addSegments(state, (volume) => held.includes(state) && !listsOfBefore.has(listIdOf(volume)))
+  const ofLosses: IndexFile[] = []
+  for (const shard of [before, ...later].flatMap(({ shards }) => shards)) {
+    const file = await indexLosses(segments, shard)
+    if (file === undefined) continue
+    ofLosses.push(file)
+    places.addLosses(shard.id, file)
+  }
   const versionOf = (needle: IndexedNeedle): SavedVersion[] => {
     const place = places.of(needle)
     if (place === undefined) return []
@@ -95,7 +106,7 @@ export async function withSavedBucket<Result>(
   }
   const isExact = createdAtMs === toMs && before.gaps.length + before.damage.length === 0
   return index.repairing(async () => {
-    const [files, ofObjects]: [IndexFile[], IndexFile[]] = [[], []]
+    const [files, ofObjects]: [IndexFile[], IndexFile[]] = [[], [...ofLosses]]
     for (const state of states) {
       const complete = await index.complete(state, [...(state.indexes ?? []), ...files])
       places.addCatalogue(complete)
@@ -122,6 +133,30 @@ export async function withSavedBucket<Result>(
   })
 }
 
+/** Returns a catalogue of the versions that the source could not deliver, so that no earlier version passes for the newest. */
+async function indexLosses(
+  segments: SegmentFiles,
+  shard: BackupContents['shards'][number],
+): Promise<IndexFile | undefined> {
+  const needles = lostVersionsOf(shard).map(withoutData)
+  // Releases up to 1.5.0 have left no list, so only the headers in the damaged segments can tell.
+  for (const volume of volumesOf({ shards: [shard] })) {
+    if (volume.lost !== undefined || !hasDamage(volume)) continue
+    const listed = { ...volume, segments: (await segmentsIn(segments, volume)) ?? [] }
+    for (const [at, { damagedBytes }] of listed.segments.entries())
+      for (const needle of damagedBytes > 0
+        ? await needlesInSegment(segments, listed, at, { listsDamaged: true })
+        : [])
+        if (needle.kind === 'lost') needles.push(needle)
+  }
+  if (needles.length === 0) return undefined
+  const { bytes, headerBytes } = encodeIndexFile(
+    [''],
+    needles.map((needle) => ({ ...needle, segment: '' })),
+  )
+  return { ...(await segments.addBytes(bytes)), headerBytes }
+}
+
 interface Place {
   readonly shardId: string
   readonly find: () => Promise<SegmentFile | undefined>
@@ -131,7 +166,7 @@ interface Place {
 class Places {
   readonly #segments: SegmentFiles
   readonly #bySegment = new Map<string, { shardId: string; segment: SegmentFile }>()
-  readonly #byIndex = new Map<string | undefined, { shardId: string; volume: VolumeBackup }>()
+  readonly #byIndex = new Map<string | undefined, { shardId: string; volume?: VolumeBackup }>()
 
   constructor(segments: SegmentFiles) {
     this.#segments = segments
@@ -150,12 +185,16 @@ class Places {
           this.#byIndex.set(sha256, { shardId: shard.id, volume })
   }
 
+  addLosses(shardId: string, { sha256 }: IndexFile): void {
+    this.#byIndex.set(sha256, { shardId })
+  }
+
   of({ segment, file }: IndexedNeedle): Place | undefined {
     const home = this.#byIndex.get(file)
     const shardId = (this.#bySegment.get(segment) ?? home)?.shardId
     if (shardId === undefined) return undefined
     const find = async () => {
-      if (home !== undefined && !this.#bySegment.has(segment)) await this.#add(shardId, home.volume)
+      if (home?.volume !== undefined && !this.#bySegment.has(segment)) await this.#add(shardId, home.volume)
       return this.#bySegment.get(segment)?.segment
     }
     return { shardId, find }

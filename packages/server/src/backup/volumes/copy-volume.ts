@@ -1,6 +1,7 @@
 // Brings the backup of one volume up to a snapshot. It writes only the segments that are new or changed, and never replaces an intact
 // segment with a damaged one.
-import { StoreError, superblockBytes } from '@backpack/store/internal'
+import { encodeSuperblock, StoreError, superblockBytes } from '@backpack/store/internal'
+import { needlesInSegment } from './needles-in-segment.js'
 import type { Segment, SegmentFiles } from './segment-files.js'
 import {
   inspect,
@@ -22,6 +23,8 @@ export interface SourceProblem {
   readonly kind: 'covered' | 'damaged' | 'reverted'
   readonly path: string
   readonly text: string
+  /** For covered damage in one segment: the needles that only the backup has intact. */
+  readonly needles?: readonly SegmentNeedle[] | undefined
 }
 
 export type OnNeedles = (sha256: string, needles: readonly SegmentNeedle[]) => Promise<void>
@@ -108,11 +111,14 @@ async function updateSegment(
     // An upload that was aborted during the inspection looks like damage, but only once.
     if (isWorse && attempt === 1) continue
     const text = `has ${damagedBytes} damaged bytes between offsets ${offsetBytes} and ${endBytes}`
-    if (old !== undefined && (isWorse || (isTruncated && !isOldInSource)) && (await segments.read(old))) {
-      if (isWorse) onProblem({ kind: 'covered', path, text })
+    const hasIntactCopy =
+      old !== undefined && (isWorse || (isTruncated && !isOldInSource)) && (await segments.read(old))
+    const covered = hasIntactCopy ? await findCovered(source, { old, needles }, options) : undefined
+    if (covered !== undefined) {
+      if (isWorse) onProblem({ kind: 'covered', path, text, needles: covered })
       return old
     }
-    if (old !== undefined && !isWorse && lacksNeedles(found, old))
+    if (hasIntactCopy || (old !== undefined && !isWorse && lacksNeedles(found, old)))
       onProblem({ kind: 'reverted', path, text: `lacks data that it had after offset ${offsetBytes}` })
     if (endBytes === offsetBytes) return undefined
     // The store may erase a needle while it is copied, which leaves its old header in front of zeros.
@@ -153,6 +159,23 @@ async function copyAgain(
   const sha256 = await segments.addHeld(held)
   await onNeedles(sha256, found.needles)
   return { ...old, sha256 }
+}
+
+/**
+ * Returns the needles that `old` has, and the source cannot deliver. Undefined if the source has other `needles` in that range, because it
+ * was shortened and has grown again. Keeping `old` would leave those out.
+ */
+async function findCovered(
+  { volume }: SourceVolume,
+  { old, needles }: { old: Segment; needles: readonly SegmentNeedle[] },
+  { segments, previous }: VolumeCopyOptions,
+): Promise<SegmentNeedle[] | undefined> {
+  const backup = { superblock: encodeSuperblock(volume.superblock).toString('hex'), segments: previous }
+  const saved = await needlesInSegment(segments, backup, previous.indexOf(old))
+  const keyOf = ({ version, name }: SegmentNeedle) => version + name
+  const [inBackup, inSource] = [new Set(saved.map(keyOf)), new Set(needles.map(keyOf))]
+  if (needles.some((needle) => !inBackup.has(keyOf(needle)))) return undefined
+  return saved.filter((needle) => needle.kind !== 'lost' && !inSource.has(keyOf(needle)))
 }
 
 /** Needles that are gone from a segment with damage may have been cut off by recovery. */

@@ -24,7 +24,15 @@ import { createReadStream, existsSync, statSync } from 'node:fs'
 import { readdir, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { buffer } from 'node:stream/consumers'
-import { type Segment, segmentBytesOf, type SegmentFiles, type VolumeBackup } from './segment-files.js'
+import { lostVersionOf } from './lost-versions.js'
+import {
+  hasDamage,
+  type LostVersion,
+  type Segment,
+  segmentBytesOf,
+  type SegmentFiles,
+  type VolumeBackup,
+} from './segment-files.js'
 import { listIdOf, segmentsIn } from './segment-list.js'
 
 /** What follows an unreadable block of a segment is read in pieces of this size. */
@@ -52,16 +60,28 @@ export interface RestoreStoreOptions {
   readonly onBrokenSegment: (path: string, skippedBytes?: number) => void
 }
 
-/** Returns the UUID of the store, which is durable by then. Throws WRITE_FAILED, FORMAT_UNKNOWN and the errors of the disk. */
-export async function restoreStore(directory: string, options: RestoreStoreOptions): Promise<string> {
+/** What a restore has learnt about the needles that the store lacks. */
+export interface RestoreDamage {
+  /** The needles with a valid header and damaged data. */
+  readonly lost: LostVersion[]
+  /** The hashes of the damaged or missing segments of each volume. Undefined if the list of its segments is lost. */
+  readonly broken: { readonly volume: VolumeBackup; readonly hashes: ReadonlySet<string> | undefined }[]
+}
+
+/** The store is durable when it resolves. Throws WRITE_FAILED, FORMAT_UNKNOWN and the errors of the disk. */
+export async function restoreStore(
+  directory: string,
+  options: RestoreStoreOptions,
+): Promise<RestoreDamage & { readonly uuid: string }> {
+  const damage: RestoreDamage = { lost: [], broken: [] }
   let { history } = options
   const folder = volumesDirectory(directory)
   for (const each of [directory, folder]) await makeDirectory(each, privateDirectoryMode, files)
   for (const volume of await placeVolumes(folder, options.volumes))
-    if (!(await restoreVolume(folder, volume, options))) history = undefined
+    if (!(await restoreVolume(folder, volume, { ...options, ...damage }))) history = undefined
   const { uuid } = await readIdentity(directory, { files, writable: true, log: silentLog })
   if (history !== undefined) await HistoryBounds.restore({ files, path: directory, log: silentLog }, history)
-  return uuid as string
+  return { ...damage, uuid: uuid as string }
 }
 
 /**
@@ -100,16 +120,15 @@ async function placeVolumes(folder: string, volumes: readonly VolumeBackup[]): P
 async function restoreVolume(
   folder: string,
   volume: VolumeBackup,
-  options: RestoreStoreOptions,
+  options: RestoreStoreOptions & RestoreDamage,
 ): Promise<boolean> {
-  const { signal, finished, onBytes, onFinished, onResumed } = options
-  const wasIntact = (volume.list ? [volume.list] : volume.segments).every(
-    ({ damagedBytes }) => damagedBytes === 0,
-  )
-  if (finished?.has(fingerprintOf(folder, volume))) {
+  const { lost, broken, signal, finished, onBytes, onFinished, onResumed } = options
+  const wasIntact = !hasDamage(volume)
+  // A volume with damage is read again, because its headers name what is lost.
+  if (wasIntact && finished?.has(fingerprintOf(folder, volume))) {
     onResumed?.(segmentBytesOf(volume))
     onBytes(2 * segmentBytesOf(volume))
-    return wasIntact
+    return true
   }
   const name = volumeFileName(volume.id)
   const indexPath = join(folder, indexFileName(volume.id))
@@ -118,10 +137,18 @@ async function restoreVolume(
     await rm(indexPath)
     await files.syncDirectory(folder)
   }
-  const isComplete = await writeVolume(join(folder, name), volume, options)
-  const { damagedBytes } = await rebuildIndex(folder, name, { signal, onBytes, onDamagedNeedle() {} })
+  const hashes = await writeVolume(join(folder, name), volume, options)
+  const { damagedBytes } = await rebuildIndex(folder, name, {
+    signal,
+    onBytes,
+    onDamagedNeedle() {},
+    onLost: (needle) => void lost.push(lostVersionOf(needle)),
+  })
   // The next attempt tries the broken segments again, and reports them again.
-  if (!isComplete) return false
+  if (hashes?.size !== 0) {
+    broken.push({ volume, hashes })
+    return false
+  }
   if (wasIntact && damagedBytes > 0)
     throw new StoreError(
       'WRITE_FAILED',
@@ -131,12 +158,12 @@ async function restoreVolume(
   return wasIntact
 }
 
-/** Returns whether all of its segments were intact in the backup. */
+/** Returns the hashes of its segments that are damaged or missing in the backup, or undefined if their list is. */
 async function writeVolume(
   path: string,
   volume: VolumeBackup,
   options: RestoreStoreOptions,
-): Promise<boolean> {
+): Promise<Set<string> | undefined> {
   const { segments, onBytes, onResumed, onBrokenSegment } = options
   const listed = await segmentsIn(segments, volume)
   if (listed === undefined)
@@ -145,7 +172,7 @@ async function writeVolume(
       volume.list?.sizeBytes,
     )
   const file = await files.open(path, existsSync(path) ? 'r+' : 'wx+')
-  let isComplete = listed !== undefined
+  const broken = new Set<string>()
   try {
     await writeFully(file, [superblockOf(volume)], 0)
     let offsetBytes = superblockBytes
@@ -159,7 +186,7 @@ async function writeVolume(
     }
     await file.truncate(offsetBytes)
     for (const segment of listed?.slice(keptCount) ?? []) {
-      if (!(await writeSegment(segment, { file, offsetBytes }, options))) isComplete = false
+      if (!(await writeSegment(segment, { file, offsetBytes }, options))) broken.add(segment.sha256)
       offsetBytes += segment.sizeBytes
     }
     await file.dataSync().catch(async (error: unknown) => {
@@ -167,7 +194,7 @@ async function writeVolume(
       await file.truncate(0).catch(() => undefined)
       throw error
     })
-    return isComplete
+    return listed && broken
   } finally {
     await file.close()
   }

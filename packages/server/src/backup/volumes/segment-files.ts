@@ -48,6 +48,19 @@ export interface VolumeBackup {
   /** Empty if it has a `list`. segmentsIn() returns them in both cases. */
   readonly segments: readonly Segment[]
   readonly list?: SegmentList | undefined
+  /** What the source could not deliver. The segments may still have an intact copy. Undefined if no run has looked for it. */
+  readonly lost?: readonly LostVersion[] | undefined
+  /** The names of the interrupted last writes, which the segments leave out. */
+  readonly torn?: readonly string[] | undefined
+}
+
+/** A write that is known to have happened, although its needle is damaged or missing. */
+export interface LostVersion {
+  readonly name: string
+  /** Sixteen hex digits. */
+  readonly version: string
+  readonly kind: 'lost' | 'tombstone'
+  readonly expirySeconds: number
 }
 
 /** The source at the last comparison. It is empty if that has found a problem, so that the next one reads the whole volume. */
@@ -372,6 +385,11 @@ function keyOf(path: string): bigint {
 
 export function segmentBytesOf({ segments, list }: VolumeBackup): number {
   return list?.sizeBytes ?? sizeOf(segments)
+}
+
+/** Whether some of its bytes were damaged in the source. */
+export function hasDamage({ segments, list }: Pick<VolumeBackup, 'segments' | 'list'>): boolean {
+  return (list ? [list] : segments).some(({ damagedBytes }) => damagedBytes > 0)
 }
 
 export function sizeOf(items: readonly { readonly sizeBytes: number }[]): number {

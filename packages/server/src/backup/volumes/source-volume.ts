@@ -15,7 +15,8 @@ import {
   VolumeFile,
 } from '@backpack/store/internal'
 import { dirname, join } from 'node:path'
-import type { ReadSegment } from './segment-files.js'
+import { lostVersionOf } from './lost-versions.js'
+import type { LostVersion, ReadSegment } from './segment-files.js'
 import type { VolumeSnapshot } from './snapshot-volumes.js'
 
 const pageBytes = 4096
@@ -28,6 +29,8 @@ export interface SourceVolume {
   readonly syncedBytes: number
   /** Whether the file is shorter than that. */
   readonly isTruncated: boolean
+  /** Whether the index log has valid blocks after damage. The volume may then have been longer than `syncedBytes`. */
+  readonly hasBrokenLog: boolean
   /** The offset of the last block of the index log. The next run need not read the blocks before it. */
   readonly indexAtBytes: number | undefined
 }
@@ -44,8 +47,10 @@ export interface SegmentNeedle {
   readonly name: string
   /** Sixteen hex digits. */
   readonly version: string
-  /** 'lost': it was erased, or has a later format. */
+  /** 'lost': it was erased, is a loss marker, or has a later format. */
   readonly kind: 'blob' | 'tombstone' | 'lost'
+  /** The store has written it in place of a version that it has lost. */
+  readonly isMarker?: boolean
   /** Of its data, from the start of the segment. */
   readonly offsetBytes: number
   readonly sizeBytes: number
@@ -65,6 +70,8 @@ export interface InspectedRange {
   readonly syncedBytes: number
   /** See scanVolume(). */
   readonly held?: Buffer
+  /** The needles include those with a valid header and damaged data, as 'lost'. */
+  readonly listsDamaged?: boolean
 }
 
 /** The caller closes `volume`. Throws ENOENT if it has been removed, VOLUME_UNREADABLE and FORMAT_UNKNOWN. */
@@ -74,7 +81,7 @@ export async function openSourceVolume(
   indexAtBytes?: number,
 ): Promise<SourceVolume> {
   const { id, path, sizeBytes = 0 } = snapshot
-  const files = { ...disk, open: async (name: string) => withZerosForBadSectors(await disk.open(name, 'r')) }
+  const files = sourceFiles(disk)
   // The log is read first, so that it cannot list more than the volume has.
   const survey = await surveyIfThere(files, join(dirname(path), indexFileName(id)), indexAtBytes)
   const sealedAtBytes = (await readSeal(join(dirname(path), sealFileName(id)))) ?? Number.POSITIVE_INFINITY
@@ -87,8 +94,19 @@ export async function openSourceVolume(
     limitBytes: Math.min(sizeBytes, sealedAtBytes),
     syncedBytes,
     isTruncated,
+    hasBrokenLog: survey?.brokenInside === true,
     indexAtBytes: survey?.lastBlockAtBytes,
   }
+}
+
+/** Opens files only for reading, and reads a bad sector as zeros. */
+export function sourceFiles(disk: DiskFiles): DiskFiles {
+  return { ...disk, open: async (name) => withZerosForBadSectors(await disk.open(name, 'r')) }
+}
+
+/** Lets the catalogue list a version that has no data. */
+export function withoutData(lost: LostVersion): SegmentNeedle {
+  return { ...lost, offsetBytes: 0, sizeBytes: 0, checksum: 0, contentType: '', metadata: '' }
 }
 
 /** Verifies the checksums of every needle in the range. */
@@ -110,6 +128,8 @@ export async function inspect(
     } else {
       const lengthBytes =
         region.kind === 'damage' ? region.lengthBytes : await damageAt(volume, region.offsetBytes, range)
+      for (const record of range.listsDamaged ? region.needles : [])
+        needles?.push(withoutData(lostVersionOf(record)))
       found.damagedBytes += lengthBytes
       found.endBytes += lengthBytes
     }
@@ -121,14 +141,19 @@ export async function inspect(
 /** Inspects a segment, which has the bytes of the volume from `fromBytes` to `endBytes`. */
 export async function inspectSegment(
   { path, superblock }: Pick<VolumeFile, 'path' | 'superblock'>,
-  { read, fromBytes, endBytes }: { read: ReadSegment; fromBytes: number; endBytes: number },
+  {
+    read,
+    fromBytes,
+    endBytes,
+    listsDamaged = false,
+  }: { read: ReadSegment; fromBytes: number; endBytes: number; listsDamaged?: boolean },
 ): Promise<Inspection & { readonly needles: SegmentNeedle[] }> {
   const shifted = readOnly({
     read: (buffer, position) => read(buffer, position - fromBytes),
     size: () => Promise.resolve(endBytes),
     close: () => Promise.resolve(),
   })
-  const range = { fromBytes, untilBytes: endBytes, limitBytes: endBytes, syncedBytes: endBytes }
+  const range = { fromBytes, untilBytes: endBytes, limitBytes: endBytes, syncedBytes: endBytes, listsDamaged }
   const needles: SegmentNeedle[] = []
   return { ...(await inspect(new VolumeFile(path, shifted, superblock), range, needles)), needles }
 }
@@ -141,6 +166,7 @@ function needleOf(
     name: record.name.toString('utf8'),
     version: formatVersion(record.version),
     kind: record.tombstone ? 'tombstone' : record.kind === needleKinds.blob ? 'blob' : 'lost',
+    isMarker: record.kind === needleKinds.lost,
     offsetBytes: dataOffsetBytes - fromBytes,
     sizeBytes: record.dataLength,
     checksum: record.dataChecksum,

@@ -3,6 +3,7 @@
 // copy() until one pass has met neither.
 import {
   decodeSuperblock,
+  DirectoryLock,
   type DiskFiles,
   encodeSuperblock,
   LoggedErasures,
@@ -11,7 +12,10 @@ import {
   superblockBytes,
   volumesDirectory,
 } from '@backpack/store/internal'
+import { existsSync } from 'node:fs'
 import {
+  hasDamage,
+  type LostVersion,
   type Segment,
   segmentBytesOf,
   sizeOf,
@@ -20,9 +24,13 @@ import {
 } from './segment-files.js'
 import { copyVolume, type OnNeedles, type SourceProblem } from './copy-volume.js'
 import { findChangedSegments } from './find-changed-segments.js'
+import { findLostVersions, findTornNames } from './lost-versions.js'
 import { segmentsIn } from './segment-list.js'
 import { stillHasStamp, type VolumeSnapshot } from './snapshot-volumes.js'
-import { openSourceVolume, type SourceVolume } from './source-volume.js'
+import { openSourceVolume, sourceFiles, type SourceVolume } from './source-volume.js'
+
+/** The manifest lists them, with about 100 bytes for each. */
+const lostVersionsMax = 200_000
 
 export interface StoreCopierOptions {
   readonly directory: string
@@ -55,6 +63,8 @@ export class StoreCopier {
   readonly #compared = new Set<number>()
   readonly #problems = new Map<string, SourceProblem>()
   readonly #erasures = new WeakMap<readonly VolumeSnapshot[], LoggedErasures>()
+  /** What this run has found lost, by the ID of the volume. */
+  readonly #lost = new Map<number, readonly LostVersion[]>()
   #isOvertaken = false
   /** Hashes of segment files that were missing or damaged in the backup. */
   readonly brokenSegments = new Set<string>()
@@ -70,6 +80,12 @@ export class StoreCopier {
 
   get problems(): SourceProblem[] {
     return [...this.#problems.values()]
+  }
+
+  /** The versions in missing or unreadable volumes of which the backup has no copy. Undefined if there are none. */
+  get lostWithVolumes(): LostVersion[] | undefined {
+    const lost = [...this.#lost].flatMap(([id, versions]) => (this.#volumes.has(id) ? [] : versions))
+    return lost.length === 0 ? undefined : lost
   }
 
   /**
@@ -131,6 +147,8 @@ export class StoreCopier {
     const { segments, verify } = this.#options
     const old = this.#volumes.get(id)
     if (stamp === undefined || old?.stamp !== stamp) return false
+    // Releases up to 1.5.0 do not list what is lost, and drop that list.
+    if (old.lost === undefined && hasDamage(old)) return false
     return this.#compared.has(id) || (!verify && old.segments.every((segment) => segments.has(segment)))
   }
 
@@ -164,6 +182,15 @@ export class StoreCopier {
         ? await this.#compare(source, previous, changed)
         : await this.#copySegments(source, previous, () => false)
       for (const problem of problems) this.#note(problem)
+      const isSuspect = problems.length > 0 || source.hasBrokenLog || hasDamage({ segments })
+      const isKnown = !mustCompare && problems.length === 0
+      const lost = isKnown ? same?.lost : isSuspect ? await this.#findLost(snapshot, source) : undefined
+      if (!isKnown && problems.length === 0 && !hasDamage({ segments }) && lost?.length)
+        this.#note({ kind: 'damaged', path, text: 'lacks needles that its damaged index log lists' })
+      const tail = { fromBytes: superblockBytes + sizeOf(segments), limitBytes: source.limitBytes }
+      // While the store runs, the tail is an upload in progress.
+      const isTorn =
+        tail.fromBytes < tail.limitBytes && DirectoryLock.ownerOf(this.#options.directory) === undefined
       this.#compared.add(id)
       const stamp = mustCompare ? snapshot.stamp : same.stamp
       const compared = mustCompare
@@ -172,9 +199,12 @@ export class StoreCopier {
       return {
         id,
         superblock: same?.superblock ?? encodeSuperblock(superblock).toString('hex'),
-        stamp,
+        // The next start may rewrite only the log of a truncated volume, which leaves the stamp as it is.
+        stamp: source.isTruncated ? undefined : stamp,
         compared: problems.length === 0 ? compared : {},
         segments,
+        lost,
+        torn: isTorn ? await findTornNames(source.volume, tail) : undefined,
       }
     } finally {
       await source.volume.close()
@@ -231,10 +261,34 @@ export class StoreCopier {
     return found
   }
 
-  #keepLost({ id, path }: VolumeSnapshot, text: string): VolumeBackup | undefined {
+  async #findLost(snapshot: VolumeSnapshot, source?: SourceVolume): Promise<readonly LostVersion[]> {
+    const { id, path } = snapshot
+    const found = await findLostVersions(
+      snapshot,
+      sourceFiles(this.#options.files ?? nodeDiskFiles),
+      source?.volume,
+    )
+    // Compaction may have removed the log before it was read.
+    if (source !== undefined && !existsSync(path)) this.#isOvertaken = true
+    this.#lost.delete(id)
+    const room = [...this.#lost.values()].reduce((left, { length }) => left - length, lostVersionsMax)
+    const versions = found.slice(Math.max(0, found.length - room))
+    if (versions.length < found.length)
+      this.#note({
+        kind: 'damaged',
+        path,
+        text: 'has lost too many photos to name them, so a restore may serve earlier versions',
+      })
+    this.#lost.set(id, versions)
+    return versions
+  }
+
+  async #keepLost(snapshot: VolumeSnapshot, text: string): Promise<VolumeBackup | undefined> {
+    const { id, path } = snapshot
+    const lost = await this.#findLost(snapshot)
     const old = this.#volumes.get(id)
     this.#note({ kind: old === undefined ? 'damaged' : 'covered', path, text })
-    return old
+    return old && { ...old, stamp: undefined, lost: lost.length > 0 ? lost : old.lost }
   }
 
   async #isIntact(segment: Segment): Promise<boolean> {

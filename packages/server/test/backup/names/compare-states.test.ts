@@ -75,6 +75,18 @@ test('comparing the changes gives the result of comparing all names, from a few 
   expect(found).toEqual(await compareStates(context, states))
 })
 
+test('a loss marker stands in for no object, even if tombstones may have been dropped', async () => {
+  const marker = { kind: 'lost', isMarker: true } as const
+  const { context, states } = await setUp(
+    [needle(0, 3), needle(1, 3), needle(2, 3)],
+    [needle(0, 3, marker), needle(1, 4, marker), needle(2, 3, marker), needle(2, 4), needle(3, 3, marker)],
+  )
+  const compared = { ...states, mayBeDeleted: () => true }
+  expect(await compareChanges(context, compared)).toMatchObject({ marked: 3, vanished: { objects: 2 } })
+  const earlier = { ...states.earlier, split: { runsSinceSurvey: 0, uncounted: 0 } }
+  expect(await ruleOutLosses(context, { ...compared, earlier })).toBeUndefined()
+})
+
 test('the changes are not enough once an object has expired, or if a part is absent', async () => {
   const expirySeconds = Math.floor(Date.now() / 1000) + 3_600
   const { context, states } = await setUp([needle(0, 3, { expirySeconds })], [])

@@ -4,7 +4,7 @@ import { runHosted } from '@backpack/test-cluster/command-host'
 import { readFileSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { filesBelow, Machine, serve } from '../machine.js'
+import { filesBelow, lost, Machine, serve } from '../machine.js'
 import { credentials, newKey, startMinio } from './minio.js'
 
 const photos = Object.fromEntries(
@@ -39,7 +39,9 @@ test.each([
       { env },
     )
     expect([code, stderr]).toEqual([3, expect.stringContaining(`${name} is damaged`)])
-    const restored = Object.entries(await (await serve({ directory })).objects())
+    const restored = Object.entries(await (await serve({ directory })).objects()).filter(
+      ([, body]) => body !== lost,
+    )
     expect(restored.length).toBeGreaterThanOrEqual(restoredMin)
     expect(restored.every(([key, body]) => photos[key] === body)).toBe(true)
 

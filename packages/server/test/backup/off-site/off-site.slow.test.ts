@@ -6,7 +6,7 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { key, started } from '../../start/started.js'
-import { Machine, type Report } from '../machine.js'
+import { lost, Machine, type Report } from '../machine.js'
 import { credentials, newKey } from './minio.js'
 
 test('with another Backpack as the target, a wrong key, bucket or endpoint changes nothing, and tampering is found', async () => {
@@ -51,7 +51,9 @@ test('with another Backpack as the target, a wrong key, bucket or endpoint chang
   await remote.status('PUT', `/backups/${segment}`, body)
   await machine.restore({ env, endsWith: 'failure' })
   expect(
-    Object.keys(await machine.restoredObjects({ env, args: ['--skip-damaged'], endsWith: 'problems' })),
+    Object.entries(
+      await machine.restoredObjects({ env, args: ['--skip-damaged'], endsWith: 'problems' }),
+    ).flatMap(([key, body]) => (body === lost ? [] : key)),
   ).toEqual(['dog', 'eel'])
 
   writeFileSync(join(machine.root, 'backup.key'), env.BACKPACK_BACKUP_KEY, { mode: 0o600 })

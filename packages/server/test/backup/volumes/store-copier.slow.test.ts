@@ -150,6 +150,28 @@ test.each([
   expect(await restored(second)).toEqual({ cat: 'cat', dog: 'dog' })
 })
 
+test('damage does not hide the new photos of a volume that was shortened and has grown again', async () => {
+  const { store, copier, snapshot, restored, volume } = await setUp()
+  await store.put('cat', photo('cat'))
+  const { size } = statSync(volume)
+  await store.put('dog', photo('dog'))
+  await store.close()
+  const first = copier()
+  await first.copy(await snapshot())
+  await restored(first)
+  truncateSync(volume, size)
+  rmSync(volume.replace('.volume', '.index'))
+  const reopened = await openStore({ path: join(volume, '../..') })
+  await reopened.put('fox', photo('fox'))
+  await reopened.close()
+  writeFileSync(volume, readFileSync(volume).fill(0, 64, 100))
+  const second = copier(first.volumes)
+  await second.copy(await snapshot())
+  expect(await restored(second)).toEqual({ fox: 'fox' })
+  expect(second.problems.map(({ kind }) => kind)).toEqual(['reverted', 'damaged'])
+  expect(second.volumes).toMatchObject([{ lost: [{ name: 'cat', kind: 'lost' }] }])
+})
+
 test('an unreadable sector loses only its own photo', async () => {
   const { store, copier, snapshot, restored } = await setUp()
   await store.put('cat', photo('cat'))
