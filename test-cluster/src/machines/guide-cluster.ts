@@ -22,7 +22,6 @@ const installed = `
   echo 'flush ruleset' > /etc/nftables.conf
   for disk in /mnt/a /mnt/backup; do mkdir -p $disk; mount --bind $disk $disk; done
   mkdir -p /etc/zookeeper/conf
-  ln -sf /etc/zookeeper/conf/myid /var/lib/zookeeper/myid
   printf 'bind 127.0.0.1 -::1\\nprotected-mode yes\\ndir /var/lib/redis\\n' > /etc/redis/redis.conf
   echo 'ExecStart=redis-server /etc/redis/redis.conf' > /etc/systemd/system/redis-server.service
   echo 'ExecStart=haproxy -db -f /etc/haproxy/haproxy.cfg' > /etc/systemd/system/haproxy.service
@@ -112,6 +111,7 @@ export async function startUnit(machine: Machine, name: string): Promise<void> {
   const env = Object.fromEntries([...found].map(([, key = '', quoted, plain = '']) => [key, quoted ?? plain]))
   const command = valuesOf('ExecStart')
     .join()
+    .replace('/opt/zookeeper/lib/*', '/usr/share/java/zookeeper.jar:/usr/share/java/slf4j-simple.jar')
     .replace('/opt/backpack/node_modules/.bin/backpack', `'${findProgram('backpack').path}'`)
   for (const before of valuesOf('ExecStartPre')) await machine.run(before)
   if (valuesOf('Type').includes('oneshot')) await machine.run(command)

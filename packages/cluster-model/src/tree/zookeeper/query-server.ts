@@ -6,6 +6,8 @@ const timeoutMs = 3_000
 const responseBytesMax = 64 * 1024
 
 export interface ZooKeeperState {
+  /** Such as `3.9.6`. */
+  readonly version: string | undefined
   readonly mode: string | undefined
   /** It runs, but has no leader, and so refuses clients. */
   readonly isOutsideQuorum?: true
@@ -41,6 +43,7 @@ export function stateIn(response: string): ZooKeeperState {
   const [, average, max] = /^Latency min\/avg\/max: [\d.]+\/([\d.]+)\/([\d.]+)/m.exec(response) ?? []
   const connections = /^Connections: (\d+)/m.exec(response)?.[1]
   return {
+    version: /^Zookeeper version: (\d+\.\d+\.\d+)/im.exec(response)?.[1],
     mode: /^Mode: (\w+)/m.exec(response)?.[1],
     ...(response.includes('not currently serving requests') && { isOutsideQuorum: true }),
     latencyMsAverage: average === undefined ? undefined : Number(average),

@@ -38,7 +38,7 @@ async function describeClient(isMember: boolean): Promise<Finding> {
 
 /** Pure. */
 export function judgeZooKeeper(queried: readonly QueriedServer[]): Finding[] {
-  const findings = queried.map(judgeServer)
+  const findings = [...queried.map(judgeServer), ...queried.flatMap(judgeVersion)]
   if (queried.length === 0 || queried.length > 2) return findings
   const many = queried.length === 1 ? 'is one server' : 'are two servers'
   const says = `There ${many}: if one fails, the cluster configuration cannot be changed`
@@ -46,6 +46,19 @@ export function judgeZooKeeper(queried: readonly QueriedServer[]): Finding[] {
     ...findings,
     { check, state: 'warn', says, remedy: 'Run three ZooKeeper servers on three machines' },
   ]
+}
+
+/** Both defects are in the way a server catches up with its leader, so a standalone server has neither. */
+function judgeVersion(server: QueriedServer): Finding[] {
+  if ('problem' in server || server.mode === 'standalone' || server.version === undefined) return []
+  const { name, version } = server
+  const isEarlier = version.localeCompare('3.8.4', 'en', { numeric: true }) < 0
+  if (!isEarlier && !['3.9.0', '3.9.1', '3.9.3'].includes(version)) return []
+  const defect = version === '3.9.3' ? 'ZOOKEEPER-4925' : 'ZOOKEEPER-4785'
+  const says = `${name} runs ZooKeeper ${version}, which can lose committed changes (${defect}). An outdated copy may then count as current`
+  const remedy =
+    'Upgrade one server at a time, to 3.9.4 or later, or to a 3.8 release from 3.8.4. See docs/machines/cluster.md'
+  return [{ check: 'zookeeper version', state: 'warn', says, remedy }]
 }
 
 function judgeServer(server: QueriedServer): Finding {
@@ -56,7 +69,7 @@ function judgeServer(server: QueriedServer): Finding {
   }
   const { mode, latencyMsAverage = 0, latencyMsMax: worstMs = 0, connections = 0 } = server
   if (mode === undefined) {
-    const says = `${name} responds, but does not report its state (see 4lw.commands.whitelist)`
+    const says = `${name} responds, but does not report its state and version (see 4lw.commands.whitelist)`
     return { check, state: 'ok', says }
   }
   const speed = `responds in ${latencyMsAverage} ms on average, ${worstMs} ms at most`

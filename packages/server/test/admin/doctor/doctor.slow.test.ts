@@ -120,9 +120,20 @@ test('the remedy for an unreachable Redis is to start it', () => {
   expect(away).toMatchObject({ state: 'fail', remedy: expect.stringMatching(/^Start it/) as string })
 })
 
+test('the versions of ZooKeeper that can lose changes get a warning', () => {
+  const unsafe = ['3.7.2', '3.8.0', '3.8.3', '3.9.0', '3.9.1', '3.9.3']
+  const isNamed = (version: string) =>
+    judgeZooKeeper([
+      { name: 'a:1', ...stateIn(`Zookeeper version: ${version}-abc, built on 2024\nMode: follower\n`) },
+    ]).some(({ state, says }) => state === 'warn' && says.includes(version))
+  expect(
+    [...unsafe, '3.8.4', '3.8.10', '3.9.2', '3.9.4', '3.9.30', '3.10.0', '4.0.0'].filter(isNamed),
+  ).toEqual(unsafe)
+})
+
 test('a slow ZooKeeper gets a warning, and one that does not report its state gets none', () => {
   const slow = stateIn(
-    'Zookeeper version: 3.8.0\nLatency min/avg/max: 0/250.5/900\nConnections: 9\nMode: leader\n',
+    'Zookeeper version: 3.9.6\nLatency min/avg/max: 0/250.5/900\nConnections: 9\nMode: leader\n',
   )
   const silent = stateIn('srvr is not executed because it is not in the whitelist.\n')
   const said = judgeZooKeeper([
