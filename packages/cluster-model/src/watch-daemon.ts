@@ -13,9 +13,9 @@ interface DaemonOptions extends CrashCountOptions {
 
 /** Reports crash loops and upgrades as jobs. Call it when the port is open, and call the result at a clean stop. Neither rejects. */
 export async function watchDaemon(tree: ClusterTree, options: DaemonOptions): Promise<() => Promise<void>> {
-  const { program, jobs, host, port = 0 } = options
-  const name = [program, hostname(), host, port].join('-').replace(/[^\w.-]/g, '-')
-  const installation = watchInstallation(jobs, program)
+  const { daemonName, jobs, host, port = 0 } = options
+  const name = [daemonName, hostname(), host, port].join('-').replace(/[^\w.-]/g, '-')
+  const installation = watchInstallation(jobs, daemonName)
   const crashes =
     port === 0 ? undefined : await CrashCount.open(markerAt(tree, `${treePaths.crashes}/${name}`), options)
   return async () => void (await Promise.all([installation?.close(), crashes?.close()]))

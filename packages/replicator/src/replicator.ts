@@ -97,7 +97,7 @@ export class Replicator implements AsyncDisposable {
     options: Pick<ResolvedOptions, 'log' | 'host'> & { port: number | undefined },
   ): Promise<void> {
     const { tree, jobs } = this.#context
-    this.#closers.push(await watchDaemon(tree, { ...options, program: 'backpack-replicator', jobs }))
+    this.#closers.push(await watchDaemon(tree, { ...options, daemonName: 'backpack-replicator', jobs }))
   }
 
   /** @internal For a server that stops. The exit of its coordinator would begin a comparison, which the next start would repeat. */

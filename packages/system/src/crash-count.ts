@@ -20,8 +20,8 @@ export interface RunningMarker {
 }
 
 export interface CrashCountOptions {
-  /** Such as `backpack start`. */
-  readonly program: string
+  /** Such as `backpack serve`. */
+  readonly daemonName: string
   readonly jobs: Jobs
   readonly log: Pick<DaemonLog, 'warn'>
 }
@@ -45,7 +45,7 @@ export class CrashCount {
   }
 
   get description(): string {
-    return `${this.#options.program} has crashed or was killed ${this.#crashes} times in a row`
+    return `${this.#options.daemonName} has crashed or was killed ${this.#crashes} times in a row`
   }
 
   /** True after 6, 60, 600 and so on. The runs may be too short for an ordinary alert. */

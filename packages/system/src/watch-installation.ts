@@ -8,13 +8,13 @@ const everyMs = 10_000
  * The job fails with the code RESTART_NEEDED when the built modules have changed. Their names contain hashes of their content. The caller
  * closes the job. Undefined if the package was bundled into another program.
  */
-export function watchInstallation(jobs: Jobs, program: string): PeriodicJob | undefined {
+export function watchInstallation(jobs: Jobs, daemonName: string): PeriodicJob | undefined {
   const moduleUrl = import.meta.url
   if (!/^file:.*\/dist\/chunks\/[^/]+$/.test(moduleUrl)) return undefined
   let original: string | undefined
   const job: PeriodicJob = jobs.start({
     name: 'installation-check',
-    failure: `${program} was upgraded or removed while it ran, so some requests and jobs may fail`,
+    failure: `${daemonName} was upgraded or removed while it ran, so some requests and jobs may fail`,
     everyMs,
     async run() {
       // Node remembers a failed import, so it does not help if the files return.

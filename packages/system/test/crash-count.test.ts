@@ -6,7 +6,7 @@ import { CrashCount, crashLoop, Jobs, runningFileIn, silentLog } from '../src/in
 
 async function openIn(directory: string) {
   const jobs = new Jobs(silentLog)
-  const count = await CrashCount.open(runningFileIn(directory), { program: 'it', jobs, log: silentLog })
+  const count = await CrashCount.open(runningFileIn(directory), { daemonName: 'it', jobs, log: silentLog })
   onTestFinished(() => count.close())
   return { count, isLoop: () => jobs.status().some(({ failing }) => failing) }
 }

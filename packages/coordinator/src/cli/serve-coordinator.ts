@@ -97,7 +97,7 @@ export async function serveCoordinator(settings: DaemonSettings, signal: AbortSi
       if (signal.aborted) return
       const { jobs } = (coordinator.core as Core).status
       stopWatching = await watchDaemon(coordinator.tree, {
-        program: 'backpack-coordinator',
+        daemonName: 'backpack-coordinator',
         jobs,
         log,
         host,

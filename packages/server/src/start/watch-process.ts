@@ -4,7 +4,7 @@ import { CrashCount, type Jobs, runningFileIn, watchInstallation } from '@backpa
 import { alertAtOnce } from './alert-at-once.js'
 import type { ServerOptions } from './server-options.js'
 
-const program = 'Backpack'
+const daemonName = 'Backpack'
 
 /**
  * Call it with the lock of the directory, and before the stores open, because a crash may happen there. Call the result when the start
@@ -17,9 +17,9 @@ export async function watchProcess(
 ): Promise<() => void> {
   const { directory, log, isCommand = false, isTemporary = false, isDevelopment = false } = options
   if (isCommand || isTemporary || isDevelopment) return () => undefined
-  const installation = watchInstallation(jobs, program)
+  const installation = watchInstallation(jobs, daemonName)
   closers.push(async () => installation?.close())
-  const crashes = await CrashCount.open(runningFileIn(directory), { program, jobs, log })
+  const crashes = await CrashCount.open(runningFileIn(directory), { daemonName, jobs, log })
   let hasStarted = false
   closers.push(() => (hasStarted ? crashes.close() : crashes.abandon()))
   if (crashes.isReminderDue) await alertAtOnce(`${crashes.description}. Find the cause in its log.`, options)

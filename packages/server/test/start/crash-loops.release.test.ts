@@ -7,7 +7,7 @@ import { sharedServers } from '@backpack/test-cluster/shared-servers'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { webhookReceiver } from '@backpack/test-cluster/webhook-receiver'
 import { join } from 'node:path'
-import { expect, test } from 'vitest'
+import { expect, onTestFailed, test } from 'vitest'
 
 const servers = sharedServers({ redis: 1 })
 
@@ -15,6 +15,7 @@ const servers = sharedServers({ redis: 1 })
 async function killThreeTimes(program: string, args: readonly string[], ready: RegExp): Promise<void> {
   for (let crashes = 0; ; crashes++) {
     const command = startCommand(program, args)
+    onTestFailed(async () => console.log(await command.ended()))
     await command.printed(ready)
     if (crashes === 3) return
     command.kill('SIGKILL')
@@ -38,6 +39,7 @@ test('the crash loop of each separate daemon is announced', async () => {
       await runHosted('backpack-cluster', [...words, '--zookeeper', zookeeper, '--root', root]),
     ).toMatchObject({ code: 0 })
   const [port, receiver] = [await freePorts(3), await webhookReceiver()]
+  onTestFailed(() => console.log(receiver.alerts.map(({ text }) => text)))
   await run('init', servers.redis[0]!.address)
   await killThreeTimes('backpack', ['serve', temporaryDirectory(), `--port=${port}`], /Ctrl-C stops it/)
   await run('server', 'add', '1', `http://127.0.0.1:${port}`)

@@ -77,9 +77,9 @@ export async function serveStore(settings: DaemonSettings, signal: AbortSignal):
     async serve(store) {
       // A takeover may have finished just before the store was locked.
       await refuseTakenOver(directory, clusterSecret)
-      const program = 'backpack serve'
-      installation = watchInstallation(store.jobs, program)
-      crashes = await CrashCount.open(runningFileIn(directory), { program, jobs: store.jobs, log })
+      const daemonName = 'backpack serve'
+      installation = watchInstallation(store.jobs, daemonName)
+      crashes = await CrashCount.open(runningFileIn(directory), { daemonName, jobs: store.jobs, log })
       daemon = await listen({
         store,
         host,

@@ -15,7 +15,10 @@ export function alarmsOfProcesses(facts: ClusterFacts): RaisedAlarm[] {
     })
   return [
     ...ofJobs(failures?.jobs ?? [], { machine }),
-    ...(failures?.replicators ?? []).flatMap(({ host, jobs }) => ofJobs(jobs, { machine: host })),
+    ...(failures?.replicators ?? [])
+      .flatMap(({ host, jobs }) => ofJobs(jobs, { machine: host }))
+      // A coordinator on the same machine has jobs with the same names, and its alarms are different ones.
+      .map((alarm) => ({ ...alarm, job: `replicator-${alarm.job}` })),
     // A store that is down counts too, or the alarm would end with each crash.
     ...[...model.servers.keys()].flatMap((node) =>
       ofJobs(facts.node(node).figures?.failingJobs ?? [], { node }),
