@@ -37,6 +37,7 @@ export {
   shellWord,
   type ZoneOffset,
 } from './format.js'
+export { HangGuard, untilDiskResponds } from './hang-guard.js'
 export { followDisk, type IdentifiedDisk, identifyDisk } from './identify-disk.js'
 export { lazily } from './lazily.js'
 export { type DaemonLog, isExpected, logFailure, silentLog } from './log.js'
@@ -58,6 +59,7 @@ export { limitOverridesSchema } from './limit-overrides.js'
 export { parseJson, parseOptions, problemsOf } from './parse-input.js'
 export {
   bootId,
+  findLeftDrafts,
   findProcessFiles,
   isFlocked,
   livingOwnerOf,

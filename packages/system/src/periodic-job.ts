@@ -19,6 +19,10 @@ export interface JobOptions {
   readonly name: string
   /** What a failed run means. It is logged and shown in the status, so it must not contain paths or other private data. */
   readonly failure: string
+  /** Says what hangs if a run makes no progress, or throws the code NO_RESPONSE. The status then has that code, and this text. */
+  readonly hang?: string
+  /** See PeriodicJob.stalledMsMax. Default: 30 minutes. */
+  readonly stalledMsMax?: number
   /**
    * Returns 'skipped' if the work was not due or not possible. Then the status still describes the run before. Returns 'idle' if there is
    * no work, or if another process has taken it over. That also ends a failure. A run that can take long must call noteProgress() with
@@ -86,7 +90,7 @@ export class Jobs {
 
 export class PeriodicJob {
   /** A run that notes no progress for this long is failing until it moves again. It is not aborted. */
-  stalledMsMax = 30 * 60_000
+  stalledMsMax: number
   readonly #options: JobOptions
   readonly #log: JobLog
   readonly #onClose: () => void
@@ -108,6 +112,7 @@ export class PeriodicJob {
 
   constructor(options: JobOptions, log: JobLog, onClose: () => void) {
     this.#options = options
+    this.stalledMsMax = options.stalledMsMax ?? 30 * 60_000
     this.#log = log
     this.#onClose = onClose
     if (options.everyMs !== undefined)
@@ -121,7 +126,7 @@ export class PeriodicJob {
   }
 
   get status(): JobStatus {
-    const { name, everyMs, retriesSeldom = false } = this.#options
+    const { name, hang, everyMs, retriesSeldom = false } = this.#options
     const failed = this.#failed
     const running = this.#running !== undefined
     const tickMs = everyMs === undefined ? Number.POSITIVE_INFINITY : untilTickMs(everyMs)
@@ -139,7 +144,11 @@ export class PeriodicJob {
       ...(this.#deadline?.isOver === true && {
         failing: true,
         failingForMs: this.stalledMsMax,
-        lastError: { atMs: Date.now(), code: 'NO_PROGRESS', message: 'its current run makes no progress' },
+        lastError: {
+          atMs: Date.now(),
+          code: hang === undefined ? 'NO_PROGRESS' : 'NO_RESPONSE',
+          message: hang ?? 'its current run makes no progress',
+        },
       }),
     }
   }
@@ -170,12 +179,12 @@ export class PeriodicJob {
 
   /** Records an error after which the run continues. The same error is logged only once, until the job has succeeded again. */
   noteFailure(err: unknown, details: object = {}): void {
-    const { name, failure } = this.#options
+    const { name, failure, hang = failure } = this.#options
     const { code } = (err ?? {}) as { code?: unknown }
     this.#lastError = {
       atMs: Date.now(),
       code: typeof code === 'string' ? code : undefined,
-      message: failure,
+      message: code === 'NO_RESPONSE' ? hang : failure,
     }
     const lastMs = performance.now()
     this.#failed = { firstMs: this.#failed?.firstMs ?? lastMs, lastMs }

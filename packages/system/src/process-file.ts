@@ -124,15 +124,17 @@ export class ProcessFile {
     // On a disk that hangs, each heartbeat would take another thread of the pool.
     if (this.#isTouching) return
     this.#isTouching = true
-    try {
-      this.#write()
-    } catch {
-      // The next heartbeat tries again.
-    }
     const now = new Date()
     fs.utimes(this.path, now, now, (error) => {
       this.#isTouching = false
-      if (error?.code === 'ENOENT' && !this.#released) this.#onLost?.()
+      if (this.#released) return
+      if (error?.code === 'ENOENT') return this.#onLost?.()
+      try {
+        // This blocks the main thread, so the disk must have responded first.
+        this.#write()
+      } catch {
+        // The next heartbeat tries again.
+      }
     })
   }
 }
@@ -143,20 +145,25 @@ export interface FoundProcessFile {
   readonly id: string
 }
 
-/** Lists the complete process files. With `tidy`, removes the temporary files of processes that died while creating theirs. */
+/** Lists the complete process files among the `names` of the directory. */
 export function findProcessFiles(
   { directory, prefix }: ProcessFilePlace,
-  { tidy = false }: { readonly tidy?: boolean } = {},
+  names: readonly string[] = fs.readdirSync(directory),
 ): FoundProcessFile[] {
-  const found: FoundProcessFile[] = []
-  for (const name of fs.readdirSync(directory)) {
-    if (!name.startsWith(`${prefix}-`)) continue
-    const [, id, draft] = /^(\d+-[0-9a-f]+)(\.tmp)?$/.exec(name.slice(prefix.length + 1)) ?? []
-    const path = join(directory, name)
-    if (id !== undefined && draft === undefined) found.push({ path, id })
-    if (id !== undefined && draft !== undefined && tidy && !isFresh(path)) fs.rmSync(path, { force: true })
-  }
-  return found
+  return names.flatMap((name) => {
+    const id = name.slice(prefix.length + 1)
+    return name.startsWith(`${prefix}-`) && /^\d+-[0-9a-f]+$/.test(id)
+      ? { path: join(directory, name), id }
+      : []
+  })
+}
+
+/** The paths of the temporary files of processes that died while creating their process file. */
+export function findLeftDrafts(place: ProcessFilePlace, names: readonly string[]): string[] {
+  const drafted = names.flatMap((name) => /^(.*)\.tmp$/.exec(name)?.[1] ?? [])
+  return findProcessFiles(place, drafted)
+    .map(({ path }) => `${path}.tmp`)
+    .filter((path) => !isFresh(path))
 }
 
 /** The pid of the process that made the file, if it is alive. Frequent callers can pass an `isHeld` that caches its results. */
@@ -349,7 +356,9 @@ export class ProcessLock {
   }
 
   #refuseOthers({ lockedError, onDead, ...place }: ProcessLockOptions): void {
-    for (const found of findProcessFiles(place, { tidy: true })) {
+    const names = fs.readdirSync(place.directory)
+    for (const path of findLeftDrafts(place, names)) fs.rmSync(path, { force: true })
+    for (const found of findProcessFiles(place, names)) {
       if (found.id === this.id) continue
       const pid = livingOwnerOf(found)
       if (pid !== undefined) throw lockedError(pid)

@@ -151,9 +151,9 @@ export async function writeTreeFile(filePath: string, content: TreeContent): Pro
     const lock = await takeFileLock(processes, performance.now() + operationMs)
     try {
       await new TreeFile(filePath).replace(content, lock)
-      processes.sweep()
+      await processes.sweep(lock.names)
     } finally {
-      lock.release()
+      await lock.release()
     }
   } finally {
     processes.close()

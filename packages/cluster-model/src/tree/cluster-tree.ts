@@ -55,7 +55,8 @@ export interface ClusterTree extends AsyncDisposable {
    * Undefined when there is no such node.
    * Every operation throws TREE_AWAY within 5 s, or sooner while the connection is known to be lost. Then a change may have been
    * made or not, but an ephemeral node will not stay. Every operation also throws TREE_CLOSED after close(), TypeError for an
-   * invalid path or a child of an ephemeral node, and TREE_DAMAGED when the tree's file cannot be parsed.
+   * invalid path or a child of an ephemeral node, and TREE_DAMAGED when the tree's file cannot be parsed. A change of a file whose
+   * disk hangs throws TREE_AWAY after about 10 s, and may still be made when the disk responds.
    */
   get(path: string): Promise<TreeNode | undefined>
 

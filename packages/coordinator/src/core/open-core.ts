@@ -114,6 +114,7 @@ export async function openCore(options: ResolvedOptions, closers: Closer[]): Pro
   const spoolSpace = guardSpool(spoolDirectory, options.spoolReserveBytes)
   const spool = new SpoolCheck({
     directory: spoolDirectory,
+    isInDataDirectory: watch.snapshot.setup !== 'daemons',
     space: spoolSpace,
     jobs,
     everyMs: limits.failingAfterMs / 6,

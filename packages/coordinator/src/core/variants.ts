@@ -3,6 +3,7 @@
 import { bucketOfName, type ServerNode, type Shard } from '@backpack/cluster-model'
 import { namespaceInName, ClusterError } from '@backpack/protocol'
 import type { NodeBlob, StoredVariant } from '@backpack/store-client'
+import { within } from '@backpack/system'
 import { orderNodes } from './nodes/node-order.js'
 import { tryNode } from './nodes/node-health.js'
 import type { Readable } from 'node:stream'
@@ -13,6 +14,9 @@ import { photoOf, pointerIn } from './bucket/objects/photo-of.js'
 import { type ReadContext, readNeedle, type WantedNeedle } from './read/read-replicas.js'
 import { findLive } from './bucket/objects/read-photo.js'
 import type { BucketReadContext } from './bucket/objects/bucket-scope.js'
+
+/** A client waits for its new variant while that is stored, and the disk may have begun to hang. */
+const storeMsMax = 3_000
 
 export interface OriginalAddress {
   /** The name used on the stores. */
@@ -128,12 +132,12 @@ export async function storeVariant(
   { original: { shard, photo }, key }: VariantAddress,
   variant: StoredVariant,
 ): Promise<boolean> {
-  const { nodes } = context
+  const { nodes, health } = context
   const address = { name: photo.name, version: photo.version, key }
-  const writes = promptNodes(context, shard).map((node) =>
-    tryNode(context, node, () => nodes.variants.put(node, address, variant)),
-  )
-  return (await Promise.all(writes)).includes(true)
+  const writes = promptNodes(context, shard)
+    .filter(({ id }) => health.disks.verdictOn(id, performance.now(), shard.nodes) !== 'stalled')
+    .map((node) => tryNode(context, node, () => nodes.variants.put(node, address, variant)))
+  return (await within(storeMsMax, Promise.all(writes)))?.includes(true) ?? false
 }
 
 /** Generating a variant again costs less than waiting for a slow disk. */

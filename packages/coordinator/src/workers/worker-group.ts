@@ -11,9 +11,13 @@ import {
   within,
 } from '@backpack/system'
 import cluster, { type Worker } from 'node:cluster'
+import { env } from 'node:process'
 import { Channel } from './channel.js'
 import type { WorkerCounts } from './counts.js'
 import type { ParentApi, WorkerApi } from './messages.js'
+
+/** A data directory that hangs can keep ten threads of a worker. */
+const threadsMin = 16
 
 /** The parent's side of one worker. */
 export interface Attendant {
@@ -129,7 +133,9 @@ export class WorkerGroup {
 
   async #fork(): Promise<Member> {
     cluster.setupPrimary({ cwd: childDirectory() })
-    const worker = cluster.fork()
+    const worker = cluster.fork({
+      UV_THREADPOOL_SIZE: Math.max(threadsMin, Number(env['UV_THREADPOOL_SIZE']) || 0),
+    })
     const { process } = worker
     // node:cluster forwards the errors of the process.
     worker.on('error', () => undefined)

@@ -63,7 +63,7 @@ const replacements: Readonly<Partial<Record<ClusterErrorCode, string>>> = {
   NODE_REFUSED: 'A store refused the request',
   NOT_CONFIGURED: 'The server is not configured for this request; see the log',
   ORIGIN_AWAY: 'The origin of the bucket has not supplied this object: try again',
-  SPOOL_FAILED: 'There is not enough free space for uploads',
+  SPOOL_FAILED: 'There is not enough free space for uploads, or their disk has failed',
   TREE_AWAY: 'The cluster configuration is unreachable: try again',
 }
 

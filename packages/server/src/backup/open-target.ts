@@ -1,6 +1,7 @@
 // Opens the place of a backup, for the commands that write or read it.
 import { pathArgument, readSecretOf, usageError } from '@backpack/command-line'
-import { spaceOf } from '@backpack/system'
+import { detailOf } from '@backpack/protocol'
+import { spaceOf, untilDiskResponds } from '@backpack/system'
 import { checkLocalPath, explainRemote, s3Arguments, s3FolderOf, S3Photos } from '@backpack/transfer'
 import { stat } from 'node:fs/promises'
 import { resolve } from 'node:path'
@@ -24,6 +25,7 @@ const retryMs = 120_000
 const damagedAfterMs = 30_000
 const probedPaths = [dataFiles.backup, spareManifest]
 const connectionsMax = 16
+const noRetries = () => ({ pause: () => Promise.resolve(false) })
 
 /** To be spread into the schema of the command. */
 export const targetShape = { backupKeyFile: pathArgument.optional(), ...s3Arguments }
@@ -47,6 +49,8 @@ export interface Target {
   readonly anyEntry: () => Promise<string | undefined>
   /** Undefined for a bucket. */
   readonly freeBytes: () => Promise<number | undefined>
+  /** Makes one small request. A refusal counts as a response. Never rejects, but waits for as long as a disk hangs. */
+  readonly responds: () => Promise<boolean>
   /** Whether it is a bucket that keeps the versions of deleted objects. Known once it is claimed. */
   readonly isVersioned: () => boolean
   /** Refuses a target that cannot be created, or overlaps one of these directories. */
@@ -80,6 +84,7 @@ export async function withTarget<Result>(
       files: localFiles(name, isReadOnly ? await readKey(args.backupKeyFile) : undefined),
       anyEntry: () => Promise.resolve(entriesOf(name)[0]),
       freeBytes: async () => (await spaceOf(name)).freeBytes,
+      responds: () => untilDiskResponds(name).then(() => true),
       isVersioned: () => false,
       check: (sources) => checkDestination(name, sources),
       claim: (stores) => claimDirectory(name, signal, stores),
@@ -117,6 +122,11 @@ export async function withTarget<Result>(
         return undefined
       },
       freeBytes: () => Promise.resolve(undefined),
+      responds: () =>
+        objects.get(folder + dataFiles.backup, { method: 'HEAD', retries: noRetries }).then(
+          () => true,
+          (error: unknown) => detailOf(error, 'status') !== undefined,
+        ),
       isVersioned: () => objects.isVersioned,
       check: () => undefined,
       claim: (stores) => claimFolder(place, stores),

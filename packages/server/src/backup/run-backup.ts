@@ -32,6 +32,7 @@ import {
   recordRun,
 } from './record-run.js'
 import { RecordedProgress } from './recorded-progress.js'
+import { serveProbes } from './target-probes.js'
 import { verifyBudgetArgument } from './verify-budget.js'
 
 const schema = z.object({
@@ -188,6 +189,7 @@ async function backUpAndRecord(
   args: Arguments,
   onNote: (note: string) => void,
 ): Promise<BackupResult> {
+  using _probes = serveProbes(target)
   const isShown = !args.json && !args.quiet
   using progress = new Progress({ label: 'copying', unit: 'bytes', enabled: isShown })
   let reportsWait = isShown

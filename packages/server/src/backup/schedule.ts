@@ -8,11 +8,12 @@ import {
   readOwnBackupRecords,
   withBackupRecord,
 } from '@backpack/cluster-model'
-import { childDirectory, countAsProgress, ElapsedTime, type Jobs, type PeriodicJob } from '@backpack/system'
+import { childDirectory, ElapsedTime, type Jobs, noteProgress, type PeriodicJob } from '@backpack/system'
 import { fork } from 'node:child_process'
 import { once } from 'node:events'
 import { constants, setPriority } from 'node:os'
 import { exitCodeOfProblems } from './problems.js'
+import { requestProbes } from './target-probes.js'
 
 const minuteMs = 60_000
 const hourMs = 60 * minuteMs
@@ -23,6 +24,11 @@ const waitMsMax = minuteMs
 const failingWaitMsMax = 5_000
 const firstWaitMs = 2_000
 const stopMsMax = 10_000
+/** A killed process cannot exit while it waits for a disk. After this time, the server goes on without it. */
+const exitMsMax = 1_000
+/** A disk may have to spin up, and a share to reconnect. The alert must still go out within three minutes. */
+const stalledMsMax = 90_000
+const probesPerStall = 9
 const outputLengthMax = 4_000
 
 export interface BackupSchedule {
@@ -77,9 +83,11 @@ function startJob(
   }
   const isSuccessRecordedSince = (sinceMs: number) =>
     isSince(record?.succeededAtMs, sinceMs) && (record?.verificationFailedAtMs ?? 0) < startedAtMs
-  return jobs.start({
+  const job: PeriodicJob = jobs.start({
     name,
     failure: `the scheduled backup to ${schedule.target} has failed, and the log has the cause`,
+    hang: `the backup to ${schedule.target} hangs`,
+    stalledMsMax,
     retriesSeldom: true,
     waitMs() {
       const leftMs =
@@ -104,8 +112,8 @@ function startJob(
       startedAtMs = Date.now()
       retryAtMs = elapsed.nowMs + retryMs
       const flags = Math.max(...successes) > 0 ? ['--require-existing'] : []
-      // The alarms judge the progress that the command records.
-      const { code, output } = await countAsProgress(signal, runCommand(schedule.command, flags, signal))
+      const probeEveryMs = job.stalledMsMax / probesPerStall
+      const { code, output } = await runCommand([...schedule.command, ...flags], probeEveryMs, signal)
       for (const line of output.split('\n')) if (line !== '') onNote?.(`${label}: ${line}`)
       await readRecord()
       // Recorded problems, such as damage, have alarms of their own, and another run would only find them again.
@@ -118,6 +126,7 @@ function startJob(
       return undefined
     },
   })
+  return job
 }
 
 /** A backup that is dated in the future was made with a wrong clock, and does not count. */
@@ -149,11 +158,11 @@ function withSchedules(records: readonly BackupRecord[], targets: readonly strin
 
 async function runCommand(
   [program, ...args]: BackupSchedule['command'],
-  flags: readonly string[],
+  probeEveryMs: number,
   signal: AbortSignal,
 ): Promise<{ code: number | null; output: string }> {
   signal.throwIfAborted()
-  const child = fork(program, [...args, ...flags], {
+  const child = fork(program, args, {
     cwd: childDirectory(),
     execArgv: [],
     stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
@@ -163,14 +172,23 @@ async function runCommand(
     stream
       ?.setEncoding('utf8')
       .on('data', (text: string) => (output = (output + text).slice(-outputLengthMax)))
+  using _probes = requestProbes(child, probeEveryMs, () => noteProgress(signal))
+  const abandoned = new AbortController()
+  const abandon = () => {
+    for (const stream of [child.stdout, child.stderr]) stream?.destroy()
+    child.channel?.unref()
+    child.unref()
+    abandoned.abort()
+  }
   const stop = () => {
     child.kill()
     setTimeout(() => child.kill('SIGKILL'), stopMsMax).unref()
+    setTimeout(abandon, stopMsMax + exitMsMax).unref()
   }
   signal.addEventListener('abort', stop)
   try {
     if (child.pid !== undefined) lowerPriority(child.pid)
-    const [code] = (await once(child, 'close')) as [number | null]
+    const [code] = (await once(child, 'close', { signal: abandoned.signal })) as [number | null]
     signal.throwIfAborted()
     return { code, output }
   } finally {

@@ -3,7 +3,14 @@
 import fs from 'node:fs/promises'
 import { join } from 'node:path'
 import { ClusterError } from '@backpack/protocol'
-import { backoffMs, type Ballast, closeToOthers, privateDirectoryMode, silentLog } from '@backpack/system'
+import {
+  backoffMs,
+  type Ballast,
+  closeToOthers,
+  privateDirectoryMode,
+  silentLog,
+  untilDiskResponds,
+} from '@backpack/system'
 import { type QueueLimitOptions, type QueueLimits, type QueueLog, resolveLimits } from '../queue-limits.js'
 import { DirectoryLock } from './directory-lock.js'
 import { LocalState } from './local-state.js'
@@ -69,7 +76,8 @@ export class LocalQueue<Item extends Addressed = Task> implements ReplicationQue
     return LocalQueue.#open(options, taskCodec)
   }
 
-  openEvents(limits?: QueueLimitOptions): Promise<LocalQueue<QueuedEvent>> {
+  async openEvents(limits?: QueueLimitOptions): Promise<LocalQueue<QueuedEvent>> {
+    await this.#log.disk.run(() => untilDiskResponds(this.#options.directory))
     const directory = join(this.#options.directory, eventsFolder)
     return LocalQueue.#open({ ...this.#options, directory, limits }, eventCodec, [
       'repair',

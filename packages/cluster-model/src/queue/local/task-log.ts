@@ -3,7 +3,14 @@
 import fs from 'node:fs/promises'
 import { join } from 'node:path'
 import { ClusterError } from '@backpack/protocol'
-import { type Ballast, closeToOthers, privateFileMode, retryIfInUse, syncDirectory } from '@backpack/system'
+import {
+  type Ballast,
+  closeToOthers,
+  HangGuard,
+  privateFileMode,
+  retryIfInUse,
+  syncDirectory,
+} from '@backpack/system'
 import type { QueueLog } from '../queue-limits.js'
 import { encodeRecord, type LogRecord, logHeading, decodeRecord } from './task-log-format.js'
 import type { FileHandle } from 'node:fs/promises'
@@ -51,6 +58,9 @@ interface ReadTaskLog {
 export class TaskLog {
   /** Whether the file existed, and had nothing but whole records. */
   wasIntact = false
+  readonly disk = new HangGuard({
+    hangError: () => new ClusterError('QUEUE_AWAY', 'The disk of the queue hangs'),
+  })
   readonly #options: TaskLogOptions
   #file: fs.FileHandle
   #sizeBytes: number
@@ -118,7 +128,7 @@ export class TaskLog {
 
   /**
    * The records must already be applied. Resolves when they are written, with `durable` when they are on disk. Throws QUEUE_AWAY
-   * when the disk does not accept them.
+   * when the disk does not accept them. If it hangs, they are still written when it responds again.
    */
   append(records: readonly LogRecord[], { durable }: { durable: boolean }): Promise<void> {
     const bytes = Buffer.concat(records.map(encodeRecord))
@@ -128,11 +138,13 @@ export class TaskLog {
       this.#broken = true
       return Promise.reject(new ClusterError('QUEUE_AWAY', 'The disk of the queue is too slow'))
     }
-    return new Promise((resolve, reject) => {
-      this.#pending.push({ bytes, records: records.length, durable, resolve, reject })
-      this.#pendingBytes += bytes.length
-      this.#running ??= this.#run()
-    })
+    const write = () =>
+      new Promise<void>((resolve, reject) => {
+        this.#pending.push({ bytes, records: records.length, durable, resolve, reject })
+        this.#pendingBytes += bytes.length
+        this.#running ??= this.#run()
+      })
+    return records.length > 0 ? this.disk.runEvenIfLate(write) : this.disk.run(write)
   }
 
   /** Rewrites the file if it has closed tasks. Throws like append(). */
@@ -194,6 +206,7 @@ export class TaskLog {
   }
 
   #writeAt(file: fs.FileHandle, bytes: Buffer, position: number): Promise<void> {
+    this.disk.noteProgress()
     const write = () => writeAt(file, bytes, position)
     return this.#options.ballast?.retry(write, bytes.length) ?? write()
   }

@@ -3,8 +3,9 @@
 // file of a dead process, because no name is used twice.
 import fs from 'node:fs'
 import { ClusterError } from '@backpack/protocol'
-import { privateFileMode, sleep } from '@backpack/system'
-import { identitiesBeside, pidOf } from './process-identity.js'
+import { sleep } from '@backpack/system'
+import { pidOf } from './process-identity.js'
+import { createEmpty, identitiesIn, namesBeside, removeFile } from './side-files.js'
 import type { TreeProcesses } from './tree-processes.js'
 
 const pollMs = 3
@@ -15,44 +16,40 @@ const foreignStaleMs = 10_000
 export interface FileLock {
   /** A file beside the locked one, only for this holder. If the holder dies, the next one removes it. */
   readonly temporaryPath: string
+  /** The names in the directory when the lock was taken. */
+  readonly names: readonly string[]
   /** False when another process presumed this one dead. */
   isHeld(): boolean
-  release(): void
+  release(): Promise<void>
 }
 
 /** Throws TREE_AWAY, which names the holder, when the lock is not free by `deadlineMs` of performance.now(). */
 export async function takeFileLock(processes: TreeProcesses, deadlineMs: number): Promise<FileLock> {
   const { path } = processes
   while (true) {
-    const own = processes.newIdentity()
-    const lock = lockOf(path, own)
-    fs.closeSync(fs.openSync(lockPath(path, own), 'wx', privateFileMode))
+    const own = await processes.newIdentity()
+    const ownPath = lockPath(path, own)
+    const release = () => removeFile(ownPath)
+    await createEmpty(ownPath)
     try {
-      let holder = otherHolder(processes, own)
-      while (holder !== undefined && rank(own) < rank(holder)) {
+      while (true) {
+        const names = await namesBeside(path)
+        const holder = await otherHolder(processes, names, own)
+        if (holder === undefined) {
+          // Only a holder makes such files. So those that exist now are from dead holders.
+          for (const left of identitiesIn(names, path, 'tmp')) await removeFile(`${path}.tmp-${left}`)
+          return { temporaryPath: `${path}.tmp-${own}`, names, isHeld: () => fs.existsSync(ownPath), release }
+        }
         throwIfTimedOut(deadlineMs, path, holder)
+        if (rank(own) >= rank(holder)) break
         await sleep(pollMs)
-        holder = otherHolder(processes, own)
       }
-      if (holder === undefined) {
-        removeLeftTemporaries(path)
-        return lock
-      }
-      throwIfTimedOut(deadlineMs, path, holder)
     } catch (error) {
-      lock.release()
+      await release()
       throw error
     }
-    lock.release()
+    await release()
     await sleep(Math.random() * retryMsMax)
-  }
-}
-
-function lockOf(path: string, own: string): FileLock {
-  return {
-    temporaryPath: `${path}.tmp-${own}`,
-    isHeld: () => fs.existsSync(lockPath(path, own)),
-    release: () => fs.rmSync(lockPath(path, own), { force: true }),
   }
 }
 
@@ -66,27 +63,26 @@ function rank(identity: string): string {
 }
 
 /** The first in rank of the live processes, without `own`. */
-function otherHolder(processes: TreeProcesses, own: string): string | undefined {
-  const others = identitiesBeside(processes.path, 'lock').filter(
-    (each) => each !== own && isAlive(processes, each),
-  )
+async function otherHolder(
+  processes: TreeProcesses,
+  names: readonly string[],
+  own: string,
+): Promise<string | undefined> {
+  const others: string[] = []
+  for (const each of identitiesIn(names, processes.path, 'lock'))
+    if (each !== own && (await isAlive(processes, each))) others.push(each)
   return others.sort((a, b) => (rank(a) < rank(b) ? -1 : 1))[0]
 }
 
-function isAlive(processes: TreeProcesses, identity: string): boolean {
+async function isAlive(processes: TreeProcesses, identity: string): Promise<boolean> {
   const liveness = processes.livenessOf(identity)
   if (liveness === 'alive') return true
   const path = lockPath(processes.path, identity)
   const stat = fs.statSync(path, { throwIfNoEntry: false })
   if (stat === undefined) return false
   if (liveness === 'foreign' && Date.now() - stat.mtimeMs < foreignStaleMs) return true
-  fs.rmSync(path, { force: true })
+  await removeFile(path)
   return false
-}
-
-/** Only a holder makes such files. So those that exist now are from dead holders. */
-function removeLeftTemporaries(path: string): void {
-  for (const identity of identitiesBeside(path, 'tmp')) fs.rmSync(`${path}.tmp-${identity}`, { force: true })
 }
 
 function throwIfTimedOut(deadlineMs: number, path: string, holder: string): void {

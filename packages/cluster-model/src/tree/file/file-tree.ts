@@ -1,5 +1,6 @@
 // The model of a cluster on one machine: one JSON file, replaced as a whole at each change. Several processes may have it open,
 // such as an admin command beside the server. They see each other's changes when they read, and they poll for changes.
+// While the disk hangs, changes fail, but the tree stays connected, because it can still be read.
 import { mkdir } from 'node:fs/promises'
 import { dirname, resolve } from 'node:path'
 import { setImmediate } from 'node:timers/promises'
@@ -7,9 +8,10 @@ import { ClusterError, codeOf, isClusterError } from '@backpack/protocol'
 import {
   type Ballast,
   closeToOthers,
+  exists,
+  HangGuard,
   isDiskFull,
   privateDirectoryMode,
-  Sequence,
   sleep,
 } from '@backpack/system'
 import type { ClusterTree, LogSegments, TreeNode, TreeState } from '../cluster-tree.js'
@@ -27,6 +29,7 @@ import { TreeFile } from './tree-file.js'
 import { TreeListeners } from '../tree-listeners.js'
 import { isOwnerGone, removeGoneOwners, TreeOwner, TreeProcesses } from './tree-processes.js'
 import { checkData, checkPath, operationMs, treeErrors } from '../tree-rules.js'
+import { removeOwn } from '../write-node.js'
 
 /** How soon changes by other processes are noticed. */
 const pollMs = 200
@@ -46,6 +49,8 @@ type ChangeOutcome = { readonly result: unknown } | { readonly error: unknown }
 
 interface WaitingChange {
   readonly plan: (draft: TreeDraft) => unknown
+  /** Only for the creation of an ephemeral node, which must not stay if its caller has given up. */
+  readonly undo: (() => Promise<void>) | undefined
   outcome?: ChangeOutcome
 }
 
@@ -64,7 +69,10 @@ export class FileTree implements ClusterTree {
   #owner: TreeOwner | undefined
   #alive = { owners: new Set<string>(), untilMs: 0 }
   #timer: NodeJS.Timeout | undefined
-  readonly #changes = new Sequence()
+  readonly #changes = new HangGuard({
+    callsMax: 1,
+    hangError: () => new ClusterError('TREE_AWAY', `${this.path} cannot be written: its disk hangs`),
+  })
   /** The changes that have no outcome yet, oldest first. */
   readonly #waiting = new Set<WaitingChange>()
   #closing: Promise<void> | undefined
@@ -127,10 +135,12 @@ export class FileTree implements ClusterTree {
     checkPath(path)
     checkData(path, data)
     const copy = Buffer.from(data)
-    return this.#change((draft) => {
-      const owner = options.ephemeral === true ? this.#ownerIdentity() : undefined
-      draft.create(path, { data: copy, owner })
-    })
+    if (options.ephemeral !== true)
+      return this.#change((draft) => draft.create(path, { data: copy, owner: undefined }))
+    return this.#change(
+      (draft) => draft.create(path, { data: copy, owner: (this.#owner as TreeOwner).identity }),
+      () => removeOwn(this, path, copy),
+    )
   }
 
   async remove(path: string, version?: number): Promise<void> {
@@ -168,7 +178,9 @@ export class FileTree implements ClusterTree {
 
   async #start(): Promise<void> {
     try {
-      await mkdir(dirname(this.#file.path), { recursive: true, mode: privateDirectoryMode })
+      // On a frozen disk, mkdir() waits even if the directory exists. Commands that only read must still work.
+      if (!(await exists(this.path)))
+        await mkdir(this.directory, { recursive: true, mode: privateDirectoryMode })
     } catch (cause) {
       throw new ClusterError('TREE_AWAY', `${dirname(this.#file.path)} cannot be created`, { cause })
     }
@@ -201,7 +213,7 @@ export class FileTree implements ClusterTree {
     try {
       if (this.#file.read() === undefined) await this.#file.replace(emptyContent, lock)
     } finally {
-      lock.release()
+      await lock.release()
     }
   }
 
@@ -254,22 +266,27 @@ export class FileTree implements ClusterTree {
    * Serializes changes. Replacing the file takes two syncs, so the change whose turn has come takes all that wait behind it along.
    * Those find their outcome when their own turn comes.
    */
-  async #change<Result>(plan: (draft: TreeDraft) => Result): Promise<Result> {
+  async #change<Result>(plan: (draft: TreeDraft) => Result, undo?: WaitingChange['undo']): Promise<Result> {
     this.#throwIfClosed()
     if (this.#waiting.size >= changesMax) {
       throw new ClusterError('TREE_AWAY', `${changesMax} changes of ${this.#file.path} are waiting already`)
     }
     const deadlineMs = performance.now() + operationMs
-    const change: WaitingChange = { plan }
+    const change: WaitingChange = { plan, undo }
     this.#waiting.add(change)
     const commit = () => this.#commitWaiting(deadlineMs)
-    await this.#changes.run(async () => {
+    const takeTurn = async () => {
       try {
         if (change.outcome === undefined) await (this.#ballast?.retry(commit) ?? commit())
       } catch (error) {
-        change.outcome = { error }
+        change.outcome ??= { error }
       }
       this.#waiting.delete(change)
+    }
+    await this.#changes.run(takeTurn).catch((error: unknown) => {
+      // The commit that hangs may have taken this change along, and makes it when the disk responds again.
+      this.#waiting.delete(change)
+      change.outcome ??= { error }
     })
     const outcome = change.outcome as ChangeOutcome
     if ('result' in outcome) return outcome.result as Result
@@ -283,7 +300,10 @@ export class FileTree implements ClusterTree {
   async #commitWaiting(deadlineMs: number): Promise<void> {
     if (this.#isBusy) await this.#linger()
     const lock = await takeFileLock(this.#processes, deadlineMs)
+    this.#changes.noteProgress()
     try {
+      if ([...this.#waiting].some(({ undo }) => undo !== undefined))
+        this.#owner ??= await TreeOwner.create(this.#processes, () => this.#loseOwner())
       const before = this.#visible(this.#readFile())
       const draft = new TreeDraft(before)
       const changes = [...this.#waiting]
@@ -297,11 +317,14 @@ export class FileTree implements ClusterTree {
         outcomes = changes.map(() => ({ error }))
       }
       for (const [at, change] of changes.entries()) {
-        change.outcome = outcomes[at] as ChangeOutcome
+        const outcome = outcomes[at] as ChangeOutcome
+        const isAbandoned = change.outcome !== undefined
+        if (isAbandoned && 'result' in outcome) void change.undo?.().catch(() => undefined)
+        change.outcome ??= outcome
         this.#waiting.delete(change)
       }
     } finally {
-      lock.release()
+      await lock.release()
       // Listeners are notified of the change before the caller is. If the file cannot be read, the next reader gets the error.
       await this.#refreshes.next().catch(() => undefined)
     }
@@ -324,17 +347,12 @@ export class FileTree implements ClusterTree {
   async #replace(content: TreeContent, lock: FileLock): Promise<void> {
     await this.#file.replace(content, lock)
     try {
-      removeGoneOwners(this.#processes)
-      this.#processes.sweep()
+      await removeGoneOwners(this.#processes, lock.names)
+      await this.#processes.sweep(lock.names)
     } catch (error) {
       // The change is made, and must not be repeated with more room.
       if (!isDiskFull(error)) throw error
     }
-  }
-
-  #ownerIdentity(): string {
-    this.#owner ??= new TreeOwner(this.#processes, () => this.#loseOwner())
-    return this.#owner.identity
   }
 
   /** Like an expired session: the ephemeral nodes are gone, and listeners must read again. */
@@ -348,19 +366,23 @@ export class FileTree implements ClusterTree {
     clearInterval(this.#timer)
     this.#setState('closed')
     this.#listeners.clear()
-    await this.#changes.idle
-    try {
-      await this.#releaseNodes()
-    } finally {
-      this.#processes.close()
+    const release = async () => {
+      try {
+        await this.#releaseNodes()
+      } finally {
+        this.#processes.close()
+      }
     }
+    await this.#changes.runEvenIfLate(release).catch((error: unknown) => {
+      if (codeOf(error) !== 'TREE_AWAY') throw error
+    })
   }
 
   async #releaseNodes(): Promise<void> {
     const owner = this.#owner
     if (owner === undefined) return
     // From here on nobody sees the owner's nodes, even if the file cannot be written.
-    owner.release()
+    await owner.release()
     this.#owner = undefined
     try {
       await this.#sweep()
@@ -376,7 +398,7 @@ export class FileTree implements ClusterTree {
       const swept = this.#visible(content)
       if (swept !== content) await this.#file.replace({ ...swept, revision: content.revision + 1 }, lock)
     } finally {
-      lock.release()
+      await lock.release()
     }
   }
 
@@ -398,8 +420,6 @@ function outcomeOf(plan: WaitingChange['plan'], draft: TreeDraft): ChangeOutcome
   try {
     return { result: plan(draft) }
   } catch (error) {
-    // The first ephemeral node needs a file for its owner, which may succeed with more room.
-    if (isDiskFull(error)) throw error
     return { error }
   }
 }

@@ -1,9 +1,7 @@
 // The names by which all releases know the processes that write to a tree's file: `<pid>-<start>-<place>-<random>`. The start time
 // shows whether the pid was reused. The place identifies the host, boot and namespace in which the pid is valid.
 import { createHash, randomBytes } from 'node:crypto'
-import fs from 'node:fs'
 import { hostname } from 'node:os'
-import { basename, dirname } from 'node:path'
 import { bootId, pidNamespace, startTicks } from '@backpack/system'
 
 /** Matches such a name. It has no anchors. */
@@ -13,16 +11,6 @@ export const identityPattern = /(\d{1,10})-(\w+)-([0-9a-f]{12})-([0-9a-f]{12})/
 export function newIdentity(ending = ''): string {
   const random = randomBytes(6).toString('hex').slice(ending.length)
   return `${process.pid}-${ownStart()}-${ownPlace}-${random}${ending}`
-}
-
-/** The identities in the file names `<path>.<kind>-<identity>`. */
-export function identitiesBeside(path: string, kind: 'lock' | 'tmp' | 'owner'): string[] {
-  const prefix = `${basename(path)}.${kind}-`
-  return fs
-    .readdirSync(dirname(path))
-    .filter((name) => name.startsWith(prefix))
-    .map((name) => name.slice(prefix.length))
-    .filter((identity) => identityPattern.exec(identity)?.[0] === identity)
 }
 
 export function pidOf(identity: string): number {

@@ -2,10 +2,12 @@
 import { constants, statSync } from 'node:fs'
 import { type FileHandle, open, readdir, readFile, rm } from 'node:fs/promises'
 import { join, parse } from 'node:path'
+import { ClusterError } from '@backpack/protocol'
 import {
   appendLines,
   type Ballast,
   closeToOthers,
+  HangGuard,
   ifMissing,
   privateFileMode,
   syncDirectory,
@@ -25,11 +27,15 @@ export async function closeSegmentsToOthers(treePath: string): Promise<void> {
     if (file.startsWith(`${name}-audit-`)) await closeToOthers(join(directory, file))
 }
 
-/** The operations throw the errors of the file system. Appends use `ballast` on a full disk. */
+/** The operations throw the errors of the file system, and writes throw TREE_AWAY while the disk hangs. Appends use `ballast` on a full disk. */
 export function segmentFiles(treePath: string, ballast?: Ballast): LogSegments {
   const { dir: directory, name } = parse(treePath)
   const prefix = `${name}-audit-`
   const pathOf = (number: number) => join(directory, `${prefix}${segmentName(number)}.jsonl`)
+  const writes = new HangGuard({
+    callsMax: 2,
+    hangError: () => new ClusterError('TREE_AWAY', 'The disk of the audit log hangs'),
+  })
 
   async function append(path: string, bytes: Buffer): Promise<boolean> {
     const file = (await open(path, appending).catch(ifMissing)) ?? (await create(path))
@@ -54,7 +60,7 @@ export function segmentFiles(treePath: string, ballast?: Ballast): LogSegments {
       return open(path, appending)
     }
     try {
-      copyAccess(file.fd, statSync(treePath))
+      await copyAccess(file, statSync(treePath))
       return file
     } catch (error) {
       await file.close()
@@ -74,8 +80,8 @@ export function segmentFiles(treePath: string, ballast?: Ballast): LogSegments {
     read: async (number) => (await readFile(pathOf(number), 'utf8').catch(ifMissing)) ?? '',
     append(number, bytes) {
       const write = () => append(pathOf(number), bytes)
-      return ballast?.retry(write, bytes.length) ?? write()
+      return writes.run(() => ballast?.retry(write, bytes.length) ?? write())
     },
-    remove: (number) => rm(pathOf(number), { force: true }),
+    remove: (number) => writes.run(() => rm(pathOf(number), { force: true })),
   }
 }

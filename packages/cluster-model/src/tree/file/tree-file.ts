@@ -1,7 +1,8 @@
 // The file of a tree. It is read when it has changed, and replaced as a whole, so that a reader sees either the old or the new
-// state. Everything but a sync runs on the calling thread. The file is small and in memory, and the thread pool would take ten
-// times as long.
+// state. Reads run on the calling thread, because the file is small and in memory, and the thread pool would take ten times as long.
+// Writes use the pool, because they wait while the disk hangs.
 import fs, { type BigIntStats, type Stats } from 'node:fs'
+import type { FileHandle } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { promisify } from 'node:util'
 import { ClusterError, isClusterError } from '@backpack/protocol'
@@ -9,6 +10,7 @@ import { closedMode, privateFileMode, retryIfInUse, syncDirectory } from '@backp
 import type { FileLock } from './file-lock.js'
 import type { TreeContent } from './content.js'
 import { damaged, decodeTree, encodeTree, fileBytesMax } from './format.js'
+import { removeFile } from './side-files.js'
 
 /** Longer than a tick of the clock for file times. */
 const settleMs = 100
@@ -65,7 +67,7 @@ export class TreeFile {
       await retryIfInUse(() => {
         // Another process may have presumed this one dead, and may be writing by now.
         if (!lock.isHeld()) throw new Error('Another process took over the lock')
-        fs.renameSync(lock.temporaryPath, this.path)
+        return promisify(fs.rename)(lock.temporaryPath, this.path)
       })
       // The next read finds these bytes, and need not parse them.
       this.#content = content
@@ -76,7 +78,8 @@ export class TreeFile {
         Promise.reject(new Error(error.message)),
       )
     } catch (error) {
-      removeIfPossible(lock.temporaryPath)
+      // Otherwise the next change removes it.
+      await removeFile(lock.temporaryPath).catch(() => undefined)
       throw this.#unreachableError('written', error)
     }
   }
@@ -102,36 +105,19 @@ function identify({ dev, ino, size, mtimeNs, ctimeNs }: BigIntStats): string {
 const sync = promisify(fs.fsync)
 
 async function writeSynced(path: string, bytes: Buffer, former: Stats | undefined): Promise<void> {
-  const file = fs.openSync(path, 'wx', privateFileMode)
+  const file = await fs.promises.open(path, 'wx', privateFileMode)
   try {
-    if (former !== undefined) copyAccess(file, former)
-    writeFully(file, bytes)
-    await sync(file)
+    if (former !== undefined) await copyAccess(file, former)
+    await file.writeFile(bytes)
+    await sync(file.fd)
   } finally {
-    fs.closeSync(file)
+    await file.close()
   }
 }
 
 /** Gives a new file the mode of another. Root also gives it the owner, so that the daemons can still use it. */
-export function copyAccess(file: number, { uid, gid, mode }: Stats): void {
-  if (process.getuid?.() === 0) fs.fchownSync(file, uid, gid)
-  fs.fchmodSync(file, closedMode(mode) & 0o777)
-}
-
-/** The kernel may write less than it was given, without an error. */
-function writeFully(file: number, bytes: Buffer): void {
-  let done = 0
-  while (done < bytes.length) {
-    const written = fs.writeSync(file, bytes, done)
-    if (written === 0) throw new Error('A write wrote nothing: no space left on device')
-    done += written
-  }
-}
-
-function removeIfPossible(path: string): void {
-  try {
-    fs.rmSync(path, { force: true })
-  } catch {
-    // The next change removes what a failed write has left.
-  }
+export async function copyAccess(file: FileHandle, { uid, gid, mode }: Stats): Promise<void> {
+  const own = fs.fstatSync(file.fd)
+  if (process.getuid?.() === 0 && (own.uid !== uid || own.gid !== gid)) await file.chown(uid, gid)
+  if (own.mode !== closedMode(mode)) await file.chmod(closedMode(mode) & 0o777)
 }

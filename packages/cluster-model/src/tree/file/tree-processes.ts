@@ -2,9 +2,17 @@
 // `<file>.writer-<pid>-<random>`. Version 1.0.0 looks only at the names of locks and owners. So these names end with the same
 // random part, from which this release identifies their process.
 import { ClusterError } from '@backpack/protocol'
-import { findProcessFiles, isFlocked, livingOwnerOf, ProcessFile, privateFileMode } from '@backpack/system'
+import {
+  findLeftDrafts,
+  findProcessFiles,
+  isFlocked,
+  livingOwnerOf,
+  ProcessFile,
+  untilDiskResponds,
+} from '@backpack/system'
 import { basename, dirname } from 'node:path'
-import { identitiesBeside, livenessOf, newIdentity, pidOf } from './process-identity.js'
+import { createEmpty, identitiesIn, namesBeside, removeFile } from './side-files.js'
+import { livenessOf, newIdentity, pidOf } from './process-identity.js'
 import fs from 'node:fs'
 
 /**
@@ -32,7 +40,8 @@ export class TreeProcesses {
   }
 
   /** A new name for a lock or an owner of this process. Throws TREE_AWAY when nothing can be written beside the tree's file. */
-  newIdentity(): string {
+  async newIdentity(): Promise<string> {
+    if (this.#own === undefined) await untilDiskResponds(dirname(this.path))
     this.#own ??= this.#makeOwn()
     return newIdentity(this.#own.id.slice(this.#own.id.indexOf('-') + 1))
   }
@@ -45,16 +54,18 @@ export class TreeProcesses {
     return this.#isAlive(id) ? 'alive' : 'dead'
   }
 
-  /** Removes all files of dead processes. Call this under the file's lock. */
-  sweep(): void {
-    for (const { id, path } of findProcessFiles(this.#writers, { tidy: true })) {
+  /** Removes all files of dead processes. Call this under the file's lock, with its `names`. */
+  async sweep(names: readonly string[]): Promise<void> {
+    for (const path of findLeftDrafts(this.#writers, names)) await removeFile(path)
+    for (const { id, path } of findProcessFiles(this.#writers, names)) {
       if (this.#isAlive(id)) continue
+      const present = await namesBeside(this.path)
       for (const kind of ['lock', 'owner'] as const) {
-        const left = identitiesBeside(this.path, kind).filter((identity) => writerOf(identity) === id)
-        for (const identity of left) fs.rmSync(`${this.path}.${kind}-${identity}`, { force: true })
+        const left = identitiesIn(present, this.path, kind).filter((identity) => writerOf(identity) === id)
+        for (const identity of left) await removeFile(`${this.path}.${kind}-${identity}`)
       }
       // Last, because it shows that the others are from a dead process.
-      fs.rmSync(path, { force: true })
+      await removeFile(path)
     }
   }
 
@@ -113,26 +124,39 @@ export class TreeOwner {
   readonly #path: string
   readonly #heartbeat: NodeJS.Timeout
   #released = false
+  #isTouching = false
 
-  /** `lost` is called when another process presumed this one dead and removed its nodes. */
-  constructor(processes: TreeProcesses, lost: () => void) {
-    this.identity = processes.newIdentity()
-    this.#path = ownerPath(processes.path, this.identity)
-    fs.writeFileSync(this.#path, '', { flag: 'wx', mode: privateFileMode })
-    this.#heartbeat = setInterval(() => {
-      const now = new Date()
-      fs.utimes(this.#path, now, now, (error) => {
-        if (error?.code !== 'ENOENT' || this.#released) return
-        this.release()
-        lost()
-      })
-    }, heartbeatMs).unref()
+  private constructor(identity: string, path: string, lost: () => void) {
+    this.identity = identity
+    this.#path = path
+    this.#heartbeat = setInterval(() => this.#touch(lost), heartbeatMs).unref()
   }
 
-  release(): void {
+  /** `lost` is called when another process presumed this one dead and removed its nodes. */
+  static async create(processes: TreeProcesses, lost: () => void): Promise<TreeOwner> {
+    const identity = await processes.newIdentity()
+    const path = ownerPath(processes.path, identity)
+    await createEmpty(path)
+    return new TreeOwner(identity, path, lost)
+  }
+
+  release(): Promise<void> {
     this.#released = true
     clearInterval(this.#heartbeat)
-    fs.rmSync(this.#path, { force: true })
+    return removeFile(this.#path)
+  }
+
+  #touch(lost: () => void): void {
+    // On a disk that hangs, each heartbeat would take another thread of the pool.
+    if (this.#isTouching) return
+    this.#isTouching = true
+    const now = new Date()
+    fs.utimes(this.#path, now, now, (error) => {
+      this.#isTouching = false
+      if (error?.code !== 'ENOENT' || this.#released) return
+      clearInterval(this.#heartbeat)
+      lost()
+    })
   }
 }
 
@@ -145,9 +169,9 @@ export function isOwnerGone(processes: TreeProcesses, identity: string): boolean
 }
 
 /** Call this under the file's lock, after the nodes of these owners were removed. */
-export function removeGoneOwners(processes: TreeProcesses): void {
-  for (const identity of identitiesBeside(processes.path, 'owner')) {
-    if (isOwnerGone(processes, identity)) fs.rmSync(ownerPath(processes.path, identity), { force: true })
+export async function removeGoneOwners(processes: TreeProcesses, names: readonly string[]): Promise<void> {
+  for (const identity of identitiesIn(names, processes.path, 'owner')) {
+    if (isOwnerGone(processes, identity)) await removeFile(ownerPath(processes.path, identity))
   }
 }
 

@@ -84,7 +84,7 @@ describe('the file of a FileTree', () => {
 
   test('is replaced once for concurrent changes, which succeed or fail in their order', async () => {
     const tree = await open()
-    const rename = vi.spyOn(fs, 'renameSync')
+    const rename = vi.spyOn(fs, 'rename')
     onTestFinished(() => rename.mockRestore())
     const results = await Promise.allSettled([
       tree.create('/a', bytes('1')),
@@ -106,13 +106,35 @@ describe('the file of a FileTree', () => {
 
   test('if it cannot be replaced, fails every change that was to go into it', async () => {
     const tree = await open()
-    const rename = vi.spyOn(fs, 'renameSync').mockImplementationOnce(() => {
+    const rename = vi.spyOn(fs, 'rename').mockImplementationOnce(() => {
       throw new Error('I/O error')
     })
     onTestFinished(() => rename.mockRestore())
     const results = await Promise.allSettled([tree.create('/a', bytes('1')), tree.create('/a', bytes('2'))])
     expect(results).toMatchObject([{ reason: { code: 'TREE_AWAY' } }, { reason: { code: 'TREE_AWAY' } }])
     expect(await tree.get('/a')).toBeUndefined()
+  })
+
+  test('if its disk hangs, is still read, refuses changes, and keeps no lock whose creation was refused', async () => {
+    const tree = await open()
+    const { rename } = fs
+    let resume: (() => void) | undefined
+    const hang = vi.spyOn(fs, 'rename').mockImplementationOnce((...args) => {
+      resume = () => rename(...args)
+    })
+    vi.useFakeTimers({ toFake: ['setInterval'] })
+    onTestFinished(() => hang.mockRestore())
+    const begun = [tree.create('/lock', bytes(''), { ephemeral: true }), tree.create('/late', bytes(''))]
+    await until(() => resume !== undefined, 'the commit hangs')
+    const results = Promise.allSettled([...begun, tree.create('/waiting', bytes(''))])
+    vi.advanceTimersByTime(11_000)
+    vi.useRealTimers()
+    expect(await results).toMatchObject(Array(3).fill({ reason: { code: 'TREE_AWAY' } }))
+    await expect(tree.create('/refused', bytes(''))).rejects.toThrow('its disk hangs')
+    expect(await tree.children('/')).toEqual([])
+    resume?.()
+    await expect.poll(() => tree.children('/')).toEqual(['late'])
+    await tree.create('/lock', bytes(''), { ephemeral: true })
   })
 
   test('has the written data when reopened', async () => {

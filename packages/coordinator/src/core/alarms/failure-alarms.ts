@@ -79,14 +79,19 @@ export function alarmsOfFailures(facts: ClusterFacts, specific: readonly RaisedA
       const { code, message } = lastError
       // The job for the second target of backups is `backup-2`.
       const causes = [code, name.replace(/-\d+$/, '')]
-      if (causes.some((cause) => isExplained(cause, nowMs - lastError.atMs))) return []
+      const hangs = code === 'NO_RESPONSE'
+      if (!hangs && causes.some((cause) => isExplained(cause, nowMs - lastError.atMs))) return []
       const where = about.node === undefined ? '' : ` on ${nameOfStore(model, 'node', about.node)}`
-      if (code === 'NO_PROGRESS')
-        return raise('JOB_FAILING', `The job ${name} makes no progress${where}`, {
-          ...about,
-          job: name,
-          isStalled: true,
-        })
+      if (hangs || code === 'NO_PROGRESS')
+        return raise(
+          'JOB_FAILING',
+          `The job ${name} makes no progress${where}${hangs ? `: ${message}` : ''}`,
+          {
+            ...about,
+            job: name,
+            isStalled: true,
+          },
+        )
       const how = code === undefined ? '' : ` with ${code}`
       return raise('JOB_FAILING', `The job ${name} keeps failing${where}${how}: ${message}`, {
         ...about,

@@ -108,7 +108,10 @@ const remedies: Record<AlarmCode, Record<Setup, Remedy>> = {
   JOB_FAILING: everywhere(({ alarm, storeCommand, setup }) => {
     if (alarm.isStalled === true) {
       const daemon = setup === 'daemons' ? 'the daemon that runs it' : `\`${storeCommand}\``
-      const restart = alarm.job === 'backup' ? 'end the process of `backpack backup`' : `restart ${daemon}`
+      const restart =
+        alarm.job?.startsWith('backup') === true
+          ? 'end the process of `backpack backup`'
+          : `restart ${daemon}`
       return `Check that the disks and services that it uses respond, for example with \`dmesg\`. If they do, ${restart}. The alarm ends when the work continues.`
     }
     const end =

@@ -4,37 +4,30 @@ import { isSpoolFull, probeSpool, spoolError } from './spool-file.js'
 
 interface SpoolCheckOptions {
   readonly directory: string
+  readonly isInDataDirectory: boolean
   readonly space: SpaceGuard
   readonly jobs: Jobs
   readonly everyMs: number
 }
 
 const measureMsMax = 500
-const probeMsMax = 10_000
 
 export class SpoolCheck {
   readonly #space: SpaceGuard
   readonly #job: PeriodicJob
-  /** A probe that hangs occupies a thread, so no second one begins. */
-  #probe: Promise<void> | undefined
   #isFull = false
 
-  constructor({ directory, space, jobs, everyMs }: SpoolCheckOptions) {
+  constructor({ directory, isInDataDirectory, space, jobs, everyMs }: SpoolCheckOptions) {
     this.#space = space
     this.#job = jobs.start({
       name: 'spool-check',
       failure: 'the spool directory cannot be written, so large uploads fail',
+      hang: `the disk of the ${isInDataDirectory ? 'data' : 'spool'} directory hangs`,
       everyMs,
-      run: async () => {
-        this.#probe ??= probeSpool(directory).finally(() => (this.#probe = undefined))
-        const isDone = await within(
-          probeMsMax,
-          this.#probe.then(() => true),
-        ).catch((cause: unknown) => {
-          throw isDiskFull(cause) ? cause : spoolError(cause)
-        })
-        if (isDone === undefined) throw spoolError(new Error('its disk does not respond'))
-      },
+      run: () =>
+        probeSpool(directory).catch((cause: NodeJS.ErrnoException) => {
+          throw isDiskFull(cause) || cause.code === 'NO_RESPONSE' ? cause : spoolError(cause)
+        }),
     })
   }
 

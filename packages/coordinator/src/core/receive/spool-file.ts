@@ -3,6 +3,7 @@
 // it.
 import { ClusterError } from '@backpack/protocol'
 import {
+  HangGuard,
   isDiskFull,
   makeDirectory,
   privateDirectoryMode,
@@ -23,11 +24,16 @@ const readChunkBytes = 256 * 1024
  * busy.
  */
 const pieceBytes = 16 * 1024
+/** A disk that hangs keeps this many threads, however many uploads arrive. */
+const callsMax = 4
+/** By directory. The whole process shares them, like its threads. */
+const disks = new Map<string, HangGuard>()
 
 export class SpoolFile {
   readonly #directory: string
   readonly #space: SpaceGuard
-  #file: FileHandle | undefined
+  readonly #disk: HangGuard
+  #file: Promise<FileHandle> | undefined
   #writtenBytes = 0
   #claimedBytes = 0
   /** The buffered tail that is not in the file yet. It may stay here until close(). */
@@ -42,6 +48,7 @@ export class SpoolFile {
   constructor(directory: string, space: SpaceGuard) {
     this.#directory = directory
     this.#space = space
+    this.#disk = diskOf(directory)
   }
 
   get sizeBytes(): number {
@@ -70,14 +77,12 @@ export class SpoolFile {
     this.#claimedBytes += bytes.length
     let written = 0
     try {
-      const file = (this.#file ??= await openNameless(this.#directory))
       while (written < bytes.length) {
-        const { bytesWritten } = await file.write(
-          bytes,
-          written,
-          bytes.length - written,
-          this.#writtenBytes + written,
-        )
+        const { bytesWritten } = await this.#disk.run(async () => {
+          if (this.#isClosed) throw new Error('The file is closed')
+          const file = await (this.#file ??= openNameless(this.#directory))
+          return file.write(bytes, written, bytes.length - written, this.#writtenBytes + written)
+        })
         if (bytesWritten === 0) throw new Error('The file took no bytes')
         written += bytesWritten
       }
@@ -148,7 +153,8 @@ export class SpoolFile {
   /** Returns at least one byte. */
   async #readAt(chunk: Buffer, position: number): Promise<Buffer> {
     try {
-      const bytesRead = (await this.#file?.read(chunk, 0, chunk.length, position))?.bytesRead ?? 0
+      const read = async () => (await this.#file)?.read(chunk, 0, chunk.length, position)
+      const bytesRead = (await this.#disk.run(read))?.bytesRead ?? 0
       if (bytesRead === 0) throw new Error('The file is shorter than what was written')
       return chunk.subarray(0, bytesRead)
     } catch (cause) {
@@ -161,7 +167,9 @@ export class SpoolFile {
     this.#isClosed = true
     this.cutOff()
     this.#space.giveBack(this.#claimedBytes)
-    await this.#file?.close().catch(() => undefined)
+    const file = this.#file
+    if (file !== undefined)
+      await this.#disk.runEvenIfLate(async () => (await file).close()).catch(() => undefined)
     this.#space.removed(this.#claimedBytes)
   }
 }
@@ -183,10 +191,16 @@ export async function prepareSpool(directory: string): Promise<void> {
   }
 }
 
-/** Throws the errors of the disk. */
-export async function probeSpool(directory: string): Promise<void> {
-  const probe = await openNameless(directory)
-  await probe.close()
+/** Throws the errors of the disk, and NO_RESPONSE while it hangs. */
+export function probeSpool(directory: string): Promise<void> {
+  return diskOf(directory).run(async () => (await openNameless(directory)).close())
+}
+
+function diskOf(directory: string): HangGuard {
+  const hangError = () => Object.assign(new Error('its disk hangs'), { code: 'NO_RESPONSE' })
+  const disk = disks.get(directory) ?? new HangGuard({ callsMax, hangError })
+  disks.set(directory, disk)
+  return disk
 }
 
 async function openNameless(directory: string): Promise<FileHandle> {

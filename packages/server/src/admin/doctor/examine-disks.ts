@@ -3,13 +3,14 @@ import type { ClusterSnapshot } from '@backpack/cluster-model'
 import type { Finding } from '@backpack/command-line'
 import { canUploadElsewhere } from '@backpack/coordinator/core'
 import { examineStore } from '@backpack/store/internal'
-import { shellWord } from '@backpack/system'
+import { shellWord, untilDiskResponds, within } from '@backpack/system'
 import { resolve } from 'node:path'
 import { localStoresIn, volumeBytesFor, whyAbsent } from '../../disks/local-stores.js'
 import { queryStats } from '../../disks/query-stats.js'
 
 /** These have the same result for every store of a machine, as long as they pass. */
 const machineChecks = new Set(['open files', 'memory', 'clock'])
+const hangMs = 10_000
 
 export async function examineDisks(
   directory: string,
@@ -29,6 +30,13 @@ export async function examineDisks(
     if (absence !== undefined) {
       const remedy = `Mount the disk. If it has a new path, give that to \`backpack start\` with --disk. If it is lost: backpack disk replace ${shellWord(path)} <empty directory>`
       findings.push({ check: 'disks', state: 'fail', says: `The disk ${path} ${absence}`, remedy })
+      continue
+    }
+    // An idle store has not noticed that, and the checks below would block the main thread.
+    const responded = untilDiskResponds(path).then(() => true)
+    if ((await within(hangMs, responded)) === undefined) {
+      const remedy = 'Check it with `dmesg` and `smartctl`'
+      findings.push({ check: 'disks', state: 'fail', says: `The disk ${path} hangs`, remedy })
       continue
     }
     const volumeBytesMax = await volumeBytesFor(path)

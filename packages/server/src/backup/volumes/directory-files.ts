@@ -12,6 +12,7 @@ import {
 } from '@backpack/store/internal'
 import { existsSync, readdirSync, statSync } from 'node:fs'
 import { dirname, join } from 'node:path'
+import { setImmediate } from 'node:timers/promises'
 import type { BackupFiles, FileContent, FileSlice } from './backup-files.js'
 
 const chunkBytes = 1024 * 1024
@@ -21,7 +22,15 @@ export function directoryFiles(directory: string, disk: DiskFiles = nodeDiskFile
   return {
     nameOf,
     nameOfHash: (sha256) => sha256,
-    list: (folder) => Promise.resolve(new Map(filesBelow(directory, folder))),
+    async list(folder) {
+      const sizes = new Map<string, number>()
+      for (const [path, sizeBytes] of filesBelow(directory, folder)) {
+        sizes.set(path, sizeBytes)
+        // This takes minutes on a large network share. Meanwhile the process must renew its lock, and respond to its server.
+        await setImmediate()
+      }
+      return sizes
+    },
     read: (path, slice) => readFile(disk, nameOf(path), slice),
     async write(path, content) {
       for (const folder of [dirname(dirname(path)), dirname(path)])

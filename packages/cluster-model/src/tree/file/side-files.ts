@@ -1,0 +1,34 @@
+// The files beside that of a tree: those of locks, owners and writers, and temporary ones.
+import { identityPattern } from './process-identity.js'
+import { ifMissing, privateFileMode } from '@backpack/system'
+import fs from 'node:fs'
+import { basename, dirname } from 'node:path'
+import { promisify } from 'node:util'
+
+/** All names in the directory of `path`. */
+export function namesBeside(path: string): Promise<string[]> {
+  return fs.promises.readdir(dirname(path))
+}
+
+/** The identities in the file names `<path>.<kind>-<identity>`. */
+export function identitiesIn(
+  names: readonly string[],
+  path: string,
+  kind: 'lock' | 'tmp' | 'owner',
+): string[] {
+  const prefix = `${basename(path)}.${kind}-`
+  return names
+    .filter((name) => name.startsWith(prefix))
+    .map((name) => name.slice(prefix.length))
+    .filter((identity) => identityPattern.exec(identity)?.[0] === identity)
+}
+
+/** Closing a file that has a name and no content does not wait for the disk. */
+export async function createEmpty(path: string): Promise<void> {
+  fs.closeSync(await promisify(fs.open)(path, 'wx', privateFileMode))
+}
+
+/** The file may be missing. */
+export async function removeFile(path: string): Promise<void> {
+  await fs.promises.unlink(path).catch(ifMissing)
+}
