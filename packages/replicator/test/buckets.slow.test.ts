@@ -77,6 +77,16 @@ test('without tasks, tombstones stay until all shards of the bucket have been co
   expect(await left('2')).toEqual([inBucket('replaced'), 'plain'])
 })
 
+test('a lost version supersedes the photo of another shard, and is superseded like one', async () => {
+  const { cluster } = await afterAbsence()
+  const { losses } = cluster.store('1').store
+  await cluster.store('2').store.losses.record(inBucket('kept'), at(newer).version)
+  await losses.record(inBucket('replaced'), at(old).version + 1n)
+  await cluster.replicate(often)
+  await expect.poll(() => cluster.store('1').read(inBucket('kept'))).toBeUndefined()
+  await expect.poll(() => losses.page()).toEqual({ losses: [] })
+})
+
 test('a dry run counts superseded photos, and a requested repair deletes them in both directions', async () => {
   const { cluster, left } = await afterAbsence()
   await cluster.store('2').store.put(inBucket('kept'), Buffer.from('older'), at(versionOf(10 * dayMs)))

@@ -61,6 +61,22 @@ const ofReplication: readonly Mutant[] = [
 
 const ofCurrentCopies: readonly Mutant[] = [
   {
+    title: 'leaves a node with the version before a lost one',
+    suite: 'replicator/test/repair/schedule/admin-requests.slow',
+    test: 'a lost version is copied',
+    edits: [
+      { file: 'replicator/src/copy/spread-losses.ts', text: 'target !== source', replacement: 'false' },
+    ],
+  },
+  {
+    title: 'overlooks a lost version in a lookup',
+    suite: 'coordinator/test/core/history/lost/resolve-lost.slow',
+    test: 'a sibling has lost',
+    edits: [
+      { file: 'coordinator/src/core/consistency/find-name.ts', text: '.catch(foundIfLost)', replacement: '' },
+    ],
+  },
+  {
     title: 'makes a node current without a comparison after its mark',
     suite: 'replicator/test/copy-keeper.slow',
     test: 'reaches only the source',

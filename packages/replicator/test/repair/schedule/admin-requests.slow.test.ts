@@ -73,6 +73,21 @@ test('a comparison reports what each node lacks and copies nothing; the repair a
   expect((await ask({ dryRun: true })).lastDryRun).toMatchObject({ equal: true })
 })
 
+test('a lost version is copied from a node that has it, and otherwise recorded on every node', async () => {
+  const { nodes, ask } = await settledShard(3)
+  const [one, two] = nodes
+  const version = hoursAgo(2)
+  await two.store.put('lost', Buffer.from('replaced'), { version: hoursAgo(3) })
+  // The digests of the first and the third node are empty.
+  await one.store.losses.record('lost', version)
+  expect((await ask()).last).toMatchObject({ equal: false, hasOnlyLosses: true })
+  for (const node of nodes) await expect(node.read('lost')).rejects.toMatchObject({ code: 'BLOB_DAMAGED' })
+
+  await two.store.put('lost', Buffer.from('intact'), { version })
+  expect((await ask()).last).toMatchObject({ equal: true })
+  for (const node of nodes) expect(String(await node.read('lost'))).toBe('intact')
+})
+
 test('a single node can be repaired', async () => {
   const { nodes, ask } = await settledShard(3)
   const [one, two, three] = nodes as [StoreNode, StoreNode, StoreNode]

@@ -108,7 +108,12 @@ export class BucketPhotos implements PhotoService, BlobTarget {
   }
 
   async head(name: string): Promise<TargetBlob | undefined> {
-    const present = await this.#head(name, undefined)
+    const present = await this.#head(name, undefined).catch((error: unknown) => {
+      if (detailOf(error, 'damaged') !== true) throw error
+      return 'lost' as const
+    })
+    // A lost object exists, but equals no source.
+    if (present === 'lost') return { sizeBytes: -1, checksum: 0, contentType: undefined }
     if (present?.headers === undefined || !this.#options.measures) return present
     // The measurements are not from the source, so they are not compared with it.
     return { ...present, headers: withoutMeasurements(present.headers) }

@@ -263,24 +263,30 @@ test('a move keeps its highest count until the owner gives the lower one', async
   expect(await origin('--off')).toMatchObject({ code: 0 })
 })
 
-test('--off refuses while a copy is known to be damaged, and the origin replaces it', async () => {
-  const { old, directory, run, read, status } = await site({ ant: 'an ant', cat: 'the only good cat' })
-  await run('bucket', 'origin', 'photos', old)
-  await expect.poll(status).toContain('and verified')
-  const files = readdirSync(directory, { recursive: true, encoding: 'utf8' })
-  const volume = join(directory, files.find((path) => /volumes.*\.volume$/.test(path))!)
-  writeFileSync(volume, readFileSync(volume, 'latin1').replace('good', 'evil'), {
-    encoding: 'latin1',
-    flag: 'r+',
-  })
-  expect(await read('cat')).toBe(503)
-  expect((await run('bucket', 'origin', 'photos', '--off')).stderr).toContain(
-    'cat: Its copy in the bucket is damaged',
-  )
-  for (const option of ['--replace-conflicts', '--off'])
-    expect(await run('bucket', 'origin', 'photos', option)).toMatchObject({ code: 0 })
-  expect(await read('cat')).toBe('the only good cat')
-})
+test.each([
+  ['data', 'good'],
+  ['header', '/cat'],
+])(
+  '--off refuses while a copy is known to be damaged in its %s, and the origin replaces it',
+  async (_, text) => {
+    const { old, directory, run, read, status } = await site({ ant: 'an ant', cat: 'the only good cat' })
+    await run('bucket', 'origin', 'photos', old)
+    await expect.poll(status).toContain('and verified')
+    const files = readdirSync(directory, { recursive: true, encoding: 'utf8' })
+    const volume = join(directory, files.find((path) => /volumes.*\.volume$/.test(path))!)
+    writeFileSync(volume, readFileSync(volume, 'latin1').replace(text, 'evil'), {
+      encoding: 'latin1',
+      flag: 'r+',
+    })
+    expect(await read('cat')).toBe(503)
+    expect((await run('bucket', 'origin', 'photos', '--off')).stderr).toContain(
+      'cat: Its copy in the bucket is damaged',
+    )
+    for (const option of ['--replace-conflicts', '--off'])
+      expect(await run('bucket', 'origin', 'photos', option)).toMatchObject({ code: 0 })
+    expect(await read('cat')).toBe('the only good cat')
+  },
+)
 
 test('the log names an object whose metadata cannot be stored', async () => {
   const { old, run, read, warn } = await site({ ...first, future: 'future', usual: 'usual' })

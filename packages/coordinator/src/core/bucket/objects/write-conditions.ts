@@ -1,6 +1,6 @@
 // Evaluates If-Match and If-None-Match. conditional-write.ts keeps the result true until the write has taken effect.
 import { ClusterError } from '@backpack/protocol'
-import { existingIn, type NameLookup } from '../../consistency/find-name.js'
+import { existingIn, isLost, type NameLookup } from '../../consistency/find-name.js'
 import { lockName } from '../../consistency/name-lock.js'
 import { requireEveryShard } from '../../consistency/query-shards.js'
 import { writeConflict } from '../../consistency/write-conflict.js'
@@ -30,7 +30,9 @@ export function checkConditions(
   const photo = live && listedPhotoOf('', live.shard.id, live.blob)
   const etag = photo && (comparesS3Etag === true ? s3EtagOf(photo) : photo.etag)
   const exists = etag !== undefined
-  if (ifMatch !== undefined && !isAmong(etag, ifMatch))
+  // The checksum of a lost photo is unknown, so the version in an ETag is enough.
+  const hasLostVersion = isLost(live) && ifMatch?.includes(`"${live?.version}-`) === true
+  if (ifMatch !== undefined && !isAmong(etag, ifMatch) && !hasLostVersion)
     throw new ClusterError('PRECONDITION_FAILED', 'The photo does not match the precondition', { exists })
   if (ifNoneMatch !== undefined && isAmong(etag, ifNoneMatch))
     throw new ClusterError('PRECONDITION_FAILED', 'A photo with this name already exists', { exists })

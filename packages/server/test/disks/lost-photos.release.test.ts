@@ -1,6 +1,7 @@
 import { FileTree, readCopyRecord } from '@backpack/cluster-model'
 import { runHosted } from '@backpack/test-cluster/command-host'
 import { untilSettled } from '@backpack/test-cluster/until-settled'
+import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import aws4 from 'aws4'
 import { readFileSync, statSync, truncateSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -112,11 +113,16 @@ test('the owner restores, reverts or deletes what a shortened volume has lost', 
   const parts = `<CompleteMultipartUpload><Part><PartNumber>1</PartNumber><ETag>${etag}</ETag></Part></CompleteMultipartUpload>`
   expect(await server.status('POST', upload, parts)).toBe(200)
   await machine.backUp()
-  for (const name of ['unsaved', 'young']) await publish(name, 'new')
+  for (const name of ['imported', 'unsaved', 'young']) await publish(name, 'new')
   await server.close()
   truncateSync(volume, size)
 
   server = await start()
+  const folder = temporaryDirectory()
+  writeFileSync(join(folder, 'imported'), 'again')
+  await run(0, 'import', folder, 'photos')
+  expect(await server.get('/photos/imported')).toBe('again')
+  await server.status('DELETE', '/photos/imported')
   const names = ['film', 'saved', 'unsaved', 'young']
   const stranger = s3Client(server.url)
   const read = (client: typeof stranger, query = '') =>
