@@ -5,6 +5,7 @@ import { renderAlarms, renderErrors, renderMetrics } from '../docs/catalogues.js
 import { renderCommands } from '../docs/commands.js'
 import { renderConfiguration } from '../docs/configuration.js'
 import { readText, root } from '../docs/markdown.js'
+import { renderRecords } from '../docs/records.js'
 
 /** The text above it is written by hand. */
 const marker = '<!-- Everything below is generated. Edit the source, then run `npm run docs`. -->'
@@ -16,6 +17,7 @@ test.for([
   ['errors', renderErrors],
   ['metrics', renderMetrics],
   ['alarms', renderAlarms],
+  ['records', renderRecords],
 ] as const)('the reference of %s is current; if not, run `npm run docs`', async ([name, render]) => {
   const path = `docs/reference/${name}.md`
   const [introduction = ''] = readText(path).split(marker)

@@ -1,14 +1,13 @@
 // The znode in which backups record their results. It is no part of a saved model, so a restored server inherits none of it. See
 // docs/design/formats/backup.md.
-import { codeOf } from '@backpack/protocol'
-import { parseJson } from '@backpack/system'
 import * as z from 'zod'
+import { changeNode } from './change-node.js'
 import type { ClusterTree } from './tree/cluster-tree.js'
+import { ignoreUnreadable, jsonCodec, readNode, type ZnodeCodec } from './znode-codec.js'
 import { treePaths } from './znode-paths.js'
 
 /** Beyond this, the targets that were used longest ago are forgotten, unless they are scheduled. */
 const recordsMax = 32
-const attemptsMax = 5
 /** A nightly backup may take half a day. */
 const lateAfterMsDefault = 36 * 3_600_000
 
@@ -62,18 +61,25 @@ const recordSchema = z.object({
   /** Set while the server runs this backup itself. */
   scheduledSinceMs: z.number().optional(),
 })
-const recordsSchema = z.object({ format: z.literal(1), targets: z.array(recordSchema) })
+const recordsCodec = jsonCodec(z.object({ format: z.literal(1), targets: z.array(recordSchema) }))
 
 export type BackupRecord = z.output<typeof recordSchema>
 
-/** The latest success comes first, after a schedule that has had none. Throws TREE_AWAY and TREE_CLOSED. */
-export async function readBackupRecords(tree: ClusterTree): Promise<BackupRecord[]> {
-  return recordsIn((await tree.get(treePaths.backups))?.data)
+export const backupRecordsCodec: ZnodeCodec<BackupRecord[]> = {
+  // A migration by version 1.5.0 leaves an empty znode if the server has no backup.
+  decode: (path, data) => (data.length === 0 ? [] : recordsCodec.decode(path, data).targets),
+  encode: (targets) => recordsCodec.encode({ format: 1, targets }),
 }
 
-/** Without those of other members. */
+/** The latest success comes first, after a schedule that has had none. Throws MODEL_INVALID, TREE_AWAY and TREE_CLOSED. */
+export async function readBackupRecords(tree: ClusterTree): Promise<BackupRecord[]> {
+  return (await readNode(tree, treePaths.backups, backupRecordsCodec)) ?? []
+}
+
+/** The records of this machine. An unreadable znode gives none, because it must prevent neither a start nor a backup. */
 export async function readOwnBackupRecords(tree: ClusterTree): Promise<BackupRecord[]> {
-  return (await readBackupRecords(tree)).filter(({ machine }) => machine?.id === tree.machine?.id)
+  const records = (await readBackupRecords(tree).catch(ignoreUnreadable)) ?? []
+  return records.filter(({ machine }) => machine?.id === tree.machine?.id)
 }
 
 /** Members may have targets with the same path. */
@@ -81,7 +87,7 @@ export function nameOfTarget({ target, machine }: BackupRecord): string {
   return machine === undefined ? target : `${target} of ${machine.host}`
 }
 
-/** `change` gets the records of one member, by default this one. Writes nothing if it returns the same values. Throws the errors of the tree. */
+/** `change` gets the records of one member, by default this one. Writes nothing if it returns the same values. Throws like changeNode(). */
 export async function changeBackupRecords(
   tree: ClusterTree,
   change: (records: readonly BackupRecord[]) => readonly BackupRecord[],
@@ -92,9 +98,7 @@ export async function changeBackupRecords(
   const nowMs = Date.now()
   const rank = ({ succeededAtMs }: BackupRecord) =>
     isInFuture(succeededAtMs, nowMs) ? 0 : (succeededAtMs ?? Number.MAX_SAFE_INTEGER)
-  for (let attempt = 1; ; attempt++) {
-    const node = await tree.get(treePaths.backups)
-    const present = recordsIn(node?.data)
+  await changeNode(tree, treePaths.backups, backupRecordsCodec, (present = []) => {
     const own = change(present.filter(isOwn)).map((record) => ({ ...record, machine }))
     const targets = [...own, ...present.filter((record) => !isOwn(record))]
       .filter(
@@ -103,17 +107,8 @@ export async function changeBackupRecords(
       )
       .toSorted((one, other) => rank(other) - rank(one))
       .filter(({ scheduledSinceMs }, at) => at < recordsMax || scheduledSinceMs !== undefined)
-    if (describe(targets) === describe(present)) return
-    const data = Buffer.from(JSON.stringify({ format: 1, targets }))
-    try {
-      if (node === undefined) await tree.create(treePaths.backups, data)
-      else await tree.set(treePaths.backups, data, node.version)
-      return
-    } catch (error) {
-      const isConflict = codeOf(error) === 'VERSION_MISMATCH' || codeOf(error) === 'NODE_EXISTS'
-      if (!isConflict || attempt === attemptsMax) throw error
-    }
-  }
+    return describe(targets) === describe(present) ? undefined : targets
+  })
 }
 
 /** Adds the record of the target if there is none. */
@@ -141,8 +136,4 @@ export function isInFuture(timeMs: number | undefined, nowMs: number): boolean {
 /** The same for the same records, whatever the order of their fields. */
 function describe(records: readonly BackupRecord[]): string {
   return JSON.stringify(records.map((record) => recordSchema.parse(record)))
-}
-
-function recordsIn(data: Buffer | undefined): BackupRecord[] {
-  return recordsSchema.safeParse(data && parseJson(data.toString())).data?.targets ?? []
 }

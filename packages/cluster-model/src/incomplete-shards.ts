@@ -11,17 +11,19 @@
 //
 // A writer that finds an unclaimed record that reaches back far enough writes nothing, so an outage does not cost a write to ZooKeeper
 // for each object.
-import { parseJson } from '@backpack/system'
 import * as z from 'zod'
+import { changeNode } from './change-node.js'
 import type { ClusterTree } from './tree/cluster-tree.js'
-import { isConflict, makeFolder, retryOnConflict } from './tree/write-node.js'
+import { isConflict, retryOnConflict } from './tree/write-node.js'
+import { jsonCodec, withFallback } from './znode-codec.js'
 import { treePaths } from './znode-paths.js'
 
 const hourMs = 3_600_000
 
 const recordSchema = z.object({ format: z.literal(1), fromMs: z.number().min(0), claimed: z.boolean() })
 
-type IncompleteRecord = z.output<typeof recordSchema>
+/** After an unreadable record, any change may be missing. */
+const codec = withFallback(jsonCodec(recordSchema), () => ({ format: 1 as const, fromMs: 0, claimed: false }))
 
 export interface IncompleteClaim {
   /** No missed change has a version before this time, in ms since 1970. */
@@ -34,19 +36,13 @@ export interface IncompleteClaim {
  * `versionMs` is the time of the missed version. It is rounded down to the hour, so that writes that arrive slightly out of order need
  * not lower the record again. Throws TREE_AWAY and TREE_CLOSED.
  */
-export function markIncomplete(tree: ClusterTree, shardId: string, versionMs: number): Promise<void> {
-  const path = pathOf(shardId)
+export async function markIncomplete(tree: ClusterTree, shardId: string, versionMs: number): Promise<void> {
   const fromMs = versionMs - (versionMs % hourMs)
-  return retryOnConflict(async () => {
-    const node = await tree.get(path)
-    if (node === undefined) {
-      await makeFolder(tree, treePaths.incompleteShards)
-      return tree.create(path, encode({ fromMs, claimed: false }))
-    }
-    const record = decode(node.data)
-    if (record.claimed || record.fromMs > fromMs)
-      await tree.set(path, encode({ fromMs: Math.min(fromMs, record.fromMs), claimed: false }), node.version)
-  })
+  await changeNode(tree, pathOf(shardId), codec, (record) => ({
+    format: 1 as const,
+    fromMs: Math.min(fromMs, record?.fromMs ?? fromMs),
+    claimed: false,
+  }))
 }
 
 /** Call it before a comparison. Undefined if the shard is complete. Throws TREE_AWAY and TREE_CLOSED. */
@@ -55,10 +51,10 @@ export function claimIncomplete(tree: ClusterTree, shardId: string): Promise<Inc
   return retryOnConflict(async () => {
     const node = await tree.get(path)
     if (node === undefined) return undefined
-    const { fromMs, claimed } = decode(node.data)
+    const { fromMs, claimed } = codec.decode(path, node.data)
     const version = claimed
       ? node.version
-      : await tree.set(path, encode({ fromMs, claimed: true }), node.version)
+      : await tree.set(path, codec.encode({ format: 1, fromMs, claimed: true }), node.version)
     const release = async () => {
       try {
         await tree.remove(path, version)
@@ -79,13 +75,4 @@ export async function readIncomplete(tree: ClusterTree): Promise<ReadonlySet<str
 
 function pathOf(shardId: string): string {
   return `${treePaths.incompleteShards}/${shardId}`
-}
-
-function encode(record: Omit<IncompleteRecord, 'format'>): Buffer {
-  return Buffer.from(JSON.stringify({ format: 1, ...record }))
-}
-
-/** After an unreadable record, any change may be missing. */
-function decode(data: Buffer): Omit<IncompleteRecord, 'format'> {
-  return recordSchema.safeParse(parseJson(data.toString())).data ?? { fromMs: 0, claimed: false }
 }

@@ -9,6 +9,7 @@ export {
   isInFuture,
   lastBackupAtMs,
   nameOfTarget,
+  backupRecordsCodec,
   readBackupRecords,
   readOwnBackupRecords,
   withBackupRecord,
@@ -127,7 +128,6 @@ export {
   readModelNodes,
   restoreModel,
   saveModel,
-  serverIdentityPath,
 } from './edit/saved-model.js'
 export { type ShardStore, writeModelForStores } from './edit/model-for-stores.js'
 export { copyQueue } from './queue/copy-queue.js'
@@ -181,6 +181,16 @@ export { makeFolder, retryOnConflict, writeNode } from './tree/write-node.js'
 export { ZooKeeperTree } from './tree/zookeeper/zookeeper-tree.js'
 export { WatchedFolder } from './watch/watched-folder.js'
 export { treePaths } from './znode-paths.js'
+export { type RecordRules, survives, type ZnodeName, znodeTable } from './znode-table.js'
+export {
+  carriedPaths,
+  migrateRecords,
+  readCarriedRecords,
+  readSubtree,
+  rulesOfZnode,
+} from './carry-records.js'
+export { changeNode } from './change-node.js'
+export { findUnreadableRecords, type UnreadableRecord, UnreadableRecords } from './unreadable-records.js'
 export {
   bucketsMapCodec,
   epochRecordCodec,
@@ -192,6 +202,9 @@ export {
   repairStateCodec,
   shardSizeCodec,
   versionClockCodec,
+  ignoreUnreadable,
+  readNode,
+  withFallback,
 } from './znode-codec.js'
 export { type NamedStores, nameOfStore } from './name-of-store.js'
 export type { MassDeletion } from './schema/mass-deletion-schema.js'

@@ -1,8 +1,9 @@
 // The model version orders the states of the buckets, so that stores can reject requests that were planned with an earlier one. It is
 // the version of /buckets-map, which every writer raises, plus an offset that makes up for a tree that has started again at 0.
-import { codeOf, plausibleModelMax } from '@backpack/protocol'
+import { plausibleModelMax } from '@backpack/protocol'
+import { changeNode } from './change-node.js'
 import type { ClusterTree } from './tree/cluster-tree.js'
-import { modelOffsetCodec, readIfValid } from './znode-codec.js'
+import { modelOffsetCodec, readIfValid, withFallback } from './znode-codec.js'
 import { treePaths } from './znode-paths.js'
 
 /** A fence has room for 15 digits. */
@@ -25,17 +26,12 @@ export async function readModelVersion(tree: ClusterTree): Promise<number | unde
  */
 export async function adoptModelVersion(tree: ClusterTree, reported: number): Promise<void> {
   if (reported > plausibleModelMax) return
-  const path = treePaths.modelOffset
-  const node = await tree.get(path)
-  const offset = (await readIfValid(tree, path, modelOffsetCodec))?.offset
-  const buckets = await tree.get(treePaths.bucketsMap)
-  if (buckets === undefined || modelVersionOf(buckets.version, offset) >= reported) return
-  // The first step also outdates the coordinators of the earlier tree. If every step did, two live trees would outbid each other.
-  const data = modelOffsetCodec.encode({ offset: reported - buckets.version + (node === undefined ? 1 : 0) })
-  try {
-    await (node === undefined ? tree.create(path, data) : tree.set(path, data, node.version))
-  } catch (error) {
-    // Another coordinator was faster.
-    if (codeOf(error) !== 'NODE_EXISTS' && codeOf(error) !== 'VERSION_MISMATCH') throw error
-  }
+  const codec = withFallback(modelOffsetCodec, () => ({ offset: 0 }))
+  await changeNode(tree, treePaths.modelOffset, codec, async (present) => {
+    const buckets = await tree.get(treePaths.bucketsMap)
+    if (buckets === undefined || modelVersionOf(buckets.version, present?.offset) >= reported)
+      return undefined
+    // The first step also outdates the coordinators of the earlier tree. If every step did, two live trees would outbid each other.
+    return { offset: reported - buckets.version + (present === undefined ? 1 : 0) }
+  })
 }

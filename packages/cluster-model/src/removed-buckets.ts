@@ -6,6 +6,7 @@ import type { ClusterSnapshot, NamedBucket } from './cluster-snapshot.js'
 import { bucketSettingsShape } from './schema/bucket-settings.js'
 import { idSchema } from './schema/znode-schemas.js'
 import type { ClusterTree } from './tree/cluster-tree.js'
+import { jsonCodec } from './znode-codec.js'
 import { treePaths } from './znode-paths.js'
 
 /** With 100 shards each, the records stay below the 1,000,000 bytes of a znode. */
@@ -23,6 +24,8 @@ const removedBucketSchema = z.object({
 })
 
 const recordsSchema = z.object({ format: z.literal(1), buckets: z.array(removedBucketSchema) })
+
+export const removedBucketsCodec = jsonCodec(recordsSchema)
 
 /** What it takes to find the objects of a removed bucket and to serve them again. It has no keys, grants or rules. */
 export type RemovedBucket = z.output<typeof removedBucketSchema>

@@ -1,7 +1,7 @@
 // Converts a znode's bytes to its value and back. Reading accepts what schema/znode-schemas.ts allows and keeps unknown fields.
 // Writing uses the 2013 format: ids and ports are strings.
 import type { z } from 'zod'
-import { ClusterError, type Retention } from '@backpack/protocol'
+import { ClusterError, codeOf, type Retention } from '@backpack/protocol'
 import { retentionSchema } from '@backpack/system'
 import {
   type ShardAclEntry,
@@ -74,18 +74,46 @@ export const versionClockCodec = jsonCodec(versionClockSchema)
 export const massDeletionCodec = jsonCodec(massDeletionSchema)
 export const repairStateCodec = jsonCodec<RepairState>(repairStateSchema)
 
+/** Undefined if there is no such znode. Throws MODEL_INVALID, TREE_AWAY and TREE_CLOSED. */
+export async function readNode<Value>(
+  tree: ClusterTree,
+  path: string,
+  codec: Pick<ZnodeCodec<Value>, 'decode'>,
+): Promise<Value | undefined> {
+  const node = await tree.get(path)
+  return node && codec.decode(path, node.data)
+}
+
+/** A codec that reads invalid data as `assumed()`. That value must make its reader repeat the work, and never be good news. */
+export function withFallback<Value>(
+  codec: ZnodeCodec<Value>,
+  assumed: () => NoInfer<Value>,
+): ZnodeCodec<Value> {
+  return {
+    ...codec,
+    decode(path, data) {
+      try {
+        return codec.decode(path, data)
+      } catch {
+        return assumed()
+      }
+    },
+  }
+}
+
+/** For `catch()`, where the work must go on without a record whose unreadability has an alarm. */
+export function ignoreUnreadable(error: unknown): undefined {
+  if (codeOf(error) !== 'MODEL_INVALID') throw error
+  return undefined
+}
+
 /** Undefined if there is no such znode, or it cannot be parsed. Throws TREE_AWAY and TREE_CLOSED. */
 export async function readIfValid<Value>(
   tree: ClusterTree,
   path: string,
   codec: ZnodeCodec<Value>,
 ): Promise<Value | undefined> {
-  const node = await tree.get(path)
-  try {
-    return node && codec.decode(path, node.data)
-  } catch {
-    return undefined
-  }
+  return readNode(tree, path, codec).catch(ignoreUnreadable)
 }
 
 /** The values of the children that can be parsed. Throws like readIfValid(). */

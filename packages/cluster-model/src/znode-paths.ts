@@ -1,10 +1,14 @@
-// The paths in the tree, below the cluster's root. The first four are from 2013.
+// The paths in the tree, below the cluster's root. The first four are from 2013. Each needs a row in znode-table.ts.
 import { ClusterError } from '@backpack/protocol'
 
 export const treePaths = {
+  /** The stores and their addresses. */
   serversMap: '/servers-map',
+  /** The shards and their stores. */
   shardsMap: '/shards-map',
+  /** The Redis servers of the replication queue. */
   queue: '/queue',
+  /** The capacity of a shard, and its used bytes. */
   shardSize: (shardId: string) => `/shard-size-${shardId}`,
   /** Who may use a shard, and its limits. Without it everybody may use the shard. */
   shardAcl: (shardId: string) => `/shard-acl-${shardId}`,
@@ -38,6 +42,10 @@ export const treePaths = {
   alerts: '/alerts',
   /** Ephemeral: held by the coordinator that sends the alerts of a cluster. */
   alertSender: '/alert-sender',
+  /** The identity of a one-process server, and the number of its latest configuration. */
+  serverIdentity: '/server-identity',
+  /** Names the server whose migration has begun. While it exists, a repeated command may replace what the first one wrote. */
+  migration: '/migration',
   /** The options of the last `backpack start`. */
   startOptions: '/start-options',
   /** One child per member, by its id. Its child `start-options` has the options of that member's last start. */
@@ -78,6 +86,7 @@ export const treePaths = {
   incompleteShards: '/incomplete-shards',
   /** Which stores have every acknowledged write of their shard. */
   currentCopies: '/current-copies',
+  /** One child per shard: the progress of its repair, and the result of the last one. */
   repairStates: '/repair-state',
   /** The progress of a shard's repair, and the result of the last one. Written by the replicator that leads the shard. */
   repairState: (shardId: string) => `/repair-state/${shardId}`,

@@ -3,8 +3,9 @@
 import { sleep } from '@backpack/system'
 import { isDeepStrictEqual } from 'node:util'
 import * as z from 'zod'
+import { changeNode } from '../change-node.js'
 import type { ClusterTree } from '../tree/cluster-tree.js'
-import { isConflict, retryOnConflict } from '../tree/write-node.js'
+import { isConflict } from '../tree/write-node.js'
 import { jsonCodec, type ZnodeCodec } from '../znode-codec.js'
 import { treePaths } from '../znode-paths.js'
 
@@ -100,21 +101,17 @@ export async function readLatestCopyRecord(tree: ClusterTree): Promise<CopyRecor
 export type CopyPlan = (record: CopyRecord) => CopyEntries | Promise<CopyEntries>
 
 /** Returns the record after the change. A plan that changes nothing writes nothing. Throws like readCopyRecord() and `plan`. */
-export function changeCopyRecord(tree: ClusterTree, plan: CopyPlan): Promise<CopyRecord> {
-  return retryOnConflict(async () => {
-    const node = await tree.get(path)
-    const before = node === undefined ? emptyCopyRecord : copyRecordCodec.decode(path, node.data)
+export async function changeCopyRecord(tree: ClusterTree, plan: CopyPlan): Promise<CopyRecord> {
+  const record = await changeNode(tree, path, copyRecordCodec, async (before = emptyCopyRecord) => {
     const stores = await plan(before)
-    if (isDeepStrictEqual(stores, before.stores)) return before
+    if (isDeepStrictEqual(stores, before.stores)) return undefined
     const revision = before.revision + 1
     const isReduced = Object.entries(before.stores).some(
       ([id, { state }]) => state === 'current' && stores[id]?.state !== 'current',
     )
-    const after = { ...before, revision, reducedIn: isReduced ? revision : before.reducedIn, stores }
-    const data = copyRecordCodec.encode(after)
-    await (node === undefined ? tree.create(path, data) : tree.set(path, data, node.version))
-    return after
+    return { ...before, revision, reducedIn: isReduced ? revision : before.reducedIn, stores }
   })
+  return record ?? emptyCopyRecord
 }
 
 /** Like changeCopyRecord(), but resolves only when no coordinator relies on a store that the change has made not current. */

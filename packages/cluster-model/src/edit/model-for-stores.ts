@@ -1,11 +1,12 @@
 // Builds the model of a new one-process server from a saved model, for `backpack restore` and `backpack takeover`.
 import { existsSync } from 'node:fs'
+import { rulesOfZnode } from '../carry-records.js'
 import type { ServerEntry, ShardEntry } from '../schema/znode-schemas.js'
 import { serversMapCodec, shardsMapCodec } from '../znode-codec.js'
 import { treePaths } from '../znode-paths.js'
 import { refuse } from './plans/edit-plan.js'
 import { localEntry } from './plans/servers.js'
-import { contentOf, loadModel, type ModelNodes, serverIdentityPath, writeTreeFile } from './saved-model.js'
+import { contentOf, loadModel, type ModelNodes, writeTreeFile } from './saved-model.js'
 
 export interface ShardStore {
   readonly shardId: string
@@ -17,21 +18,21 @@ export interface ShardStore {
 }
 
 export interface ModelForStores {
-  /** A file of saveModel(), a `cluster.json`, or the result of readModelNodes(). */
+  /** A file of saveModel(), a `cluster.json`, or the results of readModelNodes() and readCarriedRecords(). */
   readonly source: string | ModelNodes
   /** The file to create. Its directory must exist. */
   readonly target: string
   /** Exactly one for each shard. */
   readonly stores: readonly ShardStore[]
-  /** The content of the znode that identifies the server. Without it, the server is unrelated to the source's. */
+  /** For a takeover: the content of the znode that identifies the server. Without it, the server is unrelated to the source's. */
   readonly identity?: object | undefined
   /** The content of the znode with the options that the server is expected to start with. */
   readonly startOptions?: string | undefined
 }
 
 /**
- * Creates `target` with one atomic write. Buckets, keys, revocations and the settings of shards stay; other servers, epoch history
- * and repair state do not. Throws EDIT_REFUSED if `target` exists or the stores do not match the shards, and MODEL_INVALID,
+ * Creates `target` with one atomic write. znode-table.ts says what it keeps of the source.
+ * Throws EDIT_REFUSED if `target` exists or the stores do not match the shards, and MODEL_INVALID,
  * TREE_DAMAGED, TREE_AWAY.
  */
 export async function writeModelForStores({
@@ -54,11 +55,14 @@ export async function writeModelForStores({
   const missing = [...saved.shards.keys()].filter((id) => !shards.has(id))
   if (missing.length > 0) refuse(`There is no store for these shards of the model: ${missing.join(', ')}`)
   if (existsSync(target)) refuse(`${target} exists already`)
+  const operation = identity === undefined ? 'restore' : 'takeover'
+  const nodes: [string, string | Buffer][] =
+    typeof source === 'string' ? [...saved.nodes] : Object.entries(source)
   const content = contentOf({
-    ...Object.fromEntries(saved.nodes),
+    ...Object.fromEntries(nodes.filter(([path]) => rulesOfZnode(path)?.[operation] !== 'drop')),
     [treePaths.serversMap]: serversMapCodec.encode(servers),
     [treePaths.shardsMap]: shardsMapCodec.encode(shards),
-    ...(identity && { [serverIdentityPath]: JSON.stringify(identity) }),
+    ...(identity && { [treePaths.serverIdentity]: JSON.stringify(identity) }),
     ...(startOptions !== undefined && { [treePaths.startOptions]: startOptions }),
   })
   await writeTreeFile(target, content)

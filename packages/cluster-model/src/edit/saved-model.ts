@@ -4,6 +4,7 @@ import { decodeText, parseJson, retentionSchema, TextError } from '@backpack/sys
 import type * as z from 'zod'
 import { readFileSync, statSync } from 'node:fs'
 import { ClusterError, codeOf, detailOf, hasPeriod } from '@backpack/protocol'
+import { configurationAmong, rulesOfZnode } from '../carry-records.js'
 import type { ClusterTree } from '../tree/cluster-tree.js'
 import { takeFileLock } from '../tree/file/file-lock.js'
 import { emptyContent, type TreeContent, TreeDraft } from '../tree/file/content.js'
@@ -28,21 +29,6 @@ import {
 } from '../schema/znode-schemas.js'
 
 const sizes = treePaths.shardSize('')
-const acls = treePaths.shardAcl('')
-
-/** In the order in which they are restored: nothing uses a shard before the last one is there. */
-const singletonPaths = [
-  treePaths.adminAcl,
-  treePaths.removedBuckets,
-  treePaths.bucketsMap,
-  treePaths.queue,
-  treePaths.retention,
-  treePaths.serversMap,
-  treePaths.shardsMap,
-]
-
-/** The identity of a one-process server. It is never saved, so a restored model belongs to another server. */
-export const serverIdentityPath = '/server-identity'
 
 export interface SavedModel {
   readonly servers: number
@@ -71,11 +57,6 @@ const shardSchemas = [
   [treePaths.shardAcl(''), shardAclSchema],
 ] as const
 
-/** The file of an embedded cluster also has the state of its daemons, which is not restored. */
-const knownNames = new Set(
-  Object.values(treePaths).map((path) => topNameOf(typeof path === 'string' ? path : path('1'))),
-)
-
 /**
  * Replaces the file as a whole, but never with a model that cannot be restored, and not with an empty one if the file has servers or
  * shards. Throws MODEL_MISSING, MODEL_INVALID, EDIT_REFUSED, TREE_AWAY, TREE_CLOSED, NODE_TOO_LARGE.
@@ -102,9 +83,9 @@ export async function saveModel(tree: ClusterTree, filePath: string): Promise<Sa
 export type ModelNodes = Readonly<Record<string, string>>
 
 export async function readModelNodes(tree: ClusterTree): Promise<ModelNodes> {
-  const ofShards = ((await tree.children('/')) ?? []).map((name) => `/${name}`).filter(isOfShard)
+  const paths = ((await tree.children('/')) ?? []).map((name) => `/${name}`)
   const nodes: Record<string, string> = {}
-  for (const path of [...ofShards, ...singletonPaths]) {
+  for (const path of configurationAmong(paths)) {
     const node = await tree.get(path)
     if (node !== undefined && !isClearedRetention(path, node.data)) nodes[path] = node.data.toString()
   }
@@ -127,7 +108,7 @@ export function loadModel(source: string | ModelNodes, checkJson?: JsonCheck) {
     const heading = typeof source === 'string' ? headingFor(source) : 'The cluster configuration is invalid'
     throw invalid('MODEL_INVALID', heading, problems)
   }
-  const paths = [...[...content.nodes.keys()].filter(isOfShard), ...singletonPaths]
+  const paths = configurationAmong([...content.nodes.keys()])
   const nodes = new Map(
     paths.flatMap((path) => {
       const data = content.nodes.get(path)?.data
@@ -209,10 +190,6 @@ function planWrites(wanted: ReadonlyMap<string, Buffer>, { present, servers, sha
   return writes
 }
 
-function isOfShard(path: string): boolean {
-  return path.startsWith(sizes) || path.startsWith(acls)
-}
-
 function isEmpty({ servers, shards }: ValidatedModel): boolean {
   return servers.size === 0 && shards.size === 0
 }
@@ -239,12 +216,7 @@ function readSaved(filePath: string, checkJson?: JsonCheck): TreeContent | undef
   }
   const problems = content === undefined ? [] : checkText()
   if (problems.length > 0) throw invalid('TREE_DAMAGED', headingFor(filePath), problems)
-  return (
-    content && {
-      ...content,
-      nodes: new Map([...content.nodes].filter(([path]) => path !== serverIdentityPath)),
-    }
-  )
+  return content
 }
 
 function headingFor(filePath: string): string {
@@ -284,7 +256,7 @@ function validateModel({ nodes }: TreeContent, checkJson?: JsonCheck): Validated
       parse(path, schema)
       // An interrupted edit leaves such a znode, too, so it need not be a typo.
       if (shards?.has(id) === false) warnings.push(`${path} has no effect, because there is no shard ${id}`)
-    } else if (schema !== undefined || (path !== '/' && !knownNames.has(topNameOf(path)))) {
+    } else if (schema !== undefined || (path !== '/' && rulesOfZnode(path) === undefined)) {
       problems.push(`${path}: unknown znode`)
     }
   }
@@ -300,8 +272,4 @@ function validateModel({ nodes }: TreeContent, checkJson?: JsonCheck): Validated
 function describeIssue(issue: z.core.$ZodIssue): string {
   const message = (issue.code === 'invalid_key' ? issue.issues[0]?.message : undefined) ?? issue.message
   return issue.path.length === 0 ? message : `${issue.path.join('.')}: ${message}`
-}
-
-function topNameOf(path: string): string | undefined {
-  return path.split('/')[1]
 }

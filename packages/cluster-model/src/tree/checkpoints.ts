@@ -49,9 +49,11 @@ export async function raiseCheckpoint(
   machine: OwnMachine,
   last: Checkpoint | undefined,
 ): Promise<Checkpoint> {
-  const folder = decode(folderSchema, await tree.get(treePaths.checkpoints))
+  const node = await tree.get(treePaths.checkpoints)
+  const folder = decode(folderSchema, node)
   const id = folder?.tree ?? randomUUID()
-  if (folder === undefined) await writeNode(tree, treePaths.checkpoints, encode({ tree: id }))
+  if (node === undefined) await tree.create(treePaths.checkpoints, encode({ tree: id }))
+  else if (folder === undefined) await tree.set(treePaths.checkpoints, encode({ tree: id }), node.version)
   const present = decode(numberSchema, await tree.get(pathOf(machine)))
   const number = Math.max(present?.number ?? 0, last?.number ?? 0) + 1
   await writeNode(tree, pathOf(machine), encode({ number }))

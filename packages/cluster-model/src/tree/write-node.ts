@@ -8,14 +8,16 @@ const conflictsMax = 8
 
 /**
  * Also makes its parent, and writes nothing if the node has these data already. Throws TREE_AWAY, TREE_CLOSED, NODE_TOO_LARGE, and
- * VERSION_MISMATCH or NODE_EXISTS if somebody else writes it at the same time.
+ * VERSION_MISMATCH or NODE_EXISTS if somebody else writes it at the same time. If the data depend on an earlier read, use changeNode().
  */
 export async function writeNode(tree: ClusterTree, path: string, data: Buffer): Promise<void> {
   const node = await tree.get(path)
-  if (node !== undefined) {
-    if (!node.data.equals(data)) await tree.set(path, data, node.version)
-    return
-  }
+  if (node === undefined) await createNode(tree, path, data)
+  else if (!node.data.equals(data)) await tree.set(path, data, node.version)
+}
+
+/** Like ClusterTree.create(), but also makes the parent. */
+export async function createNode(tree: ClusterTree, path: string, data: Buffer): Promise<void> {
   try {
     await tree.create(path, data)
   } catch (error) {

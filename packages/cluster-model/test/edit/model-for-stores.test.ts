@@ -28,7 +28,7 @@ async function original() {
   })
   const key = { accessKey: 'app', secretKey: new Secret('a-secret-key') }
   await model.provisionAccess(tree, { key, bucket: 'photos', publicRead: false })
-  for (const path of [model.treePaths.lineage, model.serverIdentityPath])
+  for (const path of [model.treePaths.lineage, model.treePaths.serverIdentity])
     await tree.create(path, Buffer.from('{}'))
   const store = { shardId: 'a', directory: 'store-1', storeUuid: randomUUID() }
   return { tree, source, target: join(directory, 'new.json'), store }
@@ -45,7 +45,7 @@ test('the new model has the given store, the buckets and the keys, and nothing e
   expect(shards.get('a')).toMatchObject({ nodes: [{ id: '1' }], capacityBytes: 1e9 })
   for (const path of ['/admin-acl', '/buckets-map', '/shard-acl-a'])
     expect((await written.get(path))?.data.toString()).toBe(String((await tree.get(path))?.data))
-  for (const path of [model.treePaths.lineage, model.serverIdentityPath])
+  for (const path of [model.treePaths.lineage, model.treePaths.serverIdentity])
     expect(await written.get(path)).toBeUndefined()
 })
 

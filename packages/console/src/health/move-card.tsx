@@ -11,7 +11,7 @@ export function MoveCard({ move }: { move: MoveView }): VNode {
     <section class="card move" aria-label={title}>
       <h2 class="soft">{title}</h2>
       <div class="answer">{stateOf(move)}</div>
-      {!isCopied && <Progress move={move} />}
+      {!isCopied && !move.isUnknown && <Progress move={move} />}
       <p class="soft">
         From <code>{source}</code>
       </p>
@@ -41,7 +41,8 @@ export function MoveCard({ move }: { move: MoveView }): VNode {
   )
 }
 
-function stateOf({ isCopied, leftBehind, problem, phase }: MoveView): string {
+function stateOf({ isCopied, isUnknown, leftBehind, problem, phase }: MoveView): string {
+  if (isUnknown) return 'The result is unknown'
   const left = leftBehind.reduce((sum, { count }) => sum + count, 0)
   if (isCopied) return left === 0 ? 'Copied and verified' : `Not finished: ${formatNumber(left)} left behind`
   if (problem !== undefined) return 'The copy is waiting'

@@ -201,6 +201,8 @@ export interface MoveView {
   readonly source: string
   /** Whether the copy has ended. It may have left something behind. */
   readonly isCopied: boolean
+  /** Set if the result of the copy is no longer known. */
+  readonly isUnknown?: true | undefined
   readonly phase: 'counting' | 'copying' | 'verifying'
   readonly done: number
   readonly doneBytes: number

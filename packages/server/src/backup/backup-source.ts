@@ -6,6 +6,7 @@ import {
   FileTree,
   type ModelNodes,
   type QueueAddresses,
+  readCarriedRecords,
   readCluster,
   readCopyRecord,
   readModelNodes,
@@ -122,7 +123,7 @@ export async function readSource(directory: string): Promise<Source> {
     }
     const removedNamespaces = new Set((await readRemovedBuckets(tree)).map(({ namespace }) => namespace))
     for (const { namespace } of buckets.values()) removedNamespaces.delete(namespace)
-    const model = await readModelNodes(tree)
+    const model = { ...(await readModelNodes(tree)), ...(await readCarriedRecords(tree, 'restore')) }
     return {
       erases: snapshot.retention?.eraseAfterMs !== undefined,
       records: await readOwnBackupRecords(tree),

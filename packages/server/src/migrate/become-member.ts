@@ -1,11 +1,11 @@
 // `backpack migrate --advertise`: turns a server into the first member of a cluster.
 import {
-  changeBackupRecords,
+  backupRecordsCodec,
+  changeNode,
   type ClusterTree,
   copyAuditLog,
-  copyRecordCodec,
+  ignoreUnreadable,
   machineRecordCodec,
-  readBackupRecords,
   readCluster,
   readCopyRecord,
   saveModel,
@@ -55,6 +55,8 @@ export async function becomeMember(
   }
   const snapshot = await readCluster(source.tree)
   const stores = placeOnMember(snapshot, directory, { cluster, machine })
+  // A member cannot start with an unreadable record.
+  await readCopyRecord(source.tree)
   await checkNames(options)
   await checkAdvertised(machine)
   const startOptions = await readStartOptions(source.tree)
@@ -69,17 +71,10 @@ export async function becomeMember(
     await writeNode(target, `${treePaths.machines}/${machine.id}`, machineRecordCodec.encode(record))
     if (startOptions !== undefined)
       await writeNode(target, startOptionsPathOf({ machine }), Buffer.from(startOptions))
-    // An interrupted command has recorded them for a machine with another id.
-    await writeNode(target, treePaths.backups, Buffer.alloc(0))
-    const backups = await readBackupRecords(source.tree)
-    await changeBackupRecords(target, () => backups, machine)
+    await changeNode(target, treePaths.backups, backupRecordsCodec, (backups) =>
+      backups?.map((backup) => ({ ...backup, machine: { id: machine.id, host: machine.host } })),
+    ).catch(ignoreUnreadable)
     await copyAuditLog(source.tree, target)
-    // Without it, an outdated disk would serve until its first comparison.
-    await writeNode(
-      target,
-      treePaths.currentCopies,
-      copyRecordCodec.encode(await readCopyRecord(source.tree)),
-    )
     warnings.push(...(await retireModelCopies(source.tree, directory)))
     await saveModel(source.tree, join(directory, dataFiles.formerModel))
     const access = await keepMemberRedis(directory, await readRedisAccess(options))

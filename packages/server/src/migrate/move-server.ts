@@ -6,11 +6,10 @@ import {
   inspectRedis,
   loadModel,
   type LocalQueue,
-  markIncomplete,
+  migrateRecords,
   type ModelNodes,
   openTree,
   readCluster,
-  readIncomplete,
   readModelNodes,
   RedisQueue,
   restoreModel,
@@ -24,11 +23,10 @@ import { resolve } from 'node:path'
 import { readDirectorySecret, readStoreIdentity } from '../directory/data-directory.js'
 import { refuse } from '../takeover/operator-messages.js'
 import { migratedNodes, type MovedStore } from './plan-migration.js'
-import { buildModelCopy, epochRecordPathOf } from '../takeover/server-identity.js'
+import { buildModelCopy } from '../takeover/server-identity.js'
 import type { MigrateOptions } from './migrate-options.js'
 
-/** Names the server whose migration has begun. While it exists, a repeated command may replace what the first one wrote. */
-const migrationPath = '/migration'
+const migrationPath = treePaths.migration
 const redisTimeoutMs = 10_000
 
 export interface Source {
@@ -67,7 +65,12 @@ export async function moveServer(
   signal.throwIfAborted()
   if (dryRun) return warnings
   await writeNode(target.tree, migrationPath, Buffer.from(mark))
-  await copyModel(source.tree, target.tree, nodes)
+  await copyModel(target.tree, nodes)
+  await migrateRecords({
+    source: source.tree,
+    target: target.tree,
+    isMember: options.advertise !== undefined,
+  })
   await copyQueue(source.queue, target.queue, signal)
   if ([...(await readCluster(source.tree)).buckets.values()].some(({ events }) => events !== undefined)) {
     await using from = await source.queue.openEvents()
@@ -123,16 +126,10 @@ async function openTarget(
   return { tree, queue }
 }
 
-async function copyModel(source: ClusterTree, target: ClusterTree, nodes: ModelNodes): Promise<void> {
+async function copyModel(target: ClusterTree, nodes: ModelNodes): Promise<void> {
   // What an interrupted command wrote is outdated if the server has run since. The map of shards goes first, and is written last.
   for (const path of Object.keys(await readModelNodes(target)).reverse()) await target.remove(path)
   await restoreModel(target, nodes)
-  // Without it, a node that is still being filled would be forgotten, and all nodes would count as new.
-  for (const path of ((await source.children(treePaths.lineage)) ?? []).map(epochRecordPathOf)) {
-    const node = await source.get(path)
-    if (node !== undefined) await writeNode(target, path, node.data)
-  }
-  for (const shardId of await readIncomplete(source)) await markIncomplete(target, shardId, 0)
 }
 
 /** Nothing updates the stores' copies from now on, so they are replaced by one that `backpack takeover` refuses. Returns warnings. */

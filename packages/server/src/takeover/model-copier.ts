@@ -1,5 +1,11 @@
 // Copies every change of buckets and keys to all stores of a server, so that any of them can take over. At rest it sends nothing.
-import { type ClusterTree, type ClusterWatch, type ServerNode, treePaths } from '@backpack/cluster-model'
+import {
+  carriedPaths,
+  type ClusterTree,
+  type ClusterWatch,
+  type ServerNode,
+  treePaths,
+} from '@backpack/cluster-model'
 import { detailOf, messageOf, type Secret } from '@backpack/protocol'
 import { type DaemonLog, type Jobs, type PeriodicJob, within } from '@backpack/system'
 import { compareVersions, type ModelCopy, ModelCopyClient, modelCopyFile } from '@backpack/store-client'
@@ -63,10 +69,11 @@ export class ModelCopier {
     this.superseded = new Promise((resolve) => {
       this.#onSuperseded = resolve
     })
-    this.#watches.set(
-      '/',
-      options.tree.watchChildren('/', () => this.#queueRead()),
-    )
+    for (const path of ['/', ...carriedPaths('takeover')])
+      this.#watches.set(
+        `${path}/*`,
+        options.tree.watchChildren(path, () => this.#queueRead()),
+      )
   }
 
   /** Resolves after a first attempt at every store. Throws START_REFUSED if one of them belongs to a server that has taken over. */

@@ -1,16 +1,19 @@
 // Numbers the versions of a server's model, and builds the copy that its stores hold. See docs/design/formats/model-copy.md.
 import {
   type ClusterTree,
+  type CopyRecord,
   loadModel,
   epochRecordCodec,
-  emptyCopyRecord,
+  ignoreUnreadable,
+  jsonCodec,
+  readCarriedRecords,
   readCopyRecord,
   readModelNodes,
-  serverIdentityPath,
+  readNode,
   treePaths,
   writeNode,
 } from '@backpack/cluster-model'
-import { ClusterError, type Secret } from '@backpack/protocol'
+import type { Secret } from '@backpack/protocol'
 import { fingerprintsOf, type ModelCopy, modelVersionSchema } from '@backpack/store-client'
 import { createHash, randomUUID } from 'node:crypto'
 import * as z from 'zod'
@@ -21,16 +24,13 @@ const identitySchema = modelVersionSchema.extend({
   retiredSecrets: z.array(z.string()),
 })
 
+const identityCodec = jsonCodec(identitySchema)
+
 export type ServerIdentity = z.output<typeof identitySchema>
 
 /** Undefined until the first copy was made. Throws MODEL_INVALID. */
-export async function readIdentity(tree: ClusterTree): Promise<ServerIdentity | undefined> {
-  const node = await tree.get(serverIdentityPath)
-  try {
-    return node && identitySchema.parse(JSON.parse(node.data.toString()))
-  } catch (cause) {
-    throw new ClusterError('MODEL_INVALID', `${serverIdentityPath} cannot be read`, { cause })
-  }
+export function readIdentity(tree: ClusterTree): Promise<ServerIdentity | undefined> {
+  return readNode(tree, treePaths.serverIdentity, identityCodec)
 }
 
 /**
@@ -42,8 +42,10 @@ export async function buildModelCopy(
   secret: Secret,
   { isMigrated = false } = {},
 ): Promise<ModelCopy> {
-  const nodes = await readModelNodes(tree)
+  const nodes = { ...(await readModelNodes(tree)), ...(await readCarriedRecords(tree, 'takeover')) }
   const { servers, shards } = loadModel(nodes)
+  // An unreadable record must not keep a revoked key on the stores. But any store may be outdated then.
+  const copies = await readCopyRecord(tree).catch(ignoreUnreadable)
   const incompleteStores: string[] = []
   for (const { nodes: members, leaving = [] } of shards.values()) {
     for (const id of [...members, ...leaving]) {
@@ -52,10 +54,10 @@ export async function buildModelCopy(
       const isComplete =
         !leaving.includes(id) && (isOnlyCopy || (record?.run !== undefined && record.problem === undefined))
       const uuid = servers.get(id)?.store_uuid
-      if (!isComplete && uuid !== undefined) incompleteStores.push(uuid)
+      if ((!isComplete || copies === undefined) && uuid !== undefined) incompleteStores.push(uuid)
     }
   }
-  const outdatedStores = await readOutdatedStores(tree)
+  const outdatedStores = copies && outdatedStoresIn(copies)
   let identity = (await readIdentity(tree)) ?? {
     history: [randomUUID()],
     sequence: 0,
@@ -77,7 +79,7 @@ export async function buildModelCopy(
   const digest = createHash('sha256').update(JSON.stringify(compared)).digest('hex')
   if (digest !== identity.digest) {
     identity = { ...identity, sequence: identity.sequence + 1, digest, changedAtMs: Date.now() }
-    await writeNode(tree, serverIdentityPath, Buffer.from(JSON.stringify(identity)))
+    await writeNode(tree, treePaths.serverIdentity, identityCodec.encode(identity))
   }
   const content = {
     secrets,
@@ -90,9 +92,7 @@ export async function buildModelCopy(
 }
 
 /** Undefined if there is none. */
-async function readOutdatedStores(tree: ClusterTree): Promise<ModelCopy['outdatedStores']> {
-  // An invalid record must not keep a revoked key on the stores.
-  const { stores } = await readCopyRecord(tree).catch(() => emptyCopyRecord)
+function outdatedStoresIn({ stores }: CopyRecord): ModelCopy['outdatedStores'] {
   const entries = Object.values(stores).flatMap(({ uuid, sinceMs }) =>
     uuid === undefined || sinceMs === undefined ? [] : [[uuid, sinceMs] as const],
   )
@@ -108,8 +108,6 @@ export function epochRecordPathOf(serverId: string): string {
   return `${treePaths.lineage}/${serverId}`
 }
 
-export async function readEpochRecord(tree: ClusterTree, serverId: string) {
-  const path = epochRecordPathOf(serverId)
-  const node = await tree.get(path)
-  return node && epochRecordCodec.decode(path, node.data)
+export function readEpochRecord(tree: ClusterTree, serverId: string) {
+  return readNode(tree, epochRecordPathOf(serverId), epochRecordCodec)
 }

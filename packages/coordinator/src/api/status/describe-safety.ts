@@ -1,5 +1,11 @@
 // Answers the questions at the top of the console's health page: copies, backups, how far back a rewind reaches, and space.
-import { isBackupLate, nameOfTarget, programFor, readBackupRecords } from '@backpack/cluster-model'
+import {
+  ignoreUnreadable,
+  isBackupLate,
+  nameOfTarget,
+  programFor,
+  readBackupRecords,
+} from '@backpack/cluster-model'
 import type { Advice, DiskView, MoveView, Safety } from '@backpack/console'
 import { describeRetention, effectiveRetention, mayBeEmptiedAtMs } from '@backpack/protocol'
 import { shellWord } from '@backpack/system'
@@ -80,7 +86,7 @@ async function describeShards(
 }
 
 async function describeBackups({ tree }: Core, directory: string): Promise<Safety['backups']> {
-  const targets = await readBackupRecords(tree)
+  const targets = (await readBackupRecords(tree).catch(ignoreUnreadable)) ?? []
   const schedule = `backpack start ${shellWord(directory)} --backup-to /backup/photos`
   const advice: Advice[] = []
   if (targets.length === 0)

@@ -12,6 +12,7 @@ import {
   type RepairState,
   repairStateCodec,
   treePaths,
+  UnreadableRecords,
   WatchedFolder,
 } from '@backpack/cluster-model'
 import type { CurrentCopies } from '../consistency/current-copies.js'
@@ -65,6 +66,7 @@ export class AlarmWatch {
   readonly #context: AlarmWatchContext
   readonly #repairs: WatchedFolder<RepairState>
   readonly #massDeletions: WatchedFolder<MassDeletion>
+  readonly #unreadable: UnreadableRecords
   readonly #members: MemberFacts | undefined
   readonly #listeners = new Map<(changes: AlarmNews) => void, AlarmChanges>()
   /** By the key of the alarm. */
@@ -83,6 +85,7 @@ export class AlarmWatch {
     this.#stops = new PlannedStops(context.limits)
     this.#repairs = new WatchedFolder(context.tree, treePaths.repairStates, repairStateCodec)
     this.#massDeletions = new WatchedFolder(context.tree, treePaths.massDeletions, massDeletionCodec)
+    this.#unreadable = new UnreadableRecords(context.tree)
     this.#members = context.tree.machine && new MemberFacts(context.tree)
     this.#job = context.jobs.start({
       name: 'alarms',
@@ -140,6 +143,7 @@ export class AlarmWatch {
     await this.#job.close()
     this.#repairs.close()
     this.#massDeletions.close()
+    this.#unreadable.close()
     await this.#members?.close()
   }
 
@@ -201,6 +205,7 @@ export class AlarmWatch {
       backups: this.#backups,
       events: await this.#context.events?.backlogs(),
       massDeletions: [...(await this.#massDeletions.read()).values()],
+      unreadableRecords: await this.#unreadable.read(),
       atMs: Date.now(),
       model: watch.snapshot,
       isTreeUnreachable: tree.state !== 'connected',

@@ -9,7 +9,7 @@ export interface Alarm {
   readonly node?: string | undefined
   /** The name of the bucket, if it is about one. */
   readonly bucket?: string | undefined
-  /** Only for the alarms of a backup: its target. */
+  /** The target of a backup, or the path of an unreadable record. */
   readonly target?: string | undefined
   /** The name of the machine of a cluster, if only that one has the trouble. */
   readonly machine?: string | undefined
@@ -293,7 +293,7 @@ export const alarmKinds = {
     severity: 'warning',
   },
   MODEL_PROBLEM: {
-    meaning: 'Part of the cluster configuration is invalid',
+    meaning: 'Part of the cluster configuration is invalid, or a stored record cannot be read',
     severity: 'warning',
   },
   NODE_NEW: {

@@ -10,6 +10,7 @@ import type {
   ParkedTask,
   QueueFigures,
   RepairState,
+  UnreadableRecord,
 } from '@backpack/cluster-model'
 import type { ReportedJob } from '@backpack/system'
 import type { FailingRequests } from '../request-outcomes.js'
@@ -89,6 +90,7 @@ export interface ClusterFacts {
   /** Only a member has these two: the records by machine id, and the addresses of the ZooKeeper servers that do not respond. */
   readonly machines?: ReadonlyMap<string, MachineRecord> | undefined
   readonly silentZooKeepers?: readonly string[] | undefined
+  readonly unreadableRecords?: readonly UnreadableRecord[] | undefined
   readonly massDeletions?: readonly MassDeletion[] | undefined
   /** Set if a command judges a server that is not running. */
   readonly isStopped?: boolean | undefined

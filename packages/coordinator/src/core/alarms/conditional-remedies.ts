@@ -16,6 +16,15 @@ import type { NodeFigures } from '../nodes/measurements.js'
 import { hasGarbage, hasTrash } from './disk-alarms.js'
 import { type Remedy, type Situation, textOf } from './situation.js'
 
+export function unlessOfRecord(remedy: Remedy): Remedy {
+  return (situation) => {
+    const { alarm, command } = situation
+    return alarm.target === undefined
+      ? textOf(remedy, situation)
+      : `If a later version has written the record, upgrade. Otherwise check that yourself, and discard the record with ${command(`alarm dismiss ${alarm.target}`)}.`
+  }
+}
+
 /** For an alarm that a server also has merely because it is not running. */
 export function unlessStopped(remedy: Remedy): Remedy {
   return (situation) =>

@@ -248,6 +248,11 @@ function alarmsOfModel(facts: ClusterFacts): RaisedAlarm[] {
   return [
     ...(isTreeUnreachable ? [raise('ZOOKEEPER_AWAY', unreachable)] : []),
     ...model.problems.map((problem) => raise('MODEL_PROBLEM', problem)),
+    ...(facts.unreadableRecords ?? []).map(({ path, question }) =>
+      raise('MODEL_PROBLEM', `The record ${path} cannot be read, so it is unknown ${question}`, {
+        target: path,
+      }),
+    ),
     ...alarmsOfRoom(facts),
     ...alarmsOfReplicators(facts),
     ...alarmsOfMachines(facts),

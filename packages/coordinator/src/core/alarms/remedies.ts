@@ -15,6 +15,7 @@ import {
   restoreDamaged,
   undoDeletion,
   unlessAtCapacity,
+  unlessOfRecord,
   unlessStopped,
   whileCurrent,
 } from './conditional-remedies.js'
@@ -304,10 +305,12 @@ const remedies: Record<AlarmCode, Record<Setup, Remedy>> = {
   },
   MODEL_PROBLEM: {
     ...serverAndMember(
-      ({ command }) =>
-        `Correct the setting that the message names. ${command('doctor')} checks the configuration.`,
+      unlessOfRecord(
+        ({ command }) =>
+          `Correct the setting that the message names. ${command('doctor')} checks the configuration.`,
+      ),
     ),
-    daemons: 'Correct the cluster configuration with `backpack-cluster`.',
+    daemons: unlessOfRecord('Correct the cluster configuration with `backpack-cluster`.'),
   },
   NODE_NEW: {
     server: whileCurrent('No action is needed: the copies are compared automatically.'),

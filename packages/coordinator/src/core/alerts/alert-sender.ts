@@ -2,9 +2,17 @@
 // tree what it has sent, so that neither a restart nor the next sender repeats that. A coordinator that knows of no working
 // sender sends for itself, because a repeated alert is better than none. See docs/design/formats/alerts.md.
 import { hostname } from 'node:os'
-import { type HeldNode, keepNode, treePaths, writeNode } from '@backpack/cluster-model'
+import {
+  changeNode,
+  type HeldNode,
+  jsonCodec,
+  keepNode,
+  readNode,
+  treePaths,
+  withFallback,
+} from '@backpack/cluster-model'
 import { retryAfterMsOf, WebhookError } from '@backpack/store-client'
-import { backoffMs, parseJson, type PeriodicJob, within } from '@backpack/system'
+import { backoffMs, type PeriodicJob, within } from '@backpack/system'
 import * as z from 'zod'
 import type { CoreContext } from '../core-context.js'
 import { type Alarm, keyOf } from '../alarms/alarm.js'
@@ -28,7 +36,11 @@ const treeMsMax = 2_000
 /** A newly elected sender waits for this many intervals, in which its predecessor can record what it sent while the tree was unreachable. */
 const handoverIntervals = 3
 
-const recordSchema = z.object({ format: z.literal(1), alarms: alarmsSchema })
+/** After an unreadable record, every lasting alarm is sent again. */
+const recordCodec = withFallback(jsonCodec(z.object({ format: z.literal(1), alarms: alarmsSchema })), () => ({
+  format: 1 as const,
+  alarms: [],
+}))
 
 export class AlertSender {
   readonly #context: AlertContext
@@ -187,7 +199,7 @@ export class AlertSender {
     try {
       await this.#send(this.#ledger, signal, this.#ledger.leaveToOthers(recorded, performance.now()))
     } finally {
-      if (handsOver) await this.#saveRecord((await this.#readRecord()) ?? [])
+      if (handsOver) await this.#saveRecord({ keepsOthers: true })
       if (handsOver && !this.#isUnsaved) this.#handedOver = this.#ledger.sent
     }
     this.#isUnsaved = false
@@ -196,20 +208,21 @@ export class AlertSender {
 
   /** Undefined if the tree does not respond. */
   #readRecord(): Promise<Alarm[] | undefined> {
-    return this.#tryTree(async () => {
-      const node = await this.#context.tree.get(treePaths.alerts)
-      return recordSchema.safeParse(node && parseJson(node.data.toString())).data?.alarms ?? []
-    })
+    return this.#tryTree(
+      async () => (await readNode(this.#context.tree, treePaths.alerts, recordCodec))?.alarms ?? [],
+    )
   }
 
-  async #saveRecord(others: readonly Alarm[] = []): Promise<void> {
+  async #saveRecord({ keepsOthers = false } = {}): Promise<void> {
     if (!this.#isUnsaved) return
-    const byKey = new Map([...others, ...this.#ledger.sent].map((alarm) => [keyOf(alarm), alarm]))
-    const data = Buffer.from(JSON.stringify({ format: 1, alarms: [...byKey.values()] }))
-    const isSaved = await this.#tryTree(() =>
-      writeNode(this.#context.tree, treePaths.alerts, data).then(() => true),
+    const saved = await this.#tryTree(() =>
+      changeNode(this.#context.tree, treePaths.alerts, recordCodec, (present) => {
+        const others = keepsOthers ? (present?.alarms ?? []) : []
+        const byKey = new Map([...others, ...this.#ledger.sent].map((alarm) => [keyOf(alarm), alarm]))
+        return { format: 1 as const, alarms: [...byKey.values()] }
+      }),
     )
-    this.#isUnsaved = isSaved !== true
+    this.#isUnsaved = saved === undefined
   }
 
   async #tryTree<Result>(call: () => Promise<Result>): Promise<Result | undefined> {

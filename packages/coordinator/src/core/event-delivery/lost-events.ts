@@ -3,10 +3,12 @@ import {
   type EventQueue,
   jsonCodec,
   queueMarks,
-  readIfValid,
+  readNode,
   treePaths,
+  withFallback,
   writeNode,
 } from '@backpack/cluster-model'
+import { codeOf } from '@backpack/protocol'
 import type { PeriodicJob } from '@backpack/system'
 import * as z from 'zod'
 import { type BucketWriteContext, storedNameOf } from '../bucket/objects/bucket-scope.js'
@@ -63,23 +65,30 @@ export class LostEvents {
   async #checkQueue(queue: EventQueue): Promise<void> {
     const { tree, watch, events } = this.#context
     await queue.markUsed?.()
-    const { ids = [] } = (await readIfValid(tree, treePaths.eventTargets, targetsCodec)) ?? {}
+    const targets = targetsIn(watch)
+    const all = { format: 1 as const, ids: targets.map(({ id }) => id) }
+    const codec = withFallback(targetsCodec, () => all)
+    const { ids = [] } = (await readNode(tree, treePaths.eventTargets, codec)) ?? {}
     const { needsRepair } = await queue.figures()
     const marks = [queueMarks.new, queueMarks.damaged].filter((mark) => mark in needsRepair)
-    const targets = targetsIn(watch)
     const lost = targets.filter(({ id }) =>
       marks.some((mark) => mark === queueMarks.damaged || ids.includes(id)),
     )
     // The oldest of the lost events may be as old as the bucket.
     for (const { bucket, createdAtMs } of lost) await events.reportLoss(bucket, createdAtMs)
     for (const mark of marks) await queue.beginRepair(mark).then(() => queue.endRepair(mark))
-    const data = targetsCodec.encode({ format: 1, ids: targets.map(({ id }) => id) })
-    await writeNode(tree, treePaths.eventTargets, data)
+    await writeNode(tree, treePaths.eventTargets, codec.encode(all))
   }
 
   async #settle(path: string, seenAtMs: number): Promise<void> {
     const context = this.#context
-    const record = await readIfValid(context.tree, path, pendingEventsCodec)
+    const record = await readNode(context.tree, path, pendingEventsCodec).catch(async (error: unknown) => {
+      if (codeOf(error) !== 'MODEL_INVALID') throw error
+      // An unreadable record may stand for any change of any bucket.
+      for (const { bucket, createdAtMs } of targetsIn(context.watch))
+        await context.events.reportLoss(bucket, createdAtMs)
+      await removePending(context.tree, path)
+    })
     if (record === undefined) return
     const { bucket, sinceMs, expired } = record
     if (expired === undefined) await context.events.reportLoss(bucket, sinceMs)

@@ -2,8 +2,8 @@
 // them. It is read after a start, and then whenever the stores have replaced enough blobs.
 import {
   asNamedBucket,
+  changeNode,
   isInFuture,
-  makeFolder,
   type MassDeletion,
   massDeletionCodec,
   type NamedBucket,
@@ -108,8 +108,8 @@ export class MassDeletionJob {
       if (!this.#dueSinceMs.has(namespace) || !this.#mayRead(bucket, record)) continue
       await this.#check(bucket, signal).catch((error: unknown) => {
         signal.throwIfAborted()
-        // The bucket was removed, or the owner has dismissed the alarm meanwhile. The next run sees that.
-        if (['BUCKET_UNKNOWN', 'VERSION_MISMATCH', 'NODE_EXISTS'].includes(codeOf(error) ?? '')) return
+        // The bucket was removed meanwhile. The next run sees that.
+        if (codeOf(error) === 'BUCKET_UNKNOWN') return
         this.#job.noteFailure(error, { bucket: bucket.name })
       })
     }
@@ -190,16 +190,12 @@ export class MassDeletionJob {
     let verdict: Verdict = { change: {}, headroom: -1 }
     try {
       const path = `${treePaths.massDeletions}/${bucket.namespace}`
-      const node = await tree.get(path)
-      const record = node && massDeletionCodec.decode(path, node.data)
-      const judged = await this.#judge(bucket, record, signal)
-      const data = massDeletionCodec.encode({ ...record, format: 1, bucket: bucket.name, ...judged.change })
-      if (node !== undefined) {
-        if (!node.data.equals(data)) await tree.set(path, data, node.version)
-      } else if (judged.change.found !== undefined) {
-        await makeFolder(tree, treePaths.massDeletions)
-        await tree.create(path, data)
-      }
+      let judged = verdict
+      await changeNode(tree, path, massDeletionCodec, async (record) => {
+        judged = await this.#judge(bucket, record, signal)
+        if (record === undefined && judged.change.found === undefined) return undefined
+        return { ...record, format: 1 as const, bucket: bucket.name, ...judged.change }
+      })
       verdict = judged
       this.#dueSinceMs.delete(bucket.namespace)
     } finally {

@@ -4,6 +4,7 @@ import {
   type ClusterTree,
   type ClusterWatch,
   type Shard,
+  changeNode,
   shardSizeCodec,
   treePaths,
 } from '@backpack/cluster-model'
@@ -68,15 +69,13 @@ export class ShardSizes {
     { currentBytes, capacityBytes }: { currentBytes: number; capacityBytes: number | undefined },
   ): Promise<void> {
     if (shard.currentBytes === currentBytes && capacityBytes === undefined) return
-    const { tree } = this.#context
-    const path = treePaths.shardSize(shard.id)
-    const node = await tree.get(path)
-    // Whoever adds a shard writes its capacity. Without that there is nothing to update.
-    if (node === undefined) return
-    const size = shardSizeCodec.decode(path, node.data)
-    const capacity = size.follows_disks === true ? (capacityBytes ?? size.capacity) : size.capacity
-    if (size.current === currentBytes && size.capacity === capacity) return
-    await tree.set(path, shardSizeCodec.encode({ ...size, capacity, current: currentBytes }), node.version)
+    await changeNode(this.#context.tree, treePaths.shardSize(shard.id), shardSizeCodec, (size) => {
+      // Whoever adds a shard writes its capacity. Without that there is nothing to update.
+      if (size === undefined) return undefined
+      const capacity = size.follows_disks === true ? (capacityBytes ?? size.capacity) : size.capacity
+      if (size.current === currentBytes && size.capacity === capacity) return undefined
+      return { ...size, capacity, current: currentBytes }
+    })
   }
 }
 

@@ -1,13 +1,16 @@
 // A killed coordinator may have sent an upload or a delete to only some nodes, and queued nothing. Its client got no response, but reads
 // would be inconsistent until the next round. So a shard is compared when a coordinator has exited. The tree records which ones were
 // running, because the leader of the shard may have gone down with the same machine.
-import { parseJson } from '@backpack/system'
 import {
+  changeNode,
   type ClusterSnapshot,
   type ClusterTree,
+  jsonCodec,
   readIfValid,
+  readNode,
   repairStateCodec,
   treePaths,
+  withFallback,
   writeNode,
 } from '@backpack/cluster-model'
 import * as z from 'zod'
@@ -25,6 +28,9 @@ const noteSchema = z.object({
 
 type Note = z.infer<typeof noteSchema>
 
+/** An unreadable record may have listed any coordinator. */
+const noteCodec = withFallback(jsonCodec(noteSchema), () => ({ running: [], ended: 1 }))
+
 export class ExitedCoordinators {
   readonly #tree: ClusterTree
   readonly #path: string
@@ -40,8 +46,7 @@ export class ExitedCoordinators {
 
   /** Call this when this process begins to lead the shard. Throws TREE_AWAY and TREE_CLOSED. */
   async read(): Promise<void> {
-    const node = await this.#tree.get(this.#path)
-    this.#note = node === undefined ? { running: [], ended: 0 } : decode(node.data)
+    this.#note = (await readNode(this.#tree, this.#path, noteCodec)) ?? { running: [], ended: 0 }
     this.#written = JSON.stringify(this.#note)
   }
 
@@ -97,17 +102,12 @@ export async function noteServerStart(
   shardId: string,
   { areEqual }: { areEqual: boolean },
 ): Promise<void> {
-  const path = treePaths.shardCoordinators(shardId)
-  const node = await tree.get(path)
-  if (node === undefined) return
   const state = await readIfValid(tree, treePaths.repairState(shardId), repairStateCodec)
-  const note = decode(node.data)
-  const ended = areEqual && state?.last?.equal === true ? note.ended : 1
-  const data = Buffer.from(JSON.stringify({ ...note, running: [], ended }))
-  if (!data.equals(node.data)) await writeNode(tree, path, data)
-}
-
-/** An unreadable record may have listed any coordinator. */
-function decode(data: Buffer): Note {
-  return noteSchema.safeParse(parseJson(data.toString())).data ?? { running: [], ended: 1 }
+  const isSettled = areEqual && state?.last?.equal === true
+  await changeNode(
+    tree,
+    treePaths.shardCoordinators(shardId),
+    noteCodec,
+    (note) => note && { ...note, running: [], ended: isSettled ? note.ended : 1 },
+  )
 }

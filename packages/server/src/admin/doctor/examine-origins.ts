@@ -11,7 +11,7 @@ export function examineOrigins({ origins = [] }: ClusterStatus): Finding[] {
     const remedy =
       report.isCopied && report.leftBehind.length === 0
         ? `Finish the move, so that tombstones can be dropped again: backpack bucket origin ${shellWord(report.bucket)} --off`
-        : 'Keep the origin: some photos are only there, and no backup of this server has them'
+        : `Keep the origin: some photos ${report.isUnknown ? 'may be' : 'are'} only there, and no backup of this server has them`
     return { check: 'origin', state: 'warn', says, remedy }
   })
 }

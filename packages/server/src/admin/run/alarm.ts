@@ -1,5 +1,7 @@
 // `alarm test` and `alarm dismiss`.
 import {
+  type ClusterTree,
+  findUnreadableRecords,
   type MassDeletion,
   massDeletionCodec,
   processActor,
@@ -71,6 +73,7 @@ export function runAlarmDismiss(given: unknown): Promise<void> {
   const { bucket, always, json, ...args } = parseArguments(dismissSchema, given)
   return withServer(args, async (server) => {
     const { tree } = server
+    if (bucket.startsWith('/')) return discardRecord(tree, bucket, json)
     const own = (await server.watch()).snapshot.buckets.get(bucket)?.namespace
     // The alarm may be for a bucket of that name that has been removed.
     const records = new Map<string, MassDeletion | undefined>(own === undefined ? [] : [[own, undefined]])
@@ -84,7 +87,6 @@ export function runAlarmDismiss(given: unknown): Promise<void> {
       })
     const dismissed = [...records.values()].some((record) => record?.found !== undefined)
     const event = { action: 'alarm-dismissed', bucket, details: { always } }
-    const onWarning = (warning: string) => printNote(`Warning: ${warning}.`)
     await withAudit(tree, { actor: processActor('command'), events: [event], onWarning }, async () => {
       const data = massDeletionCodec.encode({
         format: 1,
@@ -107,4 +109,24 @@ export function runAlarmDismiss(given: unknown): Promise<void> {
         : 'Only its deletions from now on count for the next one.',
     )
   })
+}
+
+async function discardRecord(tree: ClusterTree, path: string, json: boolean): Promise<void> {
+  const isUnreadable = async () => (await findUnreadableRecords(tree)).some((record) => record.path === path)
+  const node = (await isUnreadable()) ? await tree.get(path) : undefined
+  // The second check covers the version that is removed.
+  if (node === undefined || !(await isUnreadable()))
+    throw new CliError(`There is no alarm for an unreadable record ${showName(path)}.`, {
+      advice: '`status` names the path of each such record.',
+    })
+  const events = [{ action: 'record-discarded', details: { path } }]
+  await withAudit(tree, { actor: processActor('command'), events, onWarning }, () =>
+    tree.remove(path, node.version),
+  )
+  if (json) printJson({ path, dismissed: true })
+  else printLine(`Discarded the unreadable record ${path}.`)
+}
+
+function onWarning(warning: string): void {
+  printNote(`Warning: ${warning}.`)
 }

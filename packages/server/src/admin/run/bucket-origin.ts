@@ -217,7 +217,7 @@ async function requireFinished(
     )
   const report = await compareOrigin(server, { ...args, setting, signal })
   if (report.leftBehind.length === 0 && report.problem === undefined) return report
-  const problem = report.uncopiedCount > 0 ? unfinished?.problem : undefined
+  const problem = report.uncopiedCount > 0 && !unfinished?.isUnknown ? unfinished?.problem : undefined
   throw refusal([
     ...describeComparison(report),
     ...(problem === undefined ? [] : [`The copy is waiting. ${showName(problem)}.`]),

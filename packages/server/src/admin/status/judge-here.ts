@@ -4,6 +4,7 @@ import {
   type ClusterSnapshot,
   type ClusterTree,
   epochRecordCodec,
+  findUnreadableRecords,
   massDeletionCodec,
   type QueueFigures,
   readCopyRecord,
@@ -76,6 +77,7 @@ async function readNotes(tree: ClusterTree) {
       repairs,
       copyRecord,
       incompleteShards,
+      unreadableRecords: await findUnreadableRecords(tree).catch(() => undefined),
       massDeletions: [...(await deletionFolder.read()).values()],
     }
   } finally {

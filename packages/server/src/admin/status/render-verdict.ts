@@ -147,7 +147,9 @@ export function describeStopped({ work = [] }: ClusterStatus, directory: string)
 
 /** Problems of the model are already listed. */
 function renderProblems({ problems, alarms, atMs }: ClusterStatus): string[] {
-  const others = alarms.filter(({ code }) => code !== 'MODEL_PROBLEM' || problems.length === 0)
+  const others = alarms.filter(
+    ({ code, target }) => code !== 'MODEL_PROBLEM' || target !== undefined || problems.length === 0,
+  )
   return [...problems, ...others.flatMap((alarm) => renderAlarm(alarm, atMs))]
 }
 

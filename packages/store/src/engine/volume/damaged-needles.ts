@@ -1,5 +1,6 @@
 // Remembers needles that did not verify when they were read, also after a restart. A digest leaves them out, so that a replica sends
 // its copy. This copy has the same version, and wins because the first one is listed here.
+import { existsSync } from 'node:fs'
 import * as z from 'zod'
 import { StateFile, type StateFileContext } from '../disk/state-file.js'
 import type { Place } from './needle-location.js'
@@ -16,6 +17,8 @@ export class DamagedNeedles {
   readonly #places: Set<string>
   /** How many were ever noted in this run, with those from before it. It only grows, so it shows whether there are new ones. */
   notedCount: number
+  /** Set if the file could not be read, so that any needle may be damaged. */
+  isIncomplete = false
   #changed = false
   #saving: Promise<void> | undefined
 
@@ -26,10 +29,19 @@ export class DamagedNeedles {
     this.notedCount = this.#places.size
   }
 
-  /** The file is only a hint. If it cannot be read, the needles are noted again when they are read again. */
+  /** If the file cannot be read, the scrub finds the needles again. */
   static open({ writable, ...context }: StateFileContext & { writable: boolean }): DamagedNeedles {
     const file = new StateFile(context, 'damaged.json', fileSchema)
-    return new DamagedNeedles(writable ? file : undefined, file.read()?.damaged)
+    const saved = file.read()
+    const needles = new DamagedNeedles(writable ? file : undefined, saved?.damaged)
+    needles.isIncomplete = saved === undefined && existsSync(file.path)
+    return needles
+  }
+
+  /** Replaces an unreadable file. Call it when a new pass of the scrub has been saved. */
+  startAnew(): void {
+    this.isIncomplete = false
+    this.#change()
   }
 
   note(place: Place): void {

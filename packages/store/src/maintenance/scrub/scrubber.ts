@@ -54,7 +54,9 @@ export class Scrubber {
     const { keyMap, finder, options } = context
     this.#context = context
     this.#file = passFile(options)
-    const pass = this.#file.read() ?? newPass()
+    // A pass whose time is over reads as fast as its share of the disk allows.
+    const overdue = { ...newPass(), startedAtMs: Date.now() - passDays * dayMs }
+    const pass = context.volumes.damaged.isIncomplete ? overdue : (this.#file.read() ?? newPass())
     // A time in the future comes from a wrong clock, and would stretch the pass.
     this.#pass = { ...pass, startedAtMs: Math.min(pass.startedAtMs, Date.now()) }
     this.#passMs = passDays * dayMs
@@ -103,6 +105,8 @@ export class Scrubber {
   /** Reads until nothing is left of a pass whose time is not over. */
   async #run(): Promise<'skipped' | void> {
     this.#hasThrown = true
+    const { damaged } = this.#context.volumes
+    if (damaged.isIncomplete) await this.#save().then(() => damaged.startAnew())
     if (!this.#isMeasured) await this.#measureAll()
     this.#isMeasured = true
     for (let steps = 0; ; steps++) {

@@ -121,3 +121,14 @@ test('a store opens although its list of damaged needles cannot be read', async 
   const store = await openStore({ path })
   expect((await store.get('a'))?.data.toString()).toBe('precious')
 })
+
+test('after an unreadable list of damaged needles, the scrub finds the damage at once', async () => {
+  const path = temporaryDirectory()
+  const first = await openStore({ path })
+  for (const name of ['a', 'b', 'c']) await first.put(name, film)
+  await first.close()
+  await flipData(path, { at: 2 })
+  writeFileSync(join(path, 'damaged.json'), '{"damaged":')
+  await openStore({ path, maintenance: true, scrubDays: 30 })
+  await expect.poll(() => readFileSync(join(path, 'damaged.json'), 'utf8')).toMatch(/"1:\d+"/)
+})

@@ -56,6 +56,8 @@ export interface OriginProgress extends Tallies, Basis {
   endsAtMs?: number | undefined
   /** Why the copy is not moving. */
   problem?: string | undefined
+  /** Set if the copy has ended, but the record of its result is missing or unreadable. It is never saved. */
+  readonly isUnknown?: true
 }
 
 const tallySchema = z.object({ count: z.int(), examples: z.array(z.string()) })
@@ -83,6 +85,9 @@ const progressSchema = z.object({
   problem: z.string().optional(),
   problemBefore: z.string().optional(),
 })
+
+/** What a restore or a takeover keeps of the record. */
+const countSchema = progressSchema.pick({ format: true, of: true, entriesMax: true })
 
 export function addTo(tally: Tally, example: string): void {
   if (tally.count++ < examplesMax) tally.examples.push(example.slice(0, exampleLengthMax))
@@ -146,12 +151,17 @@ export async function readProgress(
     options: optionsOf(origin?.options),
   }
   const node = await tree.get(`${treePaths.originProgress}/${namespace}`)
-  const saved = progressSchema.safeParse(node && parseJson(node.data.toString())).data
+  const json = node && parseJson(node.data.toString())
+  const saved = progressSchema.safeParse(json).data
+  const count = countSchema.safeParse(json).data
   // A move keeps its version when it gets another source.
-  const isSameMove = saved !== undefined && saved.of.endsWith(`,${origin?.versionMs}]`)
-  const entriesMax = origin?.expectedFiles ?? (isSameMove ? saved.entriesMax : 0)
+  const isSameMove = count !== undefined && count.of.endsWith(`,${origin?.versionMs}]`)
+  const entriesMax = origin?.expectedFiles ?? (isSameMove ? count.entriesMax : 0)
   const fresh = { ...setting, total: 0, totalBytes: 0, entriesMax, causesBefore: {} }
-  if (saved?.of !== of) return beginPass(fresh, 'counting')
+  if (saved?.of !== of)
+    return origin?.copiedAtMs === undefined
+      ? beginPass(fresh, 'counting')
+      : { ...beginPass(fresh, 'verifying'), isUnknown: true }
   if (origin?.copiedAtMs !== undefined || saved.changedAtMs === setting.changedAtMs) return saved
   if ((saved.options ?? optionsOf(undefined)) !== setting.options) return beginPass(fresh, 'counting')
   if (saved.phase !== 'verifying') return { ...saved, ...setting, entriesMax }

@@ -30,6 +30,8 @@ export interface OriginReport
   readonly source: string
   /** The background copy has ended. The move has finished only if nothing is left behind. */
   readonly isCopied: boolean
+  /** Set in place of `isCopied` if nothing records what the copy has left behind. `problem` then says what to do. */
+  readonly isUnknown?: true | undefined
   readonly leftBehind: LeftBehind[]
   /** What the comparison cannot know. */
   readonly caveat?: string | undefined
@@ -54,10 +56,13 @@ function reportOf(progress: OriginProgress, move: Move): OriginReport {
   const { bucket, origin } = move
   const isUnaccounted = progress.changedAtMs === undefined && skipped.count + refused.count > 0
   const unaccounted = `Version 1.4.0 has skipped or refused ${countOf(skipped.count + refused.count, 'file')}. \`${move.program} bucket origin ${bucket} --list\` shows whether any is a photo`
+  const { isUnknown } = progress
+  const unknown = `Keep the origin, and compare it again with \`${move.program} bucket origin ${bucket} --list\``
   return {
     bucket,
     source: origin.source,
-    isCopied: origin.copiedAtMs !== undefined,
+    isCopied: origin.copiedAtMs !== undefined && !isUnknown,
+    isUnknown,
     phase,
     done,
     doneBytes,
@@ -68,7 +73,7 @@ function reportOf(progress: OriginProgress, move: Move): OriginReport {
     refused,
     failed,
     endsAtMs,
-    problem: progress.problem ?? progress.problemBefore,
+    problem: isUnknown ? unknown : (progress.problem ?? progress.problemBefore),
     leftBehind: leftBehindOf(move, progress.causes, progress.causesBefore),
     caveat: isUnaccounted ? unaccounted : mayOmitObjects(origin) ? unlistedCaveat : undefined,
   }
@@ -88,10 +93,11 @@ export async function readMoveProblems(
   tree: ClusterTree,
   model: Model,
 ): Promise<{ bucket: string; problem: string }[]> {
-  return (await readOriginReports(tree, model)).flatMap(({ bucket, isCopied, problem, failed, done }) =>
-    isCopied || (problem === undefined && failed.count <= failedShareMax * done)
-      ? []
-      : { bucket, problem: problem ?? describeFailures(failed) },
+  return (await readOriginReports(tree, model)).flatMap(
+    ({ bucket, isCopied, isUnknown, problem, failed, done }) =>
+      isCopied || isUnknown || (problem === undefined && failed.count <= failedShareMax * done)
+        ? []
+        : { bucket, problem: problem ?? describeFailures(failed) },
   )
 }
 
@@ -124,6 +130,8 @@ export function describeOrigin(report: OriginReport): string[] {
     hiddenCount,
     caveat,
   } = report
+  if (report.isUnknown)
+    return [`It is unknown whether bucket ${bucket} has left files behind in ${source}. ${problem}`]
   const total = countOf(Math.max(done, report.total), 'file')
   const end = endsAtMs === undefined ? '' : `, expected to end at ${formatTime(endsAtMs)}`
   const states = {

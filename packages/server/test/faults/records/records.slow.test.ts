@@ -1,0 +1,13 @@
+// @module-tag redis
+// @module-tag zookeeper
+import { sharedServers } from '@backpack/test-cluster/shared-servers'
+import { test } from 'vitest'
+import { play } from './play.js'
+
+const servers = sharedServers({ redis: 1 })
+
+test(
+  'no verdict becomes better through a restart, unreadable records, a restore, a takeover or a migration',
+  () => play(servers, { operations: ['restart', 'garbling', 'restore', 'takeover', 'migration'] }),
+  600_000,
+)
