@@ -1,9 +1,20 @@
 // A separate coordinator or replicator has no directory, so it counts its crashes in the tree.
-import { CrashCount, type CrashCountOptions, type RunningMarker, watchInstallation } from '@backpack/system'
+import { codeOf } from '@backpack/protocol'
+import {
+  CrashCount,
+  type CrashCountOptions,
+  type RunningMarker,
+  sleep,
+  watchInstallation,
+} from '@backpack/system'
 import { hostname } from 'node:os'
 import type { ClusterTree } from './tree/cluster-tree.js'
 import { writeNode } from './tree/write-node.js'
 import { treePaths } from './znode-paths.js'
+
+const startWaitMs = 4_500
+const stopWaitMs = 500
+const retryMs = 50
 
 interface DaemonOptions extends CrashCountOptions {
   /** The address as it was given. Without a fixed port, the next run cannot be recognised, so no crash is counted. */
@@ -24,14 +35,26 @@ export async function watchDaemon(tree: ClusterTree, options: DaemonOptions): Pr
 function markerAt(tree: ClusterTree, path: string): RunningMarker {
   return {
     async read() {
-      const text = (await tree.get(path))?.data.toString()
+      const text = (await retryWhileAway(startWaitMs, () => tree.get(path)))?.data.toString()
       if (text === undefined) return undefined
       return /^\d{1,12}$/.test(text) ? Number(text) : 0
     },
-    async write(crashes) {
-      // A stop must not wait for ZooKeeper.
-      if (tree.state !== 'connected') return
-      await (crashes === undefined ? tree.remove(path) : writeNode(tree, path, Buffer.from(String(crashes))))
-    },
+    write: (crashes) =>
+      crashes === undefined
+        ? retryWhileAway(stopWaitMs, () => tree.remove(path))
+        : retryWhileAway(startWaitMs, () => writeNode(tree, path, Buffer.from(String(crashes)))),
+  }
+}
+
+/** On an overloaded machine, a start pauses the process. The tree then refuses calls until it has checked its session. */
+async function retryWhileAway<Result>(waitMs: number, call: () => Promise<Result>): Promise<Result> {
+  const deadlineMs = performance.now() + waitMs
+  while (true) {
+    try {
+      return await call()
+    } catch (error) {
+      if (codeOf(error) !== 'TREE_AWAY' || performance.now() >= deadlineMs) throw error
+      await sleep(retryMs)
+    }
   }
 }

@@ -67,7 +67,10 @@ export class CrashCount {
 
   async #begin(): Promise<void> {
     const { jobs } = this.#options
-    this.#crashes = ((await this.#attempt(this.#marker.read())) ?? -1) + 1
+    const crashes = await this.#attempt(this.#marker.read().then((before = -1) => before + 1))
+    // A marker that cannot be read keeps its count for the next start.
+    if (crashes === undefined) return
+    this.#crashes = crashes
     await this.#attempt(this.#marker.write(this.#crashes))
     if (this.#crashes === 0) return
     this.#job = jobs.start({

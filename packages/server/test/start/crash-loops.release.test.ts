@@ -15,7 +15,6 @@ const servers = sharedServers({ redis: 1 })
 async function killThreeTimes(program: string, args: readonly string[], ready: RegExp): Promise<void> {
   for (let crashes = 0; ; crashes++) {
     const command = startCommand(program, args)
-    onTestFailed(async () => console.log(await command.ended()))
     await command.printed(ready)
     if (crashes === 3) return
     command.kill('SIGKILL')
