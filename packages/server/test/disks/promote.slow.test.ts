@@ -109,7 +109,7 @@ function shorten(disk: string): void {
 
 async function expectWaiting(directory: string): Promise<void> {
   await using server = await serve({ directory })
-  await expect(server.objects()).rejects.toThrow('503')
+  await expect(server.send('GET', 'cat')).rejects.toThrow('503')
 }
 
 test('a copy of the last current disk serves only if it has all that the last stop left', async () => {
@@ -139,6 +139,7 @@ test('a copy of the last current disk serves only if it has all that the last st
   shorten(moved)
   await using damaged = await serve({ directory })
   expect((await damaged.send('GET', 'dog')).text).toBe('dog')
+  expect((await damaged.send('GET', '')).text).toContain('<Key>dog')
   await damaged.send('PUT', 'fox', 'fox')
   await damaged.close()
 
