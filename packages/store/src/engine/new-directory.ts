@@ -15,7 +15,7 @@ const ownFolders: Readonly<Record<string, RegExp>> = {
   changes: /^(level|unchecked|(index|checked)\.json(\.tmp)?)$/,
 }
 const ownFile =
-  /^(lock-\d+-[0-9a-f]+|(store|damaged|clock|compaction|scrub|tombstones|retired|hold|trash-holds|erase|deaths|lineage|fence|history|model)\.json)(\.tmp)?$|^removal\.tmp$/
+  /^(lock-\d+-[0-9a-f]+|(store|damaged|clock|compaction|scrub|tombstones|retired|hold|trash-holds|erase|deaths|lineage|fence|history|model|rolled-back)\.json)(\.tmp)?$|^removal\.tmp$/
 
 /** A new disk or a new home directory has these. Names that begin with a dot are treated the same. */
 const systemEntry =

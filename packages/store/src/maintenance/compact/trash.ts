@@ -1,9 +1,11 @@
 // Retains the history of a volume that compaction is about to remove: its deleted and overwritten blobs, and the tombstones between
 // them. They are copied to dedicated volumes, which the key map never points to, and which are compacted like any other.
 import { openReplaced } from '../../engine/blob/open-replaced.js'
+import type { Draft } from '../../engine/blob/write-needles.js'
 import type { DeletionTimes } from '../../engine/volume/deletion-times.js'
 import { hasExpired } from '../../engine/volume/blob-metadata.js'
 import type { IndexRecord } from '../../engine/volume/index-format.js'
+import { isLossMarker, substituteFor } from '../../engine/volume/loss-markers.js'
 import { isReadWhole } from '../../engine/volume/needle-reader.js'
 import type { VolumeSet } from '../../engine/volume/volume-set.js'
 import { draftOf, type NeedleMover, tombstoneOf } from './move-needle.js'
@@ -34,6 +36,8 @@ export class Trash {
     if (present === undefined || present.rank.version <= record.version) return 0
     if (record.tombstone || hasExpired(record.expirySeconds))
       return this.#append(volumeId, record, tombstoneOf(record.name, record.version))
+    // Dropping it would shorten the history of every name.
+    if (isLossMarker(record)) return this.#append(volumeId, record, substituteFor(record))
     const copy = () => this.#copy(volumeId, record)
     // A large one is read while it is written. Nobody may erase it meanwhile.
     return isReadWhole(record.lengthBytes) ? copy() : holding(record.name.toString('utf8'), copy)
@@ -52,7 +56,7 @@ export class Trash {
   async #append(
     volumeId: number,
     { offsetBytes }: IndexRecord,
-    draft: ReturnType<typeof draftOf>,
+    draft: Omit<Draft, 'replaces'>,
   ): Promise<number> {
     const { writer, deletionTimes } = this.#context
     const entry = await writer.append({ ...draft, replaces: undefined })

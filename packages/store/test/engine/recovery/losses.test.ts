@@ -130,6 +130,21 @@ test('the earlier version survives compaction without a trash, until the owner c
   expect((await store.stats()).damagedBlobs.count).toBe(0)
 })
 
+test('compacting a replaced marker does not shorten the history of the store', async () => {
+  const { path } = await shortenedStore()
+  const store = await openStore({ path, keepDeletedMs: 3_600_000 })
+  await store.delete('replaced')
+  await store.put('garbage', Buffer.alloc(10_000), { expiresAtMs: 1_000 })
+  const { volumes } = await store.compact({ garbageRatioMin: 0 })
+  expect(volumes.map(({ volumeId }) => volumeId)).toContain(3)
+  expect((await store.stats()).history?.keptSinceMs).toBe(0)
+  await store.close()
+  const again = await openStore({ path })
+  expect([await readText(again, 'replaced'), await lostNames(again)]).toEqual(['absent', []])
+  // The marker still shows that the first version was overwritten before the delete.
+  expect((await again.deletedVersions('replaced')).versions).toMatchObject([{ deleted: false }])
+})
+
 test('the earlier version is erased when that is due, and the loss stays', async () => {
   const { path } = await shortenedStore()
   const store = await openStore({ path, eraseAfterMs: 200, flushIntervalMs: 10 })
@@ -162,6 +177,8 @@ test('a torn last write is rolled back, and is reported until it is repeated', a
   const { log, written } = memoryLog('warn')
   await (await openStore({ path, log })).close()
   expect(written.join('')).toContain('"names":["replaced"]')
+  // A directory without this file opens only if all of its files are those of a store.
+  rmSync(join(path, 'store.json'))
   const store = await openStore({ path })
   expect(await readText(store, 'replaced')).toBe('first replaced')
   expect((await store.stats()).rolledBack?.writes).toMatchObject([{ name: 'replaced' }])
