@@ -40,11 +40,14 @@ export class Files {
     const writes = this.paths((path) => path.endsWith('.volume')).flatMap((path) => {
       const needles = needlesIn(this.#before.get(path)!)
       const survives = this.#survivalIn(path)
-      const blocks = this.#intactBlocks(path.replace(/volume$/, 'index'))
+      const log = path.replace(/volume$/, 'index')
+      const blocks = this.#intactBlocks(log)
       const fateOf = ({ version, start, dataStart, end }: Needle): Fate => {
         if (survives(start, end)) return 'intact'
         if (blocks.some((block) => block.includes(version))) return 'proven'
         if (!survives(start, dataStart)) return 'traceless'
+        // A power cut can tear any needle of the last batch, but it removes no log.
+        if (existsSync(log)) return 'torn'
         return needles.some((next) => next.start > start && survives(next.start, next.end))
           ? 'proven'
           : 'torn'
