@@ -1,10 +1,10 @@
 // Opens the place of a backup, for the commands that write or read it.
 import { pathArgument, readSecretOf, usageError } from '@backpack/command-line'
 import { detailOf } from '@backpack/protocol'
-import { spaceOf, untilDiskResponds } from '@backpack/system'
+import { exists, spaceOf, untilDiskResponds } from '@backpack/system'
 import { checkLocalPath, explainRemote, s3Arguments, s3FolderOf, S3Photos } from '@backpack/transfer'
 import { stat } from 'node:fs/promises'
-import { resolve } from 'node:path'
+import { dirname, resolve } from 'node:path'
 import type * as z from 'zod'
 import { dataFiles, entriesOf } from '../directory/data-directory.js'
 import { checkingEncryption } from './check-encryption.js'
@@ -84,7 +84,11 @@ export async function withTarget<Result>(
       files: localFiles(name, isReadOnly ? await readKey(args.backupKeyFile) : undefined),
       anyEntry: () => Promise.resolve(entriesOf(name)[0]),
       freeBytes: async () => (await spaceOf(name)).freeBytes,
-      responds: () => untilDiskResponds(name).then(() => true),
+      async responds() {
+        // The first run creates the directory.
+        await untilDiskResponds((await exists(name)) ? name : dirname(resolve(name)))
+        return true
+      },
       isVersioned: () => false,
       check: (sources) => checkDestination(name, sources),
       claim: (stores) => claimDirectory(name, signal, stores),

@@ -73,7 +73,7 @@ export async function expectServiceWhileFrozen(
   }
   await Promise.all([outage, expect.poll(readRound, alertInTime).toBe(true)])
   expect(failures).toEqual([])
-  expect(await problems()).toContain('the data directory hangs')
+  await expect.poll(problems).toContain('the data directory hangs')
   expect(blockedThreadsOf(command.pid)).toBeLessThan(40)
 
   await disk.thaw()
