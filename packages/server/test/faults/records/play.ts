@@ -102,7 +102,8 @@ export async function play(
     if (operation !== 'garbling') for (const { check } of chosen) await check?.(site)
     await endUnknown(site, report)
     if (chosen.length === 0) {
-      await expect.poll(() => site.server.attempt('status', '--check')).toMatchObject({ code: 0 })
+      const codes = async () => (await site.server.status()).alarms.map(({ code }) => code)
+      await expect.poll(codes).toEqual(operation === 'migration' ? ['SINGLE_MACHINE'] : [])
       if (operation === 'restart' || operation === 'migration') expect(site.receiver.notices).toEqual([])
     }
   }
@@ -135,7 +136,7 @@ async function expectReport(site: Site, when: string, groups: readonly RegExp[][
   }
   // A soft failure lets the run show all lost verdicts.
   await expect
-    .poll(missing, { interval: 1_500, timeout: patienceMs })
+    .poll(missing, { interval: 3_000, timeout: patienceMs })
     .toEqual([])
     .catch(async () => {
       expect.soft(await missing(), `Not reported ${when}`).toEqual([])

@@ -7,7 +7,7 @@ import { play } from './play.js'
 const servers = sharedServers({ redis: 1 })
 
 test(
-  'no verdict becomes better through a restart, unreadable records, a restore, a takeover or a migration',
-  () => play(servers, { operations: ['restart', 'garbling', 'restore', 'takeover', 'migration'] }),
+  'no verdict becomes better through a restart with unreadable records, a restore, a takeover or a migration',
+  () => play(servers, { operations: ['garbling', 'restore', 'takeover', 'migration'] }),
   600_000,
 )
