@@ -72,6 +72,7 @@ test('an outdated disk records what its sibling has lost before it becomes curre
   expect(await run(1, 'lost', '--delete', '--yes')).toContain('nothing was changed')
   expect(await run(1, 'disk', 'replace', a, a)).toContain('last intact copy of 2 damaged photos')
   await server.close()
+  expect(await run(1, 'disk', 'replace', a, a)).toContain('last intact copy of 2 damaged photos')
 
   mount()
   server = await start()
@@ -116,6 +117,7 @@ test('the owner restores, reverts or deletes what a shortened volume has lost', 
   for (const name of ['imported', 'unsaved', 'young']) await publish(name, 'new')
   await server.close()
   truncateSync(volume, size)
+  expect(await run(1, 'doctor')).toContain('lost or damaged photos')
 
   server = await start()
   const folder = temporaryDirectory()

@@ -7,15 +7,18 @@ import {
   type Shard,
   shardCopiesOf,
 } from '@backpack/cluster-model'
-import { effectiveRetention } from '@backpack/protocol'
+import { effectiveRetention, messageOf } from '@backpack/protocol'
 import { describeLag } from '@backpack/coordinator/core'
 import { placeOf } from '@backpack/coordinator/internal'
 import { countOf, formatLocalTime } from '@backpack/system'
 import { readBacklog } from '../../backup/read-backlog.js'
 import { readStoreIdentity } from '../../directory/data-directory.js'
+import { countDamaged } from '../../disks/count-damaged.js'
+import { queryStats } from '../../disks/query-stats.js'
 import { costOfMissedWrites } from '../../takeover/operator-messages.js'
 import { readEpochRecord } from '../../takeover/server-identity.js'
 import { choosePromotion, chooseRestored, type Promotion } from './promote-copies.js'
+import { diskResponseMs } from './survey-disks.js'
 
 interface Server {
   readonly tree: ClusterTree
@@ -28,7 +31,7 @@ export interface Loss {
   readonly lack?: string | undefined
   /** Set if another copy is recorded as current, so that no acknowledged write is lost. */
   readonly isCovered?: boolean
-  /** Set if the only survivors count as restored, so that they may lack nothing at all. */
+  /** Set if the only survivors count as restored or have damage, so that they may lack nothing at all. */
   readonly isUncertain?: boolean
   /** The copy that must serve instead, although it is outdated. */
   readonly promotion?: Promotion | undefined
@@ -44,7 +47,7 @@ export async function findLoss(
   const queued = await describeLack(server, shard, survivors)
   const record = await readLatestCopyRecord(server.tree)
   const copies = shardCopiesOf(record, shard)
-  if (copies === undefined) return { lack: queued }
+  if (copies === undefined) return { lack: queued ?? (await describeDamage(server, survivors)) }
   const isLeaving = ({ id }: ServerNode) => leaving.includes(id)
   const survives = ({ id }: ServerNode) => survivors.includes(id)
   const isLastCurrent = copies.current.every(isLeaving)
@@ -62,9 +65,34 @@ export async function findLoss(
     isLastCurrent &&
     promotion === undefined &&
     (await chooseRestored(server.tree, shard, survivors)) !== undefined
-  return sentences.length === 0
-    ? { isCovered: copies.current.some(survives) }
-    : { lack: sentences.join('. '), promotion, isUncertain }
+  if (sentences.length > 0) return { lack: sentences.join('. '), promotion, isUncertain }
+  const lack = await describeDamage(server, survivors)
+  return lack === undefined ? { isCovered: copies.current.some(survives) } : { lack, isUncertain: true }
+}
+
+/** Even a current copy cannot stand in for the photos that are damaged on it. Undefined if a survivor is not known to have any. */
+async function describeDamage(
+  { snapshot, directory }: Server,
+  survivors: readonly string[],
+): Promise<string | undefined> {
+  const isRunning = snapshot.daemons.some(({ kind }) => kind === 'coordinator')
+  const countOn = async (node: ServerNode) => {
+    const { place, isLocal } = placeOf(node, directory)
+    if (isLocal && !isRunning) return (await readStoreIdentity(place)) === undefined ? 0 : countDamaged(place)
+    const reports = await queryStats([node], AbortSignal.timeout(diskResponseMs), diskResponseMs)
+    return reports.get(node.id)?.figures.damagedBlobs ?? 0
+  }
+  let lack: string | undefined
+  for (const node of survivors.flatMap((id) => snapshot.servers.get(id) ?? [])) {
+    try {
+      const count = await countOn(node)
+      if (count === 0) return undefined
+      lack = `it may have the last intact copy of ${countOf(count, 'damaged photo')}`
+    } catch (error) {
+      lack ??= `${placeOf(node, directory).place} cannot be read (${messageOf(error)})`
+    }
+  }
+  return lack
 }
 
 /** A sentence without a full stop about an unavailable disk that is given up. */

@@ -2,9 +2,11 @@
 import type { ClusterSnapshot } from '@backpack/cluster-model'
 import type { Finding } from '@backpack/command-line'
 import { canUploadElsewhere } from '@backpack/coordinator/core'
+import { messageOf } from '@backpack/protocol'
 import { examineStore } from '@backpack/store/internal'
-import { shellWord, untilDiskResponds, within } from '@backpack/system'
+import { countOf, shellWord, untilDiskResponds, within } from '@backpack/system'
 import { resolve } from 'node:path'
+import { countDamaged } from '../../disks/count-damaged.js'
 import { localStoresIn, volumeBytesFor, whyAbsent } from '../../disks/local-stores.js'
 import { queryStats } from '../../disks/query-stats.js'
 
@@ -15,10 +17,11 @@ const hangMs = 10_000
 export async function examineDisks(
   directory: string,
   snapshot: ClusterSnapshot,
-  reserveBytes: number | undefined,
+  { reserveBytes, isStopped }: { readonly reserveBytes: number | undefined; readonly isStopped: boolean },
   signal: AbortSignal,
 ): Promise<Finding[]> {
   const findings: Finding[] = []
+  const damage = new Map<string, string>()
   const shardOf = (id: string) =>
     [...snapshot.shards.values()].find(({ nodes }) => nodes.some((node) => node.id === id))?.id
   const reports = await queryStats(snapshot.servers.values(), signal)
@@ -50,6 +53,21 @@ export async function examineDisks(
         findings.push({ check, state: 'ok', says: `${own.says}, but another shard has room` })
       else findings.push({ ...own, remedy: 'Add disks with `backpack grow`, or free some space' })
     }
+    // A running server reports damage in its alarms.
+    if (!isStopped || store.storeUuid === undefined) continue
+    if (findings.some(({ check, state }) => check === 'memory' && state === 'fail')) continue
+    try {
+      const count = await countDamaged(path)
+      if (count > 0) damage.set(store.id, `Disk ${path} has ${countOf(count, 'lost or damaged photo')}`)
+    } catch (error) {
+      const says = `Disk ${path} was not checked for lost photos: ${messageOf(error)}`
+      findings.push({ check: 'photos', state: 'warn', says })
+    }
+  }
+  for (const [id, says] of damage) {
+    const hasOtherCopy = snapshot.shards.get(shardOf(id) ?? '')?.nodes.some((node) => !damage.has(node.id))
+    const remedy = `List those that no other copy has: backpack lost --file ${shellWord(directory)}`
+    findings.push({ check: 'photos', state: hasOtherCopy === false ? 'fail' : 'warn', says, remedy })
   }
   return findings
 }

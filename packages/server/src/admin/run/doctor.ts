@@ -58,7 +58,7 @@ export async function runDoctor(given: unknown, signal: AbortSignal): Promise<nu
       dataDirectory === undefined ? [] : examineBackupPlaces(tree, snapshot, dataDirectory),
       dataDirectory === undefined ? [] : examineLayout(snapshot, dataDirectory),
       program === 'backpack' && dataDirectory !== undefined
-        ? examineDisks(dataDirectory, snapshot, reserveBytes, signal)
+        ? examineDisks(dataDirectory, snapshot, { reserveBytes, isStopped: stopped !== undefined }, signal)
         : [],
       examineAccess(snapshot, signal),
       examinePublic(snapshot, tree),

@@ -1,14 +1,12 @@
 // What `backpack disk` and `backpack machine` share to take a disk out of its shard.
 import { confirmEdits, dropCopies, removeServer, type ServerNode, type Shard } from '@backpack/cluster-model'
 import { placeOf } from '@backpack/coordinator/internal'
-import { countOf } from '@backpack/system'
 import { isAvailable, surveyDisks } from '../disks/survey-disks.js'
 import { promoteCopies } from '../disks/promote-copies.js'
 import { findLoss, type Loss, warnOfTrash } from '../disks/what-only-disk-has.js'
 import { type DiskContext, refuseUnfinishedDrain } from '../disks/disk-commands.js'
 import { drainServer } from './server-drain.js'
 import { type Server, type ServerArguments, withServer } from '../with-server.js'
-import { queryStats } from '../../disks/query-stats.js'
 
 /** It has a loss only if it does not work. */
 export interface OldDisk extends Loss {
@@ -48,7 +46,6 @@ export async function examine(
   const isLeftAlone = shard !== undefined && !works && survivors.length > 0
   const hasTrash = shard !== undefined && !shard.isWaiting && (works || survivors.length > 0)
   const leaving = [node, ...leavingToo].map(({ id }) => id)
-  const loss = isLeftAlone ? await findLoss(context, shard, { leaving, survivors }) : undefined
   return {
     node,
     place: placeOf(node, context.directory).place,
@@ -56,22 +53,9 @@ export async function examine(
     works,
     isUnreachable: disk?.state === 'unreachable',
     survivors,
-    ...loss,
-    ...(isLeftAlone && loss?.lack === undefined && (await findDamage(context, survivors))),
+    ...(isLeftAlone && (await findLoss(context, shard, { leaving, survivors }))),
     warnings: hasTrash ? await warnOfTrash(context, { shard, leavingId: node.id, survivors }) : [],
   }
-}
-
-/** Even a current copy cannot stand in for the photos that are damaged on it. */
-async function findDamage({ snapshot, signal }: DiskContext, survivors: readonly string[]): Promise<Loss> {
-  const reports = await queryStats(
-    survivors.flatMap((id) => snapshot.servers.get(id) ?? []),
-    signal,
-  )
-  const count = Math.min(...survivors.map((id) => reports.get(id)?.figures.damagedBlobs ?? 0))
-  return count === 0
-    ? {}
-    : { isCovered: false, lack: `it may have the last intact copy of ${countOf(count, 'damaged photo')}` }
 }
 
 /** Returns warnings. */

@@ -41,7 +41,10 @@ export interface LostPhoto extends LostNeedle {
 export interface Losses {
   /** In the order of their addresses. */
   readonly photos: readonly LostPhoto[]
-  /** Lost needles that no photo is known to need, such as the parts of a replaced object. They have their stored names. */
+  /**
+   * Lost needles that no photo needs, such as the parts of a replaced object. They have their stored names. A bucket has none while the
+   * metadata of one of its objects is lost, because they may be the parts of that object.
+   */
   readonly leftovers: readonly LostNeedle[]
   /** The ids of the stores that are unreachable, or too old to list their losses. They may have intact copies, or further losses. */
   readonly unchecked: readonly string[]
@@ -58,6 +61,7 @@ export async function findLost(
   const photos = new Map<string, LostPhoto>()
   const leftovers: LostNeedle[] = []
   const unchecked = new Set<string>()
+  const undecidedBuckets = new Set<string | undefined>()
   const [ownerName = ''] = address.split('/')
   const isFolder = address === '' || address.endsWith('/')
   const add = (bucket: string | undefined, name: string, { shard, version, blob }: LiveNeedle) => {
@@ -77,12 +81,13 @@ export async function findLost(
     const bucket = bucketOfName(snapshot, name)
     const isOutside = namespaceInName(name) === undefined
     if (address !== '' && !isOutside && bucket?.name !== ownerName) return
-    const needle = await confirmLoss(context, bucket?.shards ?? [shard], { name, version, unchecked })
+    const needle = await confirmLoss(context, bucket?.shards ?? [shard], { name, version, unchecked, signal })
     if (needle === undefined) return
     if (isOutside) return add(undefined, name, needle)
     const owner = bucket && (await findOwner({ context, bucketName: bucket.name }, name, needle))
     if (owner === undefined) leftovers.push({ name, shard, version })
     else add(bucket?.name, owner.name, owner.needle)
+    if (isLost(owner?.needle)) undecidedBuckets.add(bucket?.name)
   }
   for (const shard of snapshot.buckets.get(ownerName)?.shards ?? snapshot.shards.values()) {
     const losses = new Map<string, Loss>()
@@ -91,7 +96,8 @@ export async function findLost(
     await pMap(losses.values(), (loss) => check(shard, loss), { concurrency: checksAtOnce })
   }
   const sorted = [...photos.values()].sort((one, other) => compareCodePoints(one.address, other.address))
-  return { photos: sorted, leftovers, unchecked: [...unchecked] }
+  const unneeded = leftovers.filter(({ name }) => !undecidedBuckets.has(bucketOfName(snapshot, name)?.name))
+  return { photos: sorted, leftovers: unneeded, unchecked: [...unchecked] }
 }
 
 /** Adds the node's losses, and returns whether it has listed them. A damaged delete needs no decision: a repair repeats it. */
@@ -117,7 +123,12 @@ async function collect(
 async function confirmLoss(
   context: BucketWriteContext,
   shards: readonly Shard[],
-  { name, version, unchecked }: { name: string; version: string; unchecked: Set<string> },
+  {
+    name,
+    version,
+    unchecked,
+    signal,
+  }: { name: string; version: string; unchecked: Set<string>; signal: AbortSignal },
 ): Promise<LiveNeedle | undefined> {
   const { newest, responses } = await findIn(context, shards, name, 'write')
   const hasResponded = ({ id }: ServerNode) => responses.some(({ node }) => node.id === id)
@@ -134,6 +145,11 @@ async function confirmLoss(
       return read?.body
     }
     if ((await isReadable(open)) && hasVersion) return undefined
+    if (!hasVersion) continue
+    // A bad connection also ends a response early, so the store itself must confirm the damage.
+    const losses = new Map<string, Loss>()
+    await collect(context, node, { losses, signal })
+    if (!losses.has(version + name)) unchecked.add(node.id)
   }
   return newest
 }

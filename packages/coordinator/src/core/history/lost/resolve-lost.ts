@@ -40,6 +40,7 @@ const deletesAtOnce = 8
 export async function resolveLost(context: BucketWriteContext, options: LostOptions): Promise<LostReport> {
   const { photos, leftovers, unchecked } = await findLost(context, options)
   const run: Run = { ...options, outcomes: new Map() }
+  let removed: number | undefined
   if (options.action !== undefined && unchecked.length === 0) {
     for (const bucketName of new Set(photos.map(({ bucket }) => bucket))) {
       const own = photos.filter(({ bucket }) => bucket === bucketName)
@@ -48,14 +49,14 @@ export async function resolveLost(context: BucketWriteContext, options: LostOpti
       else
         await (options.action === 'delete' ? deleteObjects : revertObjects)({ context, bucketName }, own, run)
     }
-    if (!options.dryRun) await removeLeftovers(context, options)
+    if (!options.dryRun) removed = await removeLeftovers(context, options)
   }
   return {
     photos: photos.map((photo) => {
       const { address, bucket, name, shard, version } = photo
       return { address, bucket, name, shard: shard.id, version, outcome: run.outcomes.get(photo) ?? 'lost' }
     }),
-    leftovers: leftovers.length,
+    leftovers: removed ?? leftovers.length,
     unchecked,
   }
 }
@@ -133,14 +134,15 @@ async function resolveOutsideBuckets(
   return 'reverted'
 }
 
-/** It searches again, because the lost parts of the resolved objects have just become leftovers. */
-async function removeLeftovers(context: BucketWriteContext, selection: LostSelection): Promise<void> {
+/** Returns their number. It searches again, because the lost parts of the resolved objects have just become leftovers. */
+async function removeLeftovers(context: BucketWriteContext, selection: LostSelection): Promise<number> {
   const { leftovers, unchecked } = await findLost(context, selection)
   if (unchecked.length > 0) throw storeFailed()
   await pMap(leftovers, (needle) => deleteVersion(context, needle), {
     concurrency: deletesAtOnce,
     signal: selection.signal,
   })
+  return leftovers.length
 }
 
 /** The tombstone has the lost version, so it loses to every later write. */

@@ -1,7 +1,9 @@
 import type { StoreNode } from '@backpack/test-cluster/store-node'
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { Socket } from 'node:net'
 import { join } from 'node:path'
-import { expect, test } from 'vitest'
+import { Duplex } from 'node:stream'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import type { LostOptions } from '../../../../src/core/history/lost/resolve-lost.js'
 import type { Core } from '../../../../src/core/index.js'
 import { bucketCluster, listAll, textOf } from '../../bucket/bucket-cluster.js'
@@ -95,6 +97,38 @@ test('a multipart object with a lost part returns to its earlier parts', async (
   expect((await resolve({ action: 'earlier' })).photos).toEqual(['reverted photos/film'])
   expect(await textOf(photos, 'film')).toBe('the first film')
   expect((await node('11').store.losses.page()).losses).toEqual([])
+})
+
+test('the lost parts of an object are not given up together with another photo', async () => {
+  const { photos, node, resolve } = await lossCluster([1])
+  const { losses } = node('11').store
+  const { uploadId } = await photos.uploads.begin('film')
+  const film = ['-/b/photos/film', `-/p/photos/${uploadId}/00001.part`]
+  for (const name of [...film, '-/b/photos/cat']) await losses.record(name, BigInt(Date.now()) << 16n)
+  await resolve({ action: 'delete', address: 'photos/cat' })
+  await resolve({ action: 'earlier' })
+  expect((await losses.page()).losses.map(({ name }) => name)).toEqual(film)
+  expect(await resolve({ action: 'delete' })).toMatchObject({ leftovers: 1 })
+  expect((await losses.page()).losses).toEqual([])
+})
+
+test('an intact copy behind a connection that breaks is not given up', async () => {
+  const { photos, node, resolve } = await lossCluster([2])
+  await photos.put('large', Buffer.from(`${'-'.repeat(3_000_000)}the end`))
+  damage(node('11'), 'the end')
+  await expect(node('11').read('-/b/photos/large')).rejects.toThrow()
+  const cut = vi.spyOn(Socket.prototype, 'write').mockImplementation(function (this: Socket, ...args) {
+    if (this.localPort === node('12').port && this.bytesWritten > 1_000_000) this.destroy()
+    return Duplex.prototype.write.apply(this, args as never)
+  })
+  onTestFinished(() => cut.mockRestore())
+  expect(await resolve({ action: 'delete' })).toMatchObject({
+    photos: ['lost photos/large'],
+    unchecked: ['12'],
+  })
+  cut.mockRestore()
+  damage(node('12'), 'the end')
+  expect((await resolve({ action: 'delete' })).photos).toEqual(['deleted photos/large'])
 })
 
 test('outside of buckets, a read does not fail over to an older version', async () => {
