@@ -194,7 +194,7 @@ describe('a read', () => {
     expect((await read(address, {}, '/get/1/a')).status).toBe(503)
   })
 
-  it('of a blob that is damaged on every node is 503', async () => {
+  it('of a blob that is damaged on every node is 404', async () => {
     const damaged: RequestListener = (_request, response) => {
       response
         .writeHead(500, { 'Content-Type': 'application/json' })
@@ -207,8 +207,8 @@ describe('a read', () => {
       const { gatewayPort } = await smallGateway({ otherNodes })
       return (await send(gatewayPort, 'GET', '/get/1/a.jpg')).status
     }
-    expect(await statusWith(damaged, damaged)).toBe(503)
-    expect(await statusWith(damaged, missing)).toBe(503)
+    expect(await statusWith(damaged, damaged)).toBe(404)
+    expect(await statusWith(damaged, missing)).toBe(404)
     expect(await statusWith(damaged, sick)).toBe(503)
     expect(await statusWith(damaged, respondAs(old))).toBe(200)
   })

@@ -2,6 +2,9 @@
 import type { FastifyPluginCallback } from 'fastify'
 import {
   checkName,
+  ClusterError,
+  codeOf,
+  detailOf,
   forwardedHeaders,
   pathOfName,
   type RequestedRange,
@@ -58,8 +61,8 @@ export const getBlob: FastifyPluginCallback<GatewayContext> = (app, context, don
 }
 
 /**
- * Writes to `response`, or throws before anything is sent: REQUEST_INVALID, BLOB_MISSING, RANGE_INVALID, PRECONDITION_FAILED,
- * NODE_REFUSED or NODES_AWAY (also if every copy is damaged).
+ * Writes to `response`, or throws before anything is sent: REQUEST_INVALID, BLOB_MISSING (also if every copy is damaged),
+ * RANGE_INVALID, PRECONDITION_FAILED, NODE_REFUSED or NODES_AWAY.
  */
 async function serveRead(
   { core, config }: GatewayContext,
@@ -72,10 +75,15 @@ async function serveRead(
   const lifetime = { version: firstOf(query, 'v'), maxAgeSeconds: shard.maxAgeSeconds }
   const read: BlobRead = { shard, name, method, conditions, contentTypes, lifetime }
   const slice = sliceOfQuery(query)
-  // A HEAD ignores Range (RFC 9110, 14.2).
-  if (method === 'HEAD') await serveOne(core, read, { response })
-  else if (slice !== undefined) await serveSlice(core, read, { slice, response })
-  else await serveRanges(core, read, { requested: parseRanges(range), response })
+  try {
+    // A HEAD ignores Range (RFC 9110, 14.2).
+    if (method === 'HEAD') await serveOne(core, read, { response })
+    else if (slice !== undefined) await serveSlice(core, read, { slice, response })
+    else await serveRanges(core, read, { requested: parseRanges(range), response })
+  } catch (error) {
+    if (codeOf(error) !== 'NODES_AWAY' || detailOf(error, 'damaged') !== true) throw error
+    throw new ClusterError('BLOB_MISSING', 'Every copy of the blob is damaged', { cause: error })
+  }
 }
 
 /** Ignores If-Range: a client that asks for a slice has no earlier part of the blob to compare. */
