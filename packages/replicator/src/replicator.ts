@@ -1,5 +1,13 @@
 // A replicator from open to close. A task goes through work/work-loop.ts, copy/run-task.ts and work/settle-task.ts.
-import { findShortage, Jobs, lazily, Throttle, type JobStatus, versionOf } from '@backpack/system'
+import {
+  type DaemonLog,
+  findShortage,
+  Jobs,
+  lazily,
+  Throttle,
+  type JobStatus,
+  versionOf,
+} from '@backpack/system'
 import {
   closeAll,
   type Closer,
@@ -93,9 +101,7 @@ export class Replicator implements AsyncDisposable {
   }
 
   /** @internal For the daemon. See watchDaemon(). */
-  async watchProcess(
-    options: Pick<ResolvedOptions, 'log' | 'host'> & { port: number | undefined },
-  ): Promise<void> {
+  async watchProcess(options: { log: DaemonLog; host: string; port: number | undefined }): Promise<void> {
     const { tree, jobs } = this.#context
     this.#closers.push(await watchDaemon(tree, { ...options, daemonName: 'backpack-replicator', jobs }))
   }

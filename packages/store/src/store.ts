@@ -1,6 +1,6 @@
 // The store. Its methods are in this order: open, put, get, delete, scan, list, close.
 import type { LossPage } from '@backpack/protocol'
-import { followDisk, type IdentifiedDisk, type SpaceGuard } from '@backpack/system'
+import { followDisk, type IdentifiedDisk, type Jobs, type SpaceGuard } from '@backpack/system'
 import type { Readable } from 'node:stream'
 import { BlobHandle } from './engine/blob/blob-handle.js'
 import { type BlobInfo, infoOfNeedle } from './engine/blob/blob-info.js'
@@ -101,7 +101,7 @@ export class Store implements AsyncDisposable {
   /** @internal */
   readonly disk: StoreDisk
   /** @internal */
-  readonly jobs: StoreContext['jobs']
+  readonly jobs: Jobs
   /** @internal */
   readonly variants: VariantsWithOriginals
   deletes = 0
