@@ -222,6 +222,9 @@ test('large uploads that fit one by one, but not together, do not use the reserv
   // With so little memory they go through files.
   const options = { reserveBytes: 10 * mebibyte, memoryBytesMax: 5 * mebibyte }
   const store = await openStore({ path, files: { ...nodeDiskFiles, space }, ...options })
+  // A second measurement would not count the chunks that are being written.
+  const clock = vi.spyOn(Date, 'now').mockReturnValue(Date.now())
+  onTestFinished(() => clock.mockRestore())
   let halves = 0
   let refused = 0
   let goOn = () => {}
