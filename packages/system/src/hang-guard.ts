@@ -52,12 +52,9 @@ export class HangGuard {
         reject(this.#options.hangError())
         if (!mustRun) return
       }
+      const attempt = async () => work()
       const start = async () => {
-        try {
-          resolve(await work())
-        } catch (error) {
-          reject(error)
-        }
+        await attempt().then(resolve, reject)
         this.noteProgress()
       }
       this.#waiting.push({ start, reject, mustRun })

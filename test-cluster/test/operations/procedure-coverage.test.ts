@@ -10,6 +10,7 @@ const testFiles = [
   'packages/server/test/backup/off-site/services.release.test.ts',
   'packages/server/test/backup/round-trip.slow.test.ts',
   'packages/server/test/start/copies.release.test.ts',
+  'packages/server/test/disks/lost-photos.release.test.ts',
   'packages/server/test/disks/shards.release.test.ts',
   'packages/server/test/disks/years.release.test.ts',
   'packages/server/test/member/promote.slow.test.ts',

@@ -178,7 +178,7 @@ function describeHeld(
     ...(latest.markedObjects === undefined || buckets.length === 0
       ? []
       : [
-          `If an object is unavailable, the backup has only an earlier version. To take that, rewind the object --to ${time}.`,
+          `If an object is unavailable, the backup has only an earlier version. To take that version, rewind the object to ${time}.`,
         ]),
     'To give them up instead, back up once with --release',
   ].join('\n')

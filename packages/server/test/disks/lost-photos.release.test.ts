@@ -1,5 +1,6 @@
 import { FileTree, readCopyRecord } from '@backpack/cluster-model'
 import { runHosted } from '@backpack/test-cluster/command-host'
+import { readProcedures, runAsTyped } from '@backpack/test-cluster/page-commands'
 import { untilSettled } from '@backpack/test-cluster/until-settled'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import aws4 from 'aws4'
@@ -138,6 +139,9 @@ test('the owner restores, reverts or deletes what a shortened volume has lost', 
   expect(JSON.parse(await run(3, 'lost', '--json'))).toMatchObject({
     photos: names.map((name) => ({ name, outcome: 'lost' })),
   })
+  const [list = ''] = readProcedures().get('Lost photos') ?? []
+  const here = new Map([[`${folder}/var/lib/backpack`, machine.directory]])
+  await expect(runAsTyped(list, { root: folder, here })).rejects.toThrow('Found 4 lost photos')
   expect(await run(1, 'lost', 'fotos')).toContain('There is no bucket')
 
   await run(3, 'rewind', 'photos', '--to', 'now', '--from-backup', machine.target, '--yes')
