@@ -90,6 +90,9 @@ export const clusterOutages: Record<string, Begin> = {
   receiverRefuses: onVictim('receiverRefuses'),
   diskUnwritable: onVictim('diskUnwritable'),
   erasureFails: onVictim('erasureFails'),
+  dataDirectoryHangs: onVictim('dataDirectoryHangs'),
+  targetHangs: onVictim('targetHangs'),
+  crashLoop: onVictim('crashLoop'),
 }
 
 /** A proxy must avoid a machine whose clients fail if a faultless one can serve them, and must always find the reads that still work. */

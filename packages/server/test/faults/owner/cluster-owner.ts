@@ -10,8 +10,10 @@ import { expect, vi } from 'vitest'
 import { s3Client } from '../../start/s3-client.js'
 import { clusterOutages, findWrongReadiness } from './cluster-outages.js'
 import { type Bodies, ClusterPhotos, names, send } from './cluster-photos.js'
+import { type DoubleFault, playDoubleFault } from './double-faults.js'
+import { followRemedies, readAlarms } from './follow-remedies.js'
 import { key, MemberProcess, type Places } from './member-process.js'
-import { fillSpool, tryRequests } from './outages.js'
+import { fillSpool, type FreezableDisk, tryRequests } from './outages.js'
 import { eventually, type FindFault } from './violation.js'
 
 interface Fault {
@@ -38,6 +40,8 @@ export class ClusterOwner {
   #machines: MemberProcess[] = []
   readonly #wiped = new Map<string, MemberProcess>()
   #faults: Fault[] = []
+  /** The machines that have got an empty disk since the cluster last healed. */
+  readonly #unfilled = new Set<MemberProcess>()
   /** The times to which the owner can rewind. */
   #marks: { readonly time: string; readonly bodies: Bodies }[] = []
 
@@ -70,15 +74,16 @@ export class ClusterOwner {
     await this.#read()
   }
 
-  async join(): Promise<void> {
+  async join(dataDisk?: FreezableDisk): Promise<void> {
     const place = this.#places.places.find(
       (each) => !this.#machines.some((machine) => machine.place === each),
     )!
-    const machine = await MemberProcess.create(this.#places, place)
+    const machine = await MemberProcess.create(this.#places, place, dataDisk)
     const shards = this.#machines.length === 0 ? [] : [...(await this.#snapshot()).shards].slice(1)
     note(`${machine.name} joins`)
     await machine.start('--disk', machine.newDisk(), ...shards.flatMap(() => ['--grow', machine.newDisk()]))
     this.#machines.push(machine)
+    this.#unfilled.add(machine)
   }
 
   async write(): Promise<void> {
@@ -119,11 +124,15 @@ export class ClusterOwner {
     const [victim, other] = this.#random.chance(0.75) ? [follower, sender] : [sender, follower]
     note(`The outage ${name} begins on ${victim.name}, while ${sender.name} sends the alerts`)
     const scene = { sender, victim, other, disksOfVictim: await this.#disksOf(victim) }
-    const { attempt, end, faultless } = await clusterOutages[name]!(scene)
-    await eventually(async () => ((await attempt()) ? undefined : `Test: ${name} has no effect`))
-    note(`Fails: ${await monitor.requireTold(attempt)}. Alerts: ${monitor.unresolved.join()}`)
-    if (faultless) await eventually(() => findWrongReadiness(this.#running, [faultless]))
-    else await observe(() => findWrongReadiness(this.#running, []))
+    const { attempt, end, thaw, faultless } = await clusterOutages[name]!(scene)
+    try {
+      await eventually(async () => ((await attempt()) ? undefined : `Test: ${name} has no effect`))
+      note(`Fails: ${await monitor.requireTold(attempt)}. Alerts: ${monitor.unresolved.join()}`)
+      if (faultless) await eventually(() => findWrongReadiness(this.#running, [faultless]))
+      else await observe(() => findWrongReadiness(this.#running, []))
+    } finally {
+      await thaw?.()
+    }
     note('The outage ends')
     await end()
     // A proxy sends no request to a machine that is not ready, so it must return without one.
@@ -139,17 +148,58 @@ export class ClusterOwner {
     for (const fault of this.#faults) await this.#end(fault)
     await expect.poll(() => this.#replaceWiped(), healing).toBe(0)
     for (const machine of this.#machines) {
-      const unhealed = async () => {
-        const { alarms } = JSON.parse((await machine.admin('status', '--json')).stdout) as {
-          alarms: { code: string }[]
-        }
-        return alarms.filter(({ code }) => /^(COPY_OUTDATED|NODE_)/.test(code))
-      }
+      const unhealed = async () =>
+        (await readAlarms(machine)).filter(({ code }) => /^(COPY_OUTDATED|NODE_)/.test(code))
       await expect.poll(unhealed, healing).toEqual([])
       await expect.poll(() => this.photos.check(machine.client, machine.name), healing).toBe(true)
     }
     this.photos.mayBeStale = false
+    this.#unfilled.clear()
     note('The cluster has healed')
+  }
+
+  /** The machines that are off stay off, and the other faults end. The printed remedies must make the rest serve. */
+  async serveWithoutStopped(): Promise<void> {
+    for (const fault of this.#faults) if (fault.machine.state !== 'off') await this.#end(fault)
+    const machine = this.#running.find((each) => !this.#unfilled.has(each))
+    if (machine === undefined) return
+    const onDone = (command: string) => {
+      note(`${machine.name}: backpack ${command}, as advised`)
+      this.photos.mayBeStale ||= command.startsWith('machine promote')
+    }
+    const findFault = async () =>
+      (await this.photos.check(machine.client, machine.name))
+        ? tryRequests(machine)
+        : `${machine.name} fails reads`
+    await followRemedies(machine, findFault, { onDone })
+    await this.write()
+  }
+
+  /** For a healthy cluster. */
+  async playDoubleFault(fault: DoubleFault): Promise<void> {
+    const shardCount = (await this.#snapshot()).shards.size
+    const all = await Promise.all(
+      this.#machines.map(async (machine) => ({ machine, disks: await this.#disksOf(machine) })),
+    )
+    const { machine: server, disks } = this.#random.pick(
+      all.filter((each) => each.disks.length >= shardCount),
+    )
+    const others = all.filter(({ machine }) => machine !== server)
+    const start = async (machine: MemberProcess, paths: string[] = []) => {
+      if (machine.state === 'off') await machine.start(...paths.flatMap((path) => ['--disk', path]))
+    }
+    const setting = {
+      server,
+      disks,
+      otherDisks: others.flatMap((other) => other.disks),
+      note,
+      stop: () => server.stop('SIGTERM'),
+      start: (paths: string[]) => start(server, paths),
+      removeOthers: () => Promise.all(others.map(({ machine }) => machine.stop('SIGKILL'))),
+      returnOthers: () => Promise.all(others.map(({ machine }) => start(machine))).then(() => []),
+    }
+    await playDoubleFault(setting, fault)
+    await this.heal()
   }
 
   /** Every machine must end with every photo on its own disks. */
@@ -262,6 +312,7 @@ export class ClusterOwner {
     else {
       mkdirSync(disk)
       this.#wiped.set(disk, machine)
+      this.#unfilled.add(machine)
     }
   }
 

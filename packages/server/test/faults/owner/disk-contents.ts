@@ -1,5 +1,5 @@
 // Finds and damages photos in the files of disks and backups.
-import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { existsSync, readdirSync, readFileSync, truncateSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 
 /** The content of a version. It is found in the files, whatever their indexes say. */
@@ -9,13 +9,14 @@ export function contentOf(id: number): string {
 
 /** The versions whose content is in these directories, whether they are mounted or not. */
 export function versionsIn(directories: readonly string[]): Set<number> {
-  const files = directories.flatMap((each) => [...filesBelow(each), ...filesBelow(`${each}.unmounted`)])
-  const found = files.flatMap(([, bytes]) => [...bytes.toString('latin1').matchAll(/<version (\d+)>/g)])
+  const found = filesOf(directories).flatMap(([, bytes]) => [
+    ...bytes.toString('latin1').matchAll(/<version (\d+)>/g),
+  ])
   return new Set(found.map(([, id]) => Number(id)))
 }
 
 export function holdsText(directories: readonly string[], text: string): boolean {
-  return directories.flatMap(filesBelow).some(([, bytes]) => bytes.includes(text))
+  return filesOf(directories).some(([, bytes]) => bytes.includes(text))
 }
 
 /** Flips a bit of this text wherever the directory has it. Returns the paths of those files. */
@@ -26,6 +27,31 @@ export function flipBitOf(directory: string, text: string): string[] {
     writeFileSync(path, bytes)
   }
   return files.map(([path]) => path)
+}
+
+/** Zeroes each needle that has this text, from its beginning to the end of the text. */
+export function zeroHeaderOf(disk: string, text: string): void {
+  for (const [path, bytes] of volumesWith(disk, text)) {
+    while (bytes.includes(text)) bytes.fill(0, needleOffsetOf(bytes, text), bytes.indexOf(text) + text.length)
+    writeFileSync(path, bytes)
+  }
+}
+
+/** Shortens each volume to the size that it had before this text was written. */
+export function cutVolumesAt(disk: string, text: string): void {
+  for (const [path, bytes] of volumesWith(disk, text)) truncateSync(path, needleOffsetOf(bytes, text))
+}
+
+function needleOffsetOf(volume: Buffer, text: string): number {
+  return volume.lastIndexOf('NEDL', volume.indexOf(text))
+}
+
+function volumesWith(disk: string, text: string): [string, Buffer][] {
+  return filesBelow(disk).filter(([path, bytes]) => path.endsWith('.volume') && bytes.includes(text))
+}
+
+function filesOf(directories: readonly string[]): [string, Buffer][] {
+  return directories.flatMap((each) => [...filesBelow(each), ...filesBelow(`${each}.unmounted`)])
 }
 
 /** Begins again if compaction removes a file meanwhile, because its content is then in another. */

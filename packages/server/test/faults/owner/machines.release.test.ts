@@ -9,14 +9,16 @@ import { SeededRandom } from '@backpack/test-cluster/seeded-random'
 import { afterAll, expect, onTestFailed, test } from 'vitest'
 import { clusterOutages } from './cluster-outages.js'
 import { ClusterOwner } from './cluster-owner.js'
+import { diskAccidents, drawDoubleFault } from './double-faults.js'
 import { startPlaces } from './member-process.js'
 import { Monitor } from './monitor.js'
+import { canPlay, dataDiskFor } from './outages.js'
 import { seedsToPlay } from './seeds.js'
 import { Build } from './site.js'
 
 const stepCount = 10
 const seeds = seedsToPlay(faultCount('sequences', { short: 5, full: 40 }))
-const outageNames = Object.keys(clusterOutages)
+const outageNames = Object.keys(clusterOutages).filter(canPlay)
 const build = new Build()
 
 afterAll(() => build.kill())
@@ -29,15 +31,19 @@ test.each(seeds)(
     const monitor = await Monitor.start(() => owner.checkStatus(), { hasHeartbeat: seed % 2 === 0 })
     const owner: ClusterOwner = new ClusterOwner({ ...(await startPlaces()), monitor, build }, random)
     onTestFailed(() => console.log(owner.describe()))
-    await owner.join()
-    await owner.join()
+    const outage = outageNames[(seed - 1) % outageNames.length]!
+    await owner.join(dataDiskFor(outage))
+    await owner.join(dataDiskFor(outage))
     await owner.heal()
     await owner.write()
     await monitor.requireAllClear()
     if (seed % 3 === 0) await owner.stopAsPlanned()
-    await owner.playOutage(outageNames[(seed - 1) % outageNames.length]!)
+    await owner.playOutage(outage)
     for (let step = 0; step < stepCount; step++) await owner.step()
+    // With the other seeds, the cluster must recover from the last faults without its owner.
+    if (seed % 4 > 1) await owner.serveWithoutStopped()
     await owner.finish()
+    await owner.playDoubleFault(drawDoubleFault(random, diskAccidents[seed % diskAccidents.length]!))
     console.log('Answered:', owner.photos.answered)
     expect(owner.violations).toEqual([])
     expect(owner.photos.answered.writes).toBeGreaterThan(0)

@@ -18,8 +18,8 @@ import { onTestFinished } from 'vitest'
 import { s3Client } from '../../start/s3-client.js'
 import { send } from './cluster-photos.js'
 import type { Monitor } from './monitor.js'
-import type { Server } from './outages.js'
-import type { Build } from './site.js'
+import type { FreezableDisk, Server } from './outages.js'
+import { type Build, serverPreload, threadPool } from './site.js'
 
 /** What a machine leaves to the one that replaces it. */
 interface Place {
@@ -41,7 +41,6 @@ const preload = new URL(
   '../../../../../test-cluster/test/consistency/harness/daemon-preload.mjs',
   import.meta.url,
 )
-const serverPreload = new URL('server-preload.mjs', import.meta.url)
 const secret = 'the secret of the whole cluster, 0123456789'
 export const key = { accessKeyId: 'app', secretAccessKey: 'the secret of the app' }
 const keyVariables = { BACKPACK_ACCESS_KEY: key.accessKeyId, BACKPACK_SECRET_KEY: key.secretAccessKey }
@@ -58,7 +57,8 @@ export async function startPlaces(): Promise<Pick<Places, 'zookeeper' | 'places'
 
 export class MemberProcess implements Server {
   readonly root = temporaryDirectory()
-  readonly directory = join(this.root, 'data')
+  readonly directory: string
+  readonly dataDisk: FreezableDisk | undefined
   readonly place: Place
   state: 'running' | 'paused' | 'off' = 'off'
   /** Where its cut links lead: to `ZooKeeper`, or to the name of a machine. */
@@ -76,14 +76,20 @@ export class MemberProcess implements Server {
   #url = ''
   #directories = 0
 
-  private constructor(place: Place, command: string) {
+  private constructor(place: Place, command: string, dataDisk: FreezableDisk | undefined) {
+    this.dataDisk = dataDisk
+    this.directory = join(dataDisk?.path ?? this.root, 'data')
     this.#command = command
     this.place = place
   }
 
   /** It is not started yet. */
-  static async create({ zookeeper, places, monitor, build }: Places, place: Place): Promise<MemberProcess> {
-    const machine = new MemberProcess(place, build.pathOf('backpack'))
+  static async create(
+    { zookeeper, places, monitor, build }: Places,
+    place: Place,
+    dataDisk?: FreezableDisk,
+  ): Promise<MemberProcess> {
+    const machine = new MemberProcess(place, build.pathOf('backpack'), dataDisk)
     for (const { name, storePort, redis } of places.filter((other) => other !== place))
       for (const port of [redis.port, ...Array.from({ length: storePortCount }, (_, at) => storePort + at)])
         machine.#proxyPorts[port] = portOf(await machine.#addLink(name, port))
@@ -140,7 +146,7 @@ export class MemberProcess implements Server {
   async start(...options: string[]): Promise<void> {
     this.setLink('ZooKeeper', 'none')
     if (!this.place.redis.running) await this.place.redis.restart()
-    const env = { ...keyVariables, ...this.#env }
+    const env = { ...keyVariables, ...threadPool, ...this.#env }
     this.#process = startCommand(this.#command, [...this.#startWords, ...options], { env })
     this.#url = (await this.#process.printed(/Serving \S+ at (\S+)\s/))[1]!
     this.state = 'running'
@@ -163,8 +169,13 @@ export class MemberProcess implements Server {
     await this.start(...options)
   }
 
+  async crash(): Promise<void> {
+    await this.stop('SIGKILL')
+    await this.start()
+  }
+
   setClock(clockOffsetMs: number): void {
-    const path = `${this.directory}.json`
+    const path = join(this.root, 'data.json')
     this.#clockOffsetMs = clockOffsetMs
     // The process watches this file, and must not find it half written.
     writeFileSync(`${path}.new`, JSON.stringify({ clockOffsetMs, proxyPorts: this.#proxyPorts }))

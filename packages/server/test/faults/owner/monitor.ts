@@ -1,5 +1,6 @@
 // What the owner gets to see: alerts, heartbeats and `status --check`. The rule of both model tests is that these report whatever keeps
 // failing, and report nothing about a healthy server. It does not matter which alarm they name.
+import { within } from '@backpack/system'
 import type { CommandResult } from '@backpack/test-cluster/run-command'
 import { webhookReceiver } from '@backpack/test-cluster/webhook-receiver'
 import { eventually, type FindFault, Violation } from './violation.js'
@@ -10,6 +11,8 @@ type CheckStatus = () => Promise<CommandResult[]>
 
 /** Five periods of the shortened heartbeat, as the manual advises. */
 const graceMs = 30_000
+/** Only guards against a command that waits for a frozen disk. */
+const statusMsMax = 120_000
 /** These fields of an alarm may change while it lasts. */
 const changingFields = new Set(['message', 'remedy', 'severity', 'sinceMs'])
 
@@ -71,7 +74,9 @@ export class Monitor {
       const hasStopped = this.heartbeatUrl !== undefined && performance.now() - beat.atMs > graceMs
       if (this.unresolved.length === 0 && !hasStopped)
         return `Silence: ${failure}, but there is no alert, and no heartbeat has stopped`
-      const codes = (await this.#checkStatus()).map(({ code }) => code)
+      const results = await within(statusMsMax, this.#checkStatus())
+      if (results === undefined) throw new Violation(`Hang: ${failure}, and \`status --check\` does not end`)
+      const codes = results.map(({ code }) => code)
       return codes.includes(0)
         ? `Silence: ${failure}, but \`status --check\` exits with ${codes.join(' and ')}`
         : undefined

@@ -1,26 +1,36 @@
 // Faults that make requests or background work fail until the owner steps in. They befall a server or a machine of a cluster, and use
 // a bucket and a backup target of their own.
 import type { CommandResult } from '@backpack/test-cluster/run-command'
+import { canMount, mountFreezableDisk } from '@backpack/test-cluster/small-disk'
 import { existsSync, mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { EventReceiver } from '../../admin/event-receiver.js'
 import { flipBitOf, holdsText } from './disk-contents.js'
-import { eventually, type FindFault } from './violation.js'
+import { eventually, type FindFault, Violation } from './violation.js'
+
+export type FreezableDisk = ReturnType<typeof mountFreezableDisk>
 
 export interface Server {
   readonly directory: string
+  /** The file system of the data directory, if it can be frozen. */
+  readonly dataDisk: FreezableDisk | undefined
   /** Runs a command for this server. */
   admin(...words: string[]): Promise<CommandResult>
   /** The status is 0 if there is no complete response. */
-  request(method: string, path: string, body?: string): Promise<{ status: number }>
+  request(method: string, path: string, body?: string): Promise<{ status: number; text: string }>
   newDirectory(kind: string): string
-  restart(): Promise<unknown>
+  /** The options of `backpack start` last until the next start. */
+  restart(...options: string[]): Promise<unknown>
+  /** Kills the server, and starts it again as systemd would. */
+  crash(): Promise<unknown>
 }
 
 export interface Outage {
   /** Tries the requests or the work, or looks whether the work has been done. It never asks the server how it is doing. */
   readonly attempt: FindFault
   readonly end: () => unknown
+  /** Also called if a rule is broken, because a process that waits for a frozen disk cannot be killed. */
+  readonly thaw?: () => Promise<void>
 }
 
 /** An earlier accident can prevent the preparation of an outage. */
@@ -30,6 +40,7 @@ const bucket = 'outage'
 /** With the shortened limits, it needs the spool. */
 const largeBody = 'x'.repeat(100_000)
 const text = '<photo of the outage>'
+const crashEveryMs = 30_000
 
 /** Each begins an outage. `disks` are the directories of the server's stores. */
 export const outages = {
@@ -146,9 +157,82 @@ export const outages = {
     }
     return { attempt, end }
   },
+
+  /** Every write to its file system blocks. Reads must continue. */
+  async dataDirectoryHangs(server) {
+    const { freeze, thaw } = server.dataDisk!
+    await addBucket(server)
+    await prepareBy(server, 'PUT', `/${bucket}/photo`, text)
+    await freeze()
+    // These need the spool, the size of the shard, and the configuration.
+    const writes = Promise.all([
+      tryRequest(server, 'PUT', `/${bucket}/large`, largeBody),
+      tryRequest(server, 'PUT', `/${bucket}/small`, text),
+      tryRequest(server, 'PUT', `/${bucket}-2`),
+    ])
+    let isFrozen = true
+    return {
+      async attempt() {
+        const failure = await tryRequest(server, 'GET', `/${bucket}/photo`)
+        if (failure !== undefined) throw new Violation(`Hang: ${failure} because of the data directory`)
+        return isFrozen ? 'nothing can be written to the data directory' : tryRequests(server)
+      },
+      async end() {
+        await thaw()
+        isFrozen = false
+        return writes
+      },
+      thaw,
+    }
+  },
+
+  /** The nightly backup neither ends nor gets an error, as on a lost NFS mount. */
+  async targetHangs(server) {
+    const { path, freeze, thaw } = mountFreezableDisk()
+    const target = join(path, 'target')
+    mkdirSync(target)
+    await addBucket(server)
+    await prepareBy(server, 'PUT', `/${bucket}/photo`, text)
+    await freeze()
+    await server.restart('--backup-to', target)
+    const attempt = () => (holdsText([target], text) ? undefined : 'the nightly backup is not made')
+    return { attempt, end: thaw, thaw }
+  },
+
+  /** Between the kills, the server works, as when it runs out of memory. */
+  async crashLoop(server) {
+    let dueAtMs: number | undefined
+    const crash = async () => {
+      await server.crash()
+      await eventually(() => tryRequests(server))
+      dueAtMs = performance.now() + crashEveryMs
+    }
+    for (let crashes = 0; crashes < 3; crashes++) await crash()
+    return {
+      async attempt() {
+        if (dueAtMs === undefined) return tryRequests(server)
+        if (performance.now() > dueAtMs) await crash()
+        return 'the server keeps crashing'
+      },
+      end() {
+        dueAtMs = undefined
+        return server.restart()
+      },
+    }
+  },
 } satisfies Record<string, (server: Server, disks: readonly string[]) => Promise<Outage> | Outage>
 
 export type OutageName = keyof typeof outages
+
+/** Only root can freeze a file system. */
+export function canPlay(name: string): boolean {
+  return (name !== 'dataDirectoryHangs' && name !== 'targetHangs') || canMount()
+}
+
+/** Mounts a file system for the data directory, if this outage needs one. */
+export function dataDiskFor(name: string | undefined): FreezableDisk | undefined {
+  return name === 'dataDirectoryHangs' ? mountFreezableDisk() : undefined
+}
 
 /** Sends a large upload, a read and a listing, and describes the first that fails. */
 export async function tryRequests(server: Server): Promise<string | undefined> {
@@ -195,7 +279,7 @@ export async function prepare(server: Server, ...words: string[]): Promise<Comma
   return result
 }
 
-async function prepareBy(...request: Parameters<typeof tryRequest>): Promise<void> {
+export async function prepareBy(...request: Parameters<typeof tryRequest>): Promise<void> {
   const failure = await tryRequest(...request)
   if (failure !== undefined) throw new NotPrepared(failure)
 }
@@ -227,7 +311,7 @@ async function unmountOrigin(server: Server) {
   }
 }
 
-function backupWords({ directory }: Server, target: string): string[] {
+export function backupWords({ directory }: Server, target: string): string[] {
   return ['backup', directory, target, '--wait', '30s', '--late-after', '0']
 }
 

@@ -390,6 +390,30 @@ export class Owner implements Record<StepName, (choice: number) => Promise<Permi
       throw new Violation(`Erasure: \`erased\` has certified ${key}, but version ${old.join()} is on a disk`)
   }
 
+  /** Chooses the earlier versions of lost photos, or deletes them. The server may be running or stopped. */
+  async giveUpLost(choice: number) {
+    const { site, reference } = this
+    // Damage is known only after a read.
+    if (await site.start()) for (const key of keys) await this.read(key)
+    if (choice % 3 === 0) await site.stop()
+    const intact = versionsIn(site.disks.map(({ place }) => place))
+    const { stdout } = await site.admin(
+      'lost',
+      choice % 2 === 0 ? '--earlier' : '--delete',
+      '--yes',
+      '--json',
+    )
+    const { photos = [] } = JSON.parse(stdout || '{}') as { photos?: { name: string; outcome: string }[] }
+    for (const { name } of photos.filter(({ outcome }) => outcome === 'reverted' || outcome === 'deleted')) {
+      const id = reference.live.get(name)
+      if (id !== undefined && intact.has(id) && !reference.uncertain.has(name))
+        throw new Violation(`Last copy: version ${id} of ${name} is given up, although a disk has it`)
+      await site.start()
+      const found = await this.read(name)
+      reference.change(name, typeof found === 'number' ? found : undefined, site.realMs)
+    }
+  }
+
   /** The checks read the output. */
   async status() {
     await this.site.start()

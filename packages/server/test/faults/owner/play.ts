@@ -1,14 +1,26 @@
-// Plays a sequence, and checks the six rules: no last copy is removed, recovery brings back what exists, erasure happens, a server that is
-// not safe is not called safe, no event is missed, and the owner is told of what keeps failing and of nothing else.
+// Plays a sequence, and checks the seven rules: no last copy is removed, recovery brings back what exists, erasure happens, a server that is
+// not safe is not called safe, no event is missed, the owner is told of what keeps failing and of nothing else, and the printed remedies work.
 import { mkdtempSync, realpathSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { versionsIn } from './disk-contents.js'
+import { type DoubleFault, playDoubleFault } from './double-faults.js'
+import { followRemedies } from './follow-remedies.js'
 import { Monitor } from './monitor.js'
-import { NotPrepared, type OutageName, outages, tryRequest, tryRequests } from './outages.js'
+import {
+  canPlay,
+  dataDiskFor,
+  NotPrepared,
+  type Outage,
+  type OutageName,
+  outages,
+  tryRequest,
+  tryRequests,
+} from './outages.js'
 import { keys, Owner, type Permission } from './owner.js'
 import { harmlessSteps, type Sequence } from './sequences.js'
 import { type Build, dayMs, Site } from './site.js'
+import { settingOf } from './site-setting.js'
 import { eventually, Violation } from './violation.js'
 
 export interface Failure {
@@ -19,8 +31,9 @@ export interface Failure {
 export async function play(build: Build, sequence: Sequence): Promise<Failure | undefined> {
   const root = realpathSync(mkdtempSync(join(tmpdir(), 'backpack-model-')))
   const monitor = await Monitor.start(async () => [await site.admin('status', '--check')], sequence)
-  const site: Site = new Site(build, root, monitor)
-  const { steps, outage } = sequence
+  const { steps } = sequence
+  const outage = sequence.outage && canPlay(sequence.outage.name) ? sequence.outage : undefined
+  const site: Site = new Site(build, root, monitor, dataDiskFor(outage?.name))
   let isHealthy = true
   const owner = new Owner(site)
   try {
@@ -39,6 +52,7 @@ export async function play(build: Build, sequence: Sequence): Promise<Failure | 
     await checkEvents(owner)
     // The next check allows two seconds for erasing what was deleted long before, so an alert about lateness is then true.
     if (isHealthy) monitor.requireNoAlert()
+    if (sequence.doubleFault) await checkDoubleFault(owner, sequence.doubleFault)
     await checkErasure(owner)
     return undefined
   } catch (error) {
@@ -75,19 +89,24 @@ async function playOutage(site: Site, name: OutageName, isHealthy: boolean): Pro
   if (!(await site.start())) return
   if (isHealthy) monitor.requireNoAlert()
   site.note(`# The outage ${name} begins`)
+  let outage: Outage | undefined
   try {
-    const { attempt, end } = await outages[name](
+    outage = await outages[name](
       site,
       site.disks.map(({ place }) => place),
     )
+    const { attempt, end } = outage
     if (isHealthy)
       await eventually(async () => ((await attempt()) ? undefined : `Test: ${name} has no effect`))
     await monitor.requireTold(attempt)
     site.note(`# The outage ends. Alerts: ${monitor.unresolved.join()}`)
     await end()
     if (isHealthy) await monitor.requireAllClear(attempt)
+    await site.stopCommand()
   } catch (error) {
     if (isHealthy || !(error instanceof NotPrepared)) throw error
+  } finally {
+    await outage?.thaw?.()
   }
 }
 
@@ -132,7 +151,7 @@ async function checkWarnings({ site, backedUpAtMs }: Owner): Promise<void> {
   })
 }
 
-/** Follows docs/server/recovery.md. */
+/** The printed remedies must bring back what the disks have. For what only backups have, the owner follows docs/server/recovery.md. */
 async function checkRecovery(owner: Owner): Promise<void> {
   const { site, reference } = owner
   site.note('# The recovery')
@@ -140,19 +159,31 @@ async function checkRecovery(owner: Owner): Promise<void> {
     await site.setClock(0)
     await site.mountAll()
   })
-  for (const _disk of site.missing) await keepingLastCopies(owner, () => owner.replace(0))
+  // Without any disk, no server runs that could give advice.
+  if (site.missing.length === site.disks.length)
+    for (const _disk of site.missing) await keepingLastCopies(owner, () => owner.replace(0))
   if (!(await site.start())) throw new Violation('Recovery: the server does not start')
-  const { anywhere } = survey(owner)
+  const { onDisks, anywhere } = survey(owner)
   // It reads every object, so that the server knows all damage.
-  const findUnread = async () => {
+  const findUnreadOf = async (versions: ReadonlySet<number>) => {
     const faults: string[] = []
     for (const [key, id] of reference.live) {
       const found = await owner.read(key)
-      if (found !== id && anywhere.has(id) && !reference.uncertain.has(key))
+      if (found !== id && versions.has(id) && !reference.uncertain.has(key))
         faults.push(`Recovery: version ${id} of ${key} still exists, but a read gets ${found}`)
     }
-    return faults[0] ?? owner.moving?.findRevived()
+    return faults[0]
   }
+  const findUnread = async () => (await findUnreadOf(anywhere)) ?? owner.moving?.findRevived()
+  await keepingLastCopies(owner, async () => {
+    const findFault = async () => {
+      if (site.missing.length > 0) await site.readDisks()
+      if (site.missing.length > 0) return 'a lost disk is not replaced'
+      return (await tryRequests(site)) ?? findUnreadOf(onDisks)
+    }
+    const lostDisks = site.missing.map(({ place }) => place)
+    await followRemedies(site, findFault, { lostDisks, target: owner.usedTargets.at(-1) })
+  })
   await keepingLastCopies(owner, async () => {
     await site.admin('repair', '--watch')
     await owner.moving?.refetch()
@@ -161,6 +192,27 @@ async function checkRecovery(owner: Owner): Promise<void> {
       await site.admin('rewind', 'photos', '--to', 'now', '--from-backup', target, '--yes')
     await eventually(findUnread)
   })
+  // What neither a disk nor a backup has must not keep failing.
+  const findFailing = async () => {
+    const reads = [...new Set(reference.keyOf)].map((key) => tryRequest(site, 'GET', `/photos/${key}`))
+    return (await Promise.all(reads)).find(Boolean)
+  }
+  if ((await findFailing()) === undefined) return
+  await followRemedies(site, findFailing, { givesUp: true })
+  await eventually(findUnread)
+}
+
+/** The photos of the earlier steps must come through it unchanged. */
+async function checkDoubleFault(owner: Owner, fault: DoubleFault): Promise<void> {
+  const setting = settingOf(owner.site, fault)
+  if (setting === undefined) return
+  const before = new Map<string, number | string>()
+  for (const key of owner.reference.live.keys()) before.set(key, await owner.read(key))
+  await playDoubleFault(setting, fault)
+  await owner.site.readDisks()
+  for (const [key, id] of before)
+    if (typeof id === 'number' && (await owner.read(key)) !== id)
+      throw new Violation(`Remedies: they have given up version ${id} of ${key}`)
 }
 
 async function checkEvents({ site, application }: Owner): Promise<void> {

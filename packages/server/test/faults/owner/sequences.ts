@@ -1,5 +1,6 @@
 // Generates the steps of an owner's years from a seed, and shrinks a sequence that fails. Every step can follow every other.
 import { SeededRandom } from '@backpack/test-cluster/seeded-random'
+import { type DoubleFault, drawDoubleFault, serverAccidents } from './double-faults.js'
 import { type OutageName, outages } from './outages.js'
 
 /** What happens on every day. Each sequence has uploads, and some of the others. */
@@ -28,7 +29,14 @@ const targets = ['notify'] as const
 /** The sequences with a target for events end with these, and so does every seventh. */
 const drills = ['backup', 'drill'] as const
 
+/** Sequences in which photos rot also have these. */
+const decisions = ['rot', 'giveUpLost', 'giveUpLost'] as const
+
+/** To save time, the seeds of continuous integration have neither decisions nor a double fault. The fixed sequences below have some. */
+const shortSeedMax = 13
+
 export type StepName = (
+  | typeof decisions
   | typeof drills
   | typeof routines
   | typeof moves
@@ -54,6 +62,14 @@ export const harmlessSteps: ReadonlySet<StepName> = new Set([
   ] as const),
 ])
 
+/** These need a server that has had no accident yet. */
+const firstOutages: ReadonlySet<OutageName> = new Set([
+  'erasureFails',
+  'dataDirectoryHangs',
+  'targetHangs',
+  'crashLoop',
+])
+
 export interface Step {
   readonly name: StepName
   /** Picks among the keys, disks or values that exist when the step runs. */
@@ -65,6 +81,8 @@ export interface Sequence {
   readonly shards: number
   readonly steps: readonly Step[]
   readonly outage?: { readonly name: OutageName; readonly afterSteps: number }
+  /** It follows the recovery from the steps. */
+  readonly doubleFault?: DoubleFault | undefined
   readonly hasHeartbeat: boolean
 }
 
@@ -75,6 +93,7 @@ export function generate(seed: number): Sequence {
   const first = seed % 13 === 0 ? targets : []
   events.push(...first)
   while (random.chance(0.35)) events.push(...random.pick(groups))
+  if (seed > shortSeedMax && events.includes('rot')) events.push(...decisions)
   const daily = routines.filter((name) => name === 'put' || random.chance(0.6))
   const days = Array.from({ length: random.between(5, 9) }, () => [
     ...daily.filter(() => random.chance(0.55)),
@@ -89,9 +108,12 @@ export function generate(seed: number): Sequence {
     steps.push(...drills.map((name) => ({ name, choice: random.between(0, 719) })))
   // The outages meet each group in turn. Most come first, because the alarm of an earlier accident would hide a missing one.
   const names = Object.keys(outages) as OutageName[]
-  const name = names[(seed + 9 * Math.floor(seed / groups.length)) % names.length]!
-  const afterSteps = name === 'erasureFails' || random.chance(0.6) ? 0 : random.between(1, steps.length - 1)
-  return { copies, shards, steps, outage: { name, afterSteps }, hasHeartbeat: random.chance(0.5) }
+  const name = names[(seed + 12 * Math.floor(seed / groups.length)) % names.length]!
+  const afterSteps = firstOutages.has(name) || random.chance(0.6) ? 0 : random.between(1, steps.length - 1)
+  const hasHeartbeat = random.chance(0.5)
+  const accident = serverAccidents[seed % serverAccidents.length]!
+  const doubleFault = seed > shortSeedMax ? drawDoubleFault(random, accident) : undefined
+  return { copies, shards, steps, outage: { name, afterSteps }, doubleFault, hasHeartbeat }
 }
 
 /** Few seeds have these steps in this order. The object `a` is older than the move, and hides a file of the origin. */
@@ -116,6 +138,8 @@ export const swapOfCurrentDisk: Sequence = {
     { name: 'put', choice: 2 },
     { name: 'serverReplace', choice: 0 },
   ],
+  outage: { name: 'crashLoop', afterSteps: 0 },
+  doubleFault: { accident: 'truncated', othersLeave: 'before', areOthersLost: false, hasBackup: false },
   hasHeartbeat: false,
 }
 
@@ -130,6 +154,8 @@ export const swapOfOldestDisk: Sequence = {
     { name: 'replace', choice: 5 },
     { name: 'serverReplace', choice: 1 },
   ],
+  outage: { name: 'targetHangs', afterSteps: 0 },
+  doubleFault: { accident: 'exchanged', othersLeave: 'before', areOthersLost: false, hasBackup: true },
   hasHeartbeat: false,
 }
 
@@ -145,6 +171,7 @@ export const emptyingWithThreshold: Sequence = {
     { name: 'compact', choice: 0 },
     { name: 'restore', choice: 0 },
   ],
+  outage: { name: 'dataDirectoryHangs', afterSteps: 0 },
   hasHeartbeat: false,
 }
 

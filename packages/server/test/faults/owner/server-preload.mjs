@@ -52,6 +52,7 @@ function simulateHangingJob() {
   subscribe('backpack:job', (message) => {
     const job = /** @type {import('@backpack/system').PeriodicJob} */ (message)
     if (job.status.name === 'ballast' && hasHangingJob) job.stalledMsMax = limits.failingAfterMs
+    if (job.status.name === 'backup') job.stalledMsMax /= 6
   })
   fs.promises.open = async (path, ...rest) => {
     while (hasHangingJob && fs.existsSync(`${String(path)}.hangs`)) await delay(100)

@@ -1,15 +1,19 @@
 // A server with its disks, backup targets and clock, and the accidents that befall them. It records all that happens as commands.
 import { runHosted } from '@backpack/test-cluster/command-host'
 import { LineProcess } from '@backpack/test-cluster/line-process'
+import { type RunningCommand, startCommand } from '@backpack/test-cluster/run-command'
 import { cpSync, existsSync, mkdirSync, renameSync, rmSync } from 'node:fs'
 import { join, relative } from 'node:path'
 import { flipBitOf } from './disk-contents.js'
 import type { Monitor } from './monitor.js'
-import type { Server } from './outages.js'
+import type { FreezableDisk, Server } from './outages.js'
 
 export const dayMs = 86_400_000
 /** Only guards against a server that hangs. */
 const orderMsMax = 60_000
+export const serverPreload = new URL('server-preload.mjs', import.meta.url)
+/** A preload creates the thread pool before the command can enlarge it, and a frozen disk would block all of Node's four threads. */
+export const threadPool = { UV_THREADPOOL_SIZE: '128' }
 const programs = {
   backpack: 'packages/store/bin/backpack.cjs',
   'backpack-cluster': 'packages/coordinator/bin/backpack-cluster.cjs',
@@ -33,7 +37,9 @@ export class Build {
   }
 
   async order(order: object): Promise<{ url?: string; error?: string }> {
-    this.#host ??= new LineProcess(process.execPath, [
+    this.#host ??= new LineProcess('env', [
+      `UV_THREADPOOL_SIZE=${threadPool.UV_THREADPOOL_SIZE}`,
+      process.execPath,
       join(import.meta.dirname, 'server-host.mjs'),
       this.#workspace,
     ])
@@ -51,22 +57,28 @@ export class Site implements Server {
   readonly monitor: Monitor
   readonly transcript: string[] = []
   readonly targets: string[]
+  readonly dataDisk: FreezableDisk | undefined
   directory: string
   disks: readonly Disk[] = []
   /** Set while the server runs. */
   url: string | undefined
+  /** Why the last start has failed. */
+  refusal: string | undefined
   /** How far the clock is ahead of the real time. */
   clockErrorMs = 0
   readonly #build: Build
   readonly #root: string
+  /** Set while the server is a command, and does not run in the process of the build. */
+  #command: RunningCommand | undefined
   #waitedMs = 0
   #names = 0
 
-  constructor(build: Build, root: string, monitor: Monitor) {
+  constructor(build: Build, root: string, monitor: Monitor, dataDisk?: FreezableDisk) {
+    this.dataDisk = dataDisk
     this.monitor = monitor
     this.#build = build
     this.#root = root
-    this.directory = this.newDirectory('data')
+    this.directory = dataDisk ? join(dataDisk.path, 'data') : this.newDirectory('data')
     this.targets = [this.newDirectory('backup'), this.newDirectory('backup')]
   }
 
@@ -119,6 +131,7 @@ export class Site implements Server {
     const options = (disks ?? []).map((disk) => ` --disk ${disk}`).join('')
     this.note(`backpack start ${directory}${options} &${error === undefined ? '' : `  # ${error}`}`)
     this.url = url
+    this.refusal = error
     return url !== undefined
   }
 
@@ -126,11 +139,41 @@ export class Site implements Server {
     if (this.url === undefined) return
     this.url = undefined
     this.note(kills ? 'kill -KILL %1' : 'kill %1')
-    await (kills ? this.#build.kill() : this.#build.order({ stop: true }))
+    this.#command?.kill(kills ? 'SIGKILL' : 'SIGTERM')
+    await (this.#command?.ended() ?? (kills ? this.#build.kill() : this.#build.order({ stop: true })))
+    this.#command = undefined
   }
 
-  async restart(): Promise<void> {
+  /** Options need the command, which has the real clock. */
+  async restart(...options: string[]): Promise<void> {
     await this.stop()
+    if (options.length === 0) return void (await this.start())
+    const { alertUrl, heartbeatUrl } = this.monitor
+    const words = [
+      'start',
+      this.directory,
+      ...options,
+      '--port',
+      '0',
+      '--workers',
+      '1',
+      '--alert-url',
+      alertUrl,
+    ]
+    if (heartbeatUrl !== undefined) words.push('--heartbeat-url', heartbeatUrl)
+    this.note(`backpack ${words.join(' ')} &`)
+    const env = { ...threadPool, NODE_OPTIONS: `--import=${serverPreload.href}` }
+    this.#command = startCommand(this.#build.pathOf('backpack'), words, { env })
+    this.url = (await this.#command.printed(/Serving \S+ at (\S+)\s/))[1]
+  }
+
+  /** The next start then has the simulated clock again. */
+  async stopCommand(): Promise<void> {
+    if (this.#command !== undefined) await this.stop()
+  }
+
+  async crash(): Promise<void> {
+    await this.stop({ kills: true })
     await this.start()
   }
 
@@ -166,7 +209,8 @@ export class Site implements Server {
 
   async request(method: string, path: string, body?: string) {
     try {
-      const response = await fetch(`${this.url}${path}`, { method, ...(body && { body }) })
+      const signal = AbortSignal.timeout(orderMsMax)
+      const response = await fetch(`${this.url}${path}`, { method, signal, ...(body && { body }) })
       return { status: response.status, text: await response.text(), etag: response.headers.get('etag') }
     } catch {
       return { status: 0, text: '', etag: null }
