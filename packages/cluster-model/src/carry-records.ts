@@ -1,10 +1,15 @@
 // Selects and copies the znodes that znode-table.ts lets survive an operation.
 import { parseJson } from '@backpack/system'
+import { privateUploadsCodec, readPrivateUploads } from './private-uploads.js'
 import type { ClusterTree } from './tree/cluster-tree.js'
+import { bucketsMapCodec, massDeletionCodec, readIfValid } from './znode-codec.js'
 import { treePaths } from './znode-paths.js'
 import { type RecordRules, type ZnodeName, znodeTable } from './znode-table.js'
 
 export type Recovery = 'restore' | 'takeover'
+
+/** A start looks for mass deletions in the history of one day. The second day allows for clocks that differ. */
+const dismissalNeededMs = 2 * 86_400_000
 
 /** `top` is the path below the root. For the znodes of shards, it is their common beginning, such as `/shard-acl-`. */
 const rows: readonly (RecordRules & { name: ZnodeName; top: string })[] = (
@@ -43,8 +48,10 @@ export async function readCarriedRecords(
 ): Promise<Record<string, string>> {
   const texts: Record<string, string> = {}
   for (const top of carriedPaths(operation)) {
-    const nodes = await readSubtree(tree, top)
-    // Older releases refuse a backup with a znode that they do not know, so an empty folder stays out.
+    // Older releases refuse a backup with a znode that they do not know, so obsolete records and empty folders stay out.
+    const nodes: [string, Buffer][] = []
+    for (const [path, data] of await readSubtree(tree, top))
+      if (operation !== 'restore' || !(await isObsolete(tree, path))) nodes.push([path, data])
     if (nodes.every(([, data]) => data.length === 0)) continue
     const fate = rulesOfZnode(top)?.[operation]
     for (const [path, data] of nodes) {
@@ -82,6 +89,27 @@ export async function readSubtree(tree: ClusterTree, path: string): Promise<[pat
   for (const name of (await tree.children(path)) ?? [])
     nodes.push(...(await readSubtree(tree, `${path}/${name}`)))
   return nodes
+}
+
+/** Whether the record is known to affect no verdict any more. */
+async function isObsolete(tree: ClusterTree, path: string): Promise<boolean> {
+  if (path.startsWith(`${treePaths.originProgress}/`)) {
+    const buckets = await readIfValid(tree, treePaths.bucketsMap, bucketsMapCodec)
+    if (buckets === undefined) return false
+    return ![...buckets].some(
+      ([name, { namespace = name, origin }]) => origin !== undefined && path.endsWith(`/${namespace}`),
+    )
+  }
+  if (path.startsWith(`${treePaths.massDeletions}/`)) {
+    const record = await readIfValid(tree, path, massDeletionCodec)
+    if (record === undefined || record.found !== undefined || record.isIgnored === true) return false
+    return Date.now() - (record.settledUntilMs ?? 0) > dismissalNeededMs
+  }
+  return (
+    path === treePaths.privateUploads &&
+    (await readIfValid(tree, path, privateUploadsCodec)) !== undefined &&
+    (await readPrivateUploads(tree)).length === 0
+  )
 }
 
 function topOf(path: string): string {

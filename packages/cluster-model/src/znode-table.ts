@@ -141,7 +141,7 @@ export const znodeTable = {
     ifAbsent:
       'No store is known to be outdated. A backup, takeover or migration that drops the record warns of outdated stores',
     ifUnreadable: 'refuse',
-    unknownEnds: `${comparison}. An unreadable record must be corrected or removed first`,
+    unknownEnds: `${comparison}. If the record is unreadable, first run ${dismissal}`,
   },
   lineage: {
     kind: 'evidence',
@@ -167,9 +167,11 @@ export const znodeTable = {
   checkpoints: {
     kind: 'evidence',
     ...survives.restart,
-    ifAbsent: 'ZooKeeper is new. A member that has used it before refuses it',
+    ifAbsent:
+      'ZooKeeper is new or was restored with `model restore`. A member refuses it if `/machines` still has that member',
     ifUnreadable: 'refuse',
-    unknownEnds: 'Follow the refusal, which names `model restore`',
+    unknownEnds:
+      'Follow the refusal, which names `model restore`. If the number of the member is intact, it rewrites the parent znode instead',
   },
 
   serverIdentity: {
@@ -224,7 +226,7 @@ export const znodeTable = {
     kind: 'working',
     ...survives.restart,
     ifAbsent: 'The offset is 0',
-    ifUnreadable: 'refuse',
+    ifUnreadable: 'repeat',
     unknownEnds: 'It is written when a store reports a higher version',
   },
   alerts: {

@@ -10,6 +10,7 @@ import {
   jsonCodec,
   migrateRecords,
   readBackupRecords,
+  readCarriedRecords,
   readNode,
   readSubtree,
   writeNode,
@@ -52,4 +53,26 @@ test('a repeated migration removes what has ended since, and copies no ephemeral
     '/pending-events/open',
   ])
   expect(await target.get('/backups')).toBeUndefined()
+})
+
+test('a backup omits obsolete records, for which 1.3.0 would refuse it', async () => {
+  await using tree = await openTree()
+  const write = (path: string, fields: object) =>
+    writeNode(tree, path, Buffer.from(JSON.stringify({ format: 1, ...fields })))
+  await writeNode(tree, '/buckets-map', Buffer.from('{}'))
+  await write('/origin-progress/ended', { entriesMax: 3 })
+  await write('/mass-deletions/old', { bucket: 'a', settledUntilMs: 1 })
+  await write('/private-uploads', { uploads: [{ namespace: 'a', key: 'a', uploadedAtMs: 1 }] })
+  expect(await readCarriedRecords(tree, 'restore')).toEqual({})
+  const kept = {
+    '/mass-deletions/ignored': { bucket: 'a', settledUntilMs: 1, isIgnored: true },
+    '/mass-deletions/recent': { bucket: 'a', settledUntilMs: Date.now() },
+    '/mass-deletions/unreadable': { format: 2 },
+    '/private-uploads': { format: 2 },
+  }
+  for (const [path, fields] of Object.entries(kept)) await write(path, fields)
+  expect(Object.keys(await readCarriedRecords(tree, 'restore')).sort()).toEqual([
+    '/mass-deletions',
+    ...Object.keys(kept),
+  ])
 })

@@ -1,5 +1,6 @@
 // The record of which stores have every acknowledged write of their shard. docs/design/protocol.md#current-copies has its invariant,
 // and docs/design/formats/current-copies.md its format. One znode holds all shards, so that one conditional change can decide them all.
+import { ClusterError, messageOf } from '@backpack/protocol'
 import { sleep } from '@backpack/system'
 import { isDeepStrictEqual } from 'node:util'
 import * as z from 'zod'
@@ -43,7 +44,7 @@ export const emptyCopyRecord: CopyRecord = { format: 1, revision: 0, reducedIn: 
 
 const count = z.int().min(0)
 
-export const copyRecordCodec: ZnodeCodec<CopyRecord> = jsonCodec(
+const plainCodec: ZnodeCodec<CopyRecord> = jsonCodec(
   z.object({
     format: z.literal(1),
     revision: count,
@@ -65,6 +66,23 @@ export const copyRecordCodec: ZnodeCodec<CopyRecord> = jsonCodec(
 )
 
 const path = treePaths.currentCopies
+
+/** An unreadable record stops every start and backup, so the error names the way out. */
+export const copyRecordCodec: ZnodeCodec<CopyRecord> = {
+  ...plainCodec,
+  decode(shownPath, data) {
+    try {
+      return plainCodec.decode(shownPath, data)
+    } catch (error) {
+      throw new ClusterError(
+        'MODEL_INVALID',
+        `${messageOf(error)}. It is unknown which copies are current. If a later version has written the record, upgrade. Otherwise discard it with \`backpack alarm dismiss /current-copies --file DIRECTORY\``,
+        { path },
+      )
+    }
+  },
+}
+
 const leaseMs = 500
 /** No znode reaches this version. */
 const impossibleVersion = 2 ** 31 - 1

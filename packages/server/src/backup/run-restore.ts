@@ -217,15 +217,14 @@ async function restore(
       })
     // This precedes the removal of the marker, so that no kill leaves a drill that can start with its event targets.
     const drillNotes = drill && !isSingleStore ? await turnEventsOff(directory) : []
+    if (!drill) await noteLostEvents(directory, contents.model)
     // The data directory comes last. A disk in use must not look unfinished, or another restore would erase it.
     for (const path of destinations.toReversed()) {
       await rm(join(path, dataFiles.backup))
       await syncDirectory(path)
     }
-    if (!isSingleStore) {
-      await noteLostEvents(directory)
+    if (!isSingleStore)
       await recordOrigin(directory, { action: 'restore', details: { configurationAsOf: createdAt } })
-    }
     const advice = isSingleStore
       ? { startCommand: `backpack serve ${shellWord(directory)}`, startNotes: [] }
       : adviseStart(directory, inherited)

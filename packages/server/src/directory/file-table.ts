@@ -48,13 +48,13 @@ export const dataFileTable = {
     migration: 'rewrite',
     ifAbsent: 'Commands have no password for Redis',
     ifUnreadable: 'refuse',
-    unknownEnds: 'Remove it, and start with the password',
+    unknownEnds: 'Start with the password, which replaces the file',
   },
   savedModel: {
     ...ofServer,
-    ifAbsent: 'A backup needs ZooKeeper',
-    ifUnreadable: 'refuse',
-    unknownEnds: 'Remove it. The running member writes it again',
+    ifAbsent: 'A backup needs ZooKeeper, and a start cannot check a restored configuration',
+    ifUnreadable: 'repeat',
+    unknownEnds: 'The running member writes it again',
   },
   formerModel: {
     ...ofServer,
@@ -115,7 +115,8 @@ export const dataFileTable = {
     takeover: 'rewrite',
     migration: 'rewrite',
     ifAbsent: 'The store cannot take over',
-    unknownEnds: 'The next start of the server writes it',
+    ifUnreadable: 'refuse',
+    unknownEnds: 'Remove it if it is unreadable. The server writes it again, at the latest at its next start',
   },
   running: {
     ...ofServer,
@@ -225,13 +226,18 @@ export const storeFileTable = {
   },
   'clock-history.json': {
     ...ofStore,
-    ifAbsent: 'No jump of the clock is known',
+    ifAbsent: 'It is unknown how much time has passed since the last write',
     unknownEnds: 'A new history begins',
   },
   'fence.json': {
     ...ofStore,
     ifAbsent: 'The store has seen no version of the configuration',
     unknownEnds: 'The next request brings one',
+  },
+  '<index>/index.json': {
+    ...ofStore,
+    ifAbsent: 'The index in that folder is not used',
+    unknownEnds: 'The store rebuilds the index',
   },
   'changes/checked.json': {
     ...ofStore,

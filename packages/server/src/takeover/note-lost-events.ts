@@ -1,13 +1,19 @@
 // The undelivered events of a server are in its data directory, which a takeover or restore does not get.
-import { FileTree, LocalQueue, readCluster } from '@backpack/cluster-model'
+import { bucketsMapCodec, LocalQueue, type ModelNodes, treePaths } from '@backpack/cluster-model'
 import { printNote } from '@backpack/command-line'
 import { join } from 'node:path'
 import { dataFiles } from '../directory/data-directory.js'
 
-/** Makes the server in `directory` tell each receiver that events were dropped. The oldest of them may be as old as the bucket. */
-export async function noteLostEvents(directory: string): Promise<void> {
-  await using tree = await FileTree.open({ path: join(directory, dataFiles.model) })
-  for (const { name, events, createdAtMs } of (await readCluster(tree)).buckets.values()) {
+/**
+ * Makes the server in `directory` tell each receiver that events were dropped. The oldest of them may be as old as the bucket. Call it
+ * before the server can start, so that no kill loses the notice. It can be repeated.
+ */
+export async function noteLostEvents(directory: string, model: ModelNodes): Promise<void> {
+  const buckets = bucketsMapCodec.decode(
+    treePaths.bucketsMap,
+    Buffer.from(model[treePaths.bucketsMap] ?? '{}'),
+  )
+  for (const [name, { events, createdAtMs }] of buckets) {
     if (events === undefined) continue
     await using replication = await LocalQueue.open({ directory: join(directory, dataFiles.queue) })
     await using queue = await replication.openEvents()

@@ -237,6 +237,7 @@ async function takeOver(
     id: placed.length > 1 ? id : undefined,
     directory: at === 0 ? '.' : resolve(path),
   }))
+  await noteLostEvents(directory, copy.nodes)
   await writeModelForStores({
     source: copy.nodes,
     target: join(directory, dataFiles.model),
@@ -244,7 +245,6 @@ async function takeOver(
     identity,
     startOptions: inherited && JSON.stringify(inherited),
   })
-  await noteLostEvents(directory)
   const details = { configurationAsOf: formatTime(copy.changedAtMs) }
   await recordOrigin(directory, { action: 'takeover', details })
 }

@@ -8,6 +8,7 @@ import {
   jsonCodec,
   readCarriedRecords,
   readCopyRecord,
+  readIfValid,
   readModelNodes,
   readNode,
   treePaths,
@@ -108,6 +109,7 @@ export function epochRecordPathOf(serverId: string): string {
   return `${treePaths.lineage}/${serverId}`
 }
 
+/** Undefined if it is missing or unreadable. The store then counts as never compared. */
 export function readEpochRecord(tree: ClusterTree, serverId: string) {
-  return readNode(tree, epochRecordPathOf(serverId), epochRecordCodec)
+  return readIfValid(tree, epochRecordPathOf(serverId), epochRecordCodec)
 }

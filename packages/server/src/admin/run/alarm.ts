@@ -1,10 +1,12 @@
 // `alarm test` and `alarm dismiss`.
 import {
-  type ClusterTree,
   findUnreadableRecords,
+  ignoreUnreadable,
   type MassDeletion,
   massDeletionCodec,
+  nameOfStore,
   processActor,
+  readCopyRecord,
   readIfValid,
   treePaths,
   withAudit,
@@ -12,11 +14,12 @@ import {
 } from '@backpack/cluster-model'
 import { CliError, parseArguments, printJson, printLine, printNote, showName } from '@backpack/command-line'
 import { detailOf, messageOf } from '@backpack/protocol'
+import { dirname, resolve } from 'node:path'
 import * as z from 'zod'
 import { clusterShape } from '../cluster-options.js'
 import { coordinatorUrls } from '../coordinator-urls.js'
 import { requestJson } from '../request-json.js'
-import { readConfiguration, withServer } from '../with-server.js'
+import { readConfiguration, type Server, withServer } from '../with-server.js'
 
 /** The coordinator waits 30 s for the receiver. */
 const testMsMax = 35_000
@@ -65,15 +68,16 @@ export async function runAlarmTest(given: unknown, signal: AbortSignal): Promise
 const dismissSchema = z.object({
   bucket: z.string(),
   always: z.boolean(),
+  force: z.boolean().default(false),
   json: z.boolean(),
   ...clusterShape,
 })
 
 export function runAlarmDismiss(given: unknown): Promise<void> {
-  const { bucket, always, json, ...args } = parseArguments(dismissSchema, given)
+  const { bucket, always, force, json, ...args } = parseArguments(dismissSchema, given)
   return withServer(args, async (server) => {
     const { tree } = server
-    if (bucket.startsWith('/')) return discardRecord(tree, bucket, json)
+    if (bucket.startsWith('/')) return discardRecord(server, bucket, { force, json })
     const own = (await server.watch()).snapshot.buckets.get(bucket)?.namespace
     // The alarm may be for a bucket of that name that has been removed.
     const records = new Map<string, MassDeletion | undefined>(own === undefined ? [] : [[own, undefined]])
@@ -111,20 +115,52 @@ export function runAlarmDismiss(given: unknown): Promise<void> {
   })
 }
 
-async function discardRecord(tree: ClusterTree, path: string, json: boolean): Promise<void> {
-  const isUnreadable = async () => (await findUnreadableRecords(tree)).some((record) => record.path === path)
+async function discardRecord(
+  server: Server,
+  path: string,
+  { force, json }: { force: boolean; json: boolean },
+): Promise<void> {
+  const { tree } = server
+  const isOfCopies = path === treePaths.currentCopies
+  const isUnreadable = async () =>
+    isOfCopies
+      ? (await readCopyRecord(tree).catch(ignoreUnreadable)) === undefined
+      : (await findUnreadableRecords(tree)).some((record) => record.path === path)
   const node = (await isUnreadable()) ? await tree.get(path) : undefined
   // The second check covers the version that is removed.
   if (node === undefined || !(await isUnreadable()))
     throw new CliError(`There is no alarm for an unreadable record ${showName(path)}.`, {
       advice: '`status` names the path of each such record.',
     })
+  if (isOfCopies && !force) await requireAllStores(server)
   const events = [{ action: 'record-discarded', details: { path } }]
   await withAudit(tree, { actor: processActor('command'), events, onWarning }, () =>
     tree.remove(path, node.version),
   )
+  if (isOfCopies)
+    onWarning(
+      'An outdated copy may serve until all copies have been compared. `backpack status --check` fails until then',
+    )
   if (json) printJson({ path, dismissed: true })
   else printLine(`Discarded the unreadable record ${path}.`)
+}
+
+/** Without the record of current copies, only all stores of a shard together are known to have every write. */
+async function requireAllStores(server: Server): Promise<void> {
+  const { whyAbsent } = await import('../../disks/local-stores.js')
+  const { snapshot } = await server.watch()
+  const dataDirectory = 'file' in server.address ? dirname(server.address.file) : '.'
+  for (const { id, localDirectory: directory, storeUuid } of snapshot.servers.values()) {
+    const doubt =
+      directory === undefined
+        ? 'cannot be checked by this command'
+        : await whyAbsent(resolve(dataDirectory, directory), { directory, storeUuid })
+    if (doubt !== undefined)
+      throw new CliError(`${nameOfStore(snapshot, 'Node', id)} ${doubt}. It may be the only current copy.`, {
+        advice:
+          'Make every disk and machine available, or an outdated copy may serve old photos. If you have done all you can, repeat this with --force.',
+      })
+  }
 }
 
 function onWarning(warning: string): void {

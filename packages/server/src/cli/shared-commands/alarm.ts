@@ -17,6 +17,11 @@ const dismissCommand: SharedCommand = {
       default: false,
       describe: 'Never raise it for this bucket again, until you repeat the command without this option',
     },
+    force: {
+      type: 'boolean',
+      default: false,
+      describe: 'Discard an unreadable /current-copies even if a disk is missing or cannot be checked',
+    },
     ...jsonOption,
   },
   examples: [
