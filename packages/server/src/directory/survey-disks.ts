@@ -41,6 +41,8 @@ export interface DiskSurvey {
   readonly newest: ModelCopy | undefined
   /** The places of the stores that could not be read. */
   readonly unseen: readonly string[]
+  /** The stores that may have writes that a promoted sibling lacks. */
+  readonly unmerged: readonly RecordedStore[]
   /** The path of a disk that has already taken over, and is the data directory of the newest server. */
   readonly successor: string | undefined
   /** Names the best visible disk of each shard. */
@@ -74,6 +76,7 @@ export async function surveyDisks(given: readonly string[]): Promise<DiskSurvey>
     disks: judged,
     newest: newest?.copy,
     unseen: unseen.map(({ place }) => place),
+    unmerged: (newest?.stores ?? []).filter(({ uuid = '' }) => newest?.copy.unmergedStores?.includes(uuid)),
     successor: disks.find(
       ({ isDataDirectory, copy }) => isDataDirectory && copy.history.length === newest?.copy.history.length,
     )?.path,

@@ -101,6 +101,13 @@ export async function runTakeover(given: unknown, signal: AbortSignal): Promise<
     const missedWrites = await Promise.all(stores.map((store) => findMissedWrites(copy, store)))
     if (objection !== undefined)
       printNote(`Warning: ${objection.problem}.${force ? '' : `\n${objection.advice}`}`)
+    const unmergedStores = survey.unmerged
+      .filter(({ uuid }) => !stores.some(({ storeUuid }) => storeUuid === uuid))
+      .map(({ place }) => place)
+    for (const place of unmergedStores)
+      printNote(
+        `Warning: ${place} is unmerged after a promotion, so it may have the only copy of some photos. The new server does not use it. To merge it, see "Reusing the other disks" in docs/server/recovery.md.`,
+      )
     const needsForce = objection !== undefined
     if (json)
       return printJson({
@@ -110,6 +117,7 @@ export async function runTakeover(given: unknown, signal: AbortSignal): Promise<
         missedWrites,
         needsForce,
         unseenStores: survey.unseen,
+        unmergedStores,
         changed: !dryRun,
         ...advice,
       })

@@ -59,6 +59,7 @@ export async function buildModelCopy(
     }
   }
   const outdatedStores = copies && outdatedStoresIn(copies)
+  const unmergedStores = copies && unmergedStoresIn(copies)
   let identity = (await readIdentity(tree)) ?? {
     history: [randomUUID()],
     sequence: 0,
@@ -76,6 +77,7 @@ export async function buildModelCopy(
         incompleteStores,
         ...(startOptions === undefined ? [] : [startOptions]),
         ...(outdatedStores === undefined ? [] : [outdatedStores]),
+        ...(unmergedStores === undefined ? [] : [unmergedStores]),
       ]
   const digest = createHash('sha256').update(JSON.stringify(compared)).digest('hex')
   if (digest !== identity.digest) {
@@ -86,6 +88,7 @@ export async function buildModelCopy(
     secrets,
     incompleteStores,
     outdatedStores,
+    unmergedStores,
     nodes: isMigrated ? null : nodes,
     startOptions,
   }
@@ -98,6 +101,12 @@ function outdatedStoresIn({ stores }: CopyRecord): ModelCopy['outdatedStores'] {
     uuid === undefined || sinceMs === undefined ? [] : [[uuid, sinceMs] as const],
   )
   return entries.length === 0 ? undefined : Object.fromEntries(entries)
+}
+
+/** Undefined if there is none. */
+function unmergedStoresIn({ stores }: CopyRecord): ModelCopy['unmergedStores'] {
+  const uuids = Object.values(stores).flatMap(({ uuid, isUnmerged }) => (isUnmerged ? (uuid ?? []) : []))
+  return uuids.length === 0 ? undefined : uuids
 }
 
 /** The sizes of shards change with every upload, so they make no new version. */

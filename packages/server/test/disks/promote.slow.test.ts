@@ -173,8 +173,11 @@ test('a snapshot of the running disk waits for the advised promotion, which surv
   await promoted.send('PUT', 'fox', 'fox')
   expect(await promoted.objects()).toEqual({ cat: 'cat', dog: 'dog', fox: 'fox' })
   expect((await run('disk', 'list')).stdout).toContain(`${disks[1]} is UNMERGED`)
+  const planTakeover = async () => (await backpack('takeover', disks[0], '--dry-run')).stderr
+  await expect.poll(planTakeover).toContain(`${disks[1]} is unmerged`)
   mount()
   await untilSettled(directory)
+  await expect.poll(planTakeover).not.toContain('unmerged')
 })
 
 test('the alarm about a restored disk without a sibling ends with the advised repair', async () => {

@@ -103,6 +103,8 @@ function bringBackDisk(situation: Situation): string {
   if (up.length > 0 && isCurrent(node) && !up.some(isCurrent))
     return `${check} It has writes that the reachable copies lack. If the disk is lost, run ${replaceDisk('--force')}.`
   if (up.length > 0 && facts.isTreeUnreachable === true) return check
+  if (up.some(isCurrent) && facts.copyRecord?.stores[node.id]?.isUnmerged)
+    return `${check} It may have writes that the reachable copies lack. If the disk is lost, run ${replaceDisk('--force')}.`
   if (up.length > 0 && lacksCurrentCopy(situation))
     return `${check} No reachable copy is current, so keep its files. If the disk is lost, run ${replaceDisk('--force')}.`
   if (up.length > 0)
@@ -115,10 +117,11 @@ function bringBackDisk(situation: Situation): string {
 }
 
 export function resolveLosses({ setup, facts, command, rewindFromBackup }: Situation): string {
-  const restore =
-    setup === 'daemons' || hasNoBackup(facts)
-      ? 'Upload them again.'
-      : `Restore them with ${rewindFromBackup}, or upload them again.`
+  // A restore or takeover drops the record of the backups, although one of them may have the photos.
+  const fromBackup = hasNoBackup(facts)
+    ? `If you have a backup, restore them with ${rewindFromBackup}. You can also upload them again.`
+    : `Restore them with ${rewindFromBackup}, or upload them again.`
+  const restore = setup === 'daemons' ? 'Upload them again.' : fromBackup
   return `${command('lost')} lists them all. ${restore} Otherwise choose their earlier versions with ${command('lost --earlier')}, or give them up with ${command('lost --delete')}. The commands first show their plans.`
 }
 

@@ -1,4 +1,4 @@
-import type { BackupRecord } from '@backpack/cluster-model'
+import { type BackupRecord, emptyCopyRecord } from '@backpack/cluster-model'
 import { expect, test } from 'vitest'
 import { alarmCodes, raise } from '../../../src/core/alarms/alarm.js'
 import { generalRemedy, withRemedy } from '../../../src/core/alarms/remedies.js'
@@ -62,8 +62,23 @@ test.each([false, true])(
     const alarm = raise('NODE_DOWN', 'Disk 1 is unreachable', { node: '1', shard: '1' })
     const { remedy } = withRemedy(alarm, someFacts({ model, isTreeUnreachable }))
     expect(remedy.includes('The other copies serve')).toBe(!isTreeUnreachable)
+
+    const stores = {
+      1: { shard: '1', state: 'outdated', revision: 2, isUnmerged: true },
+      2: { shard: '1', state: 'current', revision: 2 },
+    } as const
+    const promoted = someFacts({ model, copyRecord: { ...emptyCopyRecord, stores } })
+    expect(withRemedy(alarm, promoted).remedy).toMatch(/may have writes that.* --force/)
   },
 )
+
+test('the remedy for lost photos names the way back although no backup is recorded, as after a restore', () => {
+  const model = { ...someFacts().model, setup: 'server' as const }
+  const alarm = raise('PHOTOS_LOST', 'Shard 1 has no intact copy of 1 photo', { shard: '1' })
+  expect(withRemedy(alarm, someFacts({ model, backups: [] })).remedy).toMatch(
+    /If you have a backup.*--from-backup TARGET/,
+  )
+})
 
 test('the remedy for a single machine says how one with a mistyped root can join', () => {
   expect(generalRemedy('SINGLE_MACHINE', 'member')).toContain('an empty data directory and empty disks')
