@@ -89,7 +89,7 @@ export const inDirectory: Record<string, (site: OldSite, around: Surroundings) =
     site.add(`${`${'long'.repeat(55)}/`.repeat(5)}a.jpg`, { kind: 'unfit', name: undefined, isFixed: true }),
   async 'a file that is too large'(site, { place }) {
     const { path } = await site.add('files/large.mov', { kind: 'unfit', name: undefined, isFixed: true })
-    truncateSync(place.prepare(path), 1024 ** 3 + 1)
+    truncateSync(place.prepare(path), 10_000 * 1024 ** 3 + 1)
   },
 }
 
