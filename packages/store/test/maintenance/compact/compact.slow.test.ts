@@ -145,7 +145,11 @@ test('a blob with a damaged header keeps its volume, and what it replaced does n
   await expect(reopened.get('a')).rejects.toMatchObject({ code: 'BLOB_DAMAGED' })
   expect((await reopened.get('b'))?.data.equals(bodyOf('other'))).toBe(true)
   await reopened.put('a', bodyOf('healed'))
-  expect((await reopened.compact({ garbageRatioMin: 0.01 })).volumes).toMatchObject([{ outcome: 'removed' }])
+  // Another volume has kept the earlier version until now.
+  expect((await reopened.compact({ garbageRatioMin: 0.01 })).volumes).toMatchObject([
+    { outcome: 'removed', liveNeedles: 0 },
+    { outcome: 'removed', volumeId: 1 },
+  ])
   expect((await reopened.get('a'))?.data.equals(bodyOf('healed'))).toBe(true)
 })
 
