@@ -23,7 +23,7 @@ x-daemon: &daemon
 
 services:
   zookeeper:
-    image: zookeeper:3.9.6
+    image: zookeeper:3.8
     environment:
       ZOO_AUTOPURGE_PURGEINTERVAL: 1
     healthcheck:
