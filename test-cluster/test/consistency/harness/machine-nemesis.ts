@@ -51,7 +51,6 @@ const dataDirectory = '/var/lib/backpack'
 const snapshotPath = '/mnt/snapshot'
 /** A version can be a little ahead of the clock. */
 const rewindMarginMs = 250
-const backupWords = `${dataDirectory} /mnt/saved --keep 1`
 
 export class MachineNemesis {
   /** How often each fault was injected, and each command had each exit code. */
@@ -214,16 +213,6 @@ export class MachineNemesis {
     await machine.kill('backpack')
   }
 
-  /** Call it after the faults. A backup that has failed during one keeps its alarm until the owner repeats it. */
-  async repeatFailedBackups(): Promise<void> {
-    const { cluster } = this.#machines
-    for (const name of dataMachines) {
-      const alarms = await cluster.run(name, `backpack status --check --file ${dataDirectory} || true`)
-      if (alarms.includes(`of ${name} failed`))
-        console.log(await cluster.run(name, `backpack backup ${backupWords} 2>&1 || test $? = 3`))
-    }
-  }
-
   /** The faults go on meanwhile, so the command may fail. */
   #startCommand(): void {
     const name = this.#random.pick(dataMachines)
@@ -231,7 +220,7 @@ export class MachineNemesis {
     if (this.#commands.has(command)) return
     const run = {
       rewind: () => this.#rewind(name),
-      backup: () => this.#run(name, 'backup', `${backupWords} --wait 0`),
+      backup: () => this.#run(name, 'backup', `${dataDirectory} /mnt/saved --keep 1 --wait 0`),
       remove: async () => {
         if (await this.#run(name, 'machine remove', `${otherThan(name)} --file ${dataDirectory}`))
           this.#machines.workload.problems.push(`${name} has removed the other machine without --force`)
