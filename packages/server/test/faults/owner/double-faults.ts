@@ -91,7 +91,7 @@ export async function playDoubleFault(setting: Setting, fault: DoubleFault): Pro
   }
   const damaged = isDamage ? ['edited', 'added'] : []
   await followRemedies(server, () => findFault(damaged), { onDone })
-  // The copies that are away may have the photos, so this must change nothing.
+  // The unreachable copies may have the photos, so this must change nothing.
   if (isDamage && fault.othersLeave === 'after' && setting.otherDisks.length > 0)
     await server.admin('lost', '--delete', '--yes')
   await prepareBy(server, 'PUT', '/photos/later', laterText)
