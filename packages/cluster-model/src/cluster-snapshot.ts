@@ -163,6 +163,7 @@ export interface OriginOptions {
   readonly hiddenImages?: boolean | undefined
   readonly layout?: 'rails' | undefined
   readonly acls?: boolean | undefined
+  readonly public?: boolean | undefined
   readonly ignoreEtags?: boolean | undefined
 }
 

@@ -18,6 +18,7 @@ export const supportedFeatures = [
   'current-copies',
   'object-acls',
   'origin-options',
+  'origin-public',
   'event-authorization',
   'trash-thresholds',
 ] as const

@@ -123,6 +123,7 @@ export const originOptionsSchema = z.looseObject({
   hiddenImages: z.boolean().optional(),
   layout: z.literal('rails').optional(),
   acls: z.boolean().optional(),
+  public: z.boolean().optional(),
   ignoreEtags: z.boolean().optional(),
 })
 

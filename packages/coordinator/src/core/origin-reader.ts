@@ -31,3 +31,13 @@ export function fetchedVersionOf({ versionMs }: BucketOrigin): string {
 export function isDuringMove({ origin, movedUntilMs = 0 }: NamedBucket, timeMs: number): boolean {
   return timeMs < (origin === undefined ? movedUntilMs : (origin.copiedAtMs ?? Infinity))
 }
+
+/** Whether the owner has asked for any object of the origin to be public. */
+export function setsAcls({ options }: BucketOrigin): boolean {
+  return options?.acls === true || options?.public === true
+}
+
+/** In a bucket with object ACLs. `item` is the complete item, and may be undefined for a plain file. */
+export function arrivesPublic({ options }: BucketOrigin, item: SourceItem | undefined): boolean {
+  return options?.public === true || (options?.acls === true && item?.attributes?.isPublic === true)
+}

@@ -34,6 +34,10 @@ export const sourceOptions = {
     type: 'boolean',
     describe: 'Keep public objects public, from s3:// or an export; the bucket needs `bucket object-acls`',
   },
+  public: {
+    type: 'boolean',
+    describe: 'Make every object public on arrival; the bucket needs `bucket object-acls`',
+  },
   'ignore-etags': {
     type: 'boolean',
     default: false,

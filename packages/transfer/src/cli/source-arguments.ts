@@ -21,6 +21,7 @@ export const sourceArguments = {
   hiddenImages: z.boolean().optional(),
   layout: text.pipe(z.enum(['rails', ''], 'must be rails')).optional(),
   acls: z.boolean().optional(),
+  public: z.boolean().optional(),
   ignoreEtags: z.boolean().optional(),
 }
 
@@ -36,6 +37,12 @@ export function sourceOptionsOf(
     ((given[key] ?? defaults[key]) || undefined) as SourceOptions[Key]
   const prefix = chosen('prefix')
   if (given.acls && kind === 'other') throw usageError('acls: only with s3:// or an export')
+  if (given.acls && given.public) throw usageError('public: cannot be combined with --acls')
+  // Each of the two replaces the other in the defaults.
+  const access = {
+    acls: given.public ? undefined : chosen('acls'),
+    public: given.acls ? undefined : chosen('public'),
+  }
   if (given.ignoreEtags && kind !== 's3') throw usageError('ignore-etags: only with s3://')
   if (kind !== 'directory') {
     const misplaced = Object.entries({
@@ -46,7 +53,7 @@ export function sourceOptionsOf(
       layout: given.layout,
     }).flatMap(([option, value]) => (value ? option : []))
     if (misplaced.length > 0) throw usageError(`${misplaced.join(', ')}: valid only with a directory`)
-    return { prefix, acls: chosen('acls'), ignoreEtags: chosen('ignoreEtags') }
+    return { prefix, ...access, ignoreEtags: chosen('ignoreEtags') }
   }
   const excludeHidden = chosen('excludeHidden')
   if (given.hiddenImages && !excludeHidden) throw usageError('hidden-images: only with --exclude-hidden')
@@ -57,6 +64,6 @@ export function sourceOptionsOf(
     excludeHidden,
     hiddenImages: chosen('hiddenImages'),
     layout: chosen('layout'),
-    acls: chosen('acls'),
+    ...access,
   }
 }

@@ -14,6 +14,8 @@ export interface SourceOptions {
   readonly layout?: 'rails' | undefined
   /** Takes the ACL `public-read` along, from S3 or from an export. */
   readonly acls?: boolean | undefined
+  /** Gives every object the ACL `public-read`. */
+  readonly public?: boolean | undefined
   /** Only for S3: never takes an ETag for an MD5 that a download must have. */
   readonly ignoreEtags?: boolean | undefined
 }

@@ -8,6 +8,8 @@ import { type EditPlan, refuse } from './edit-plan.js'
 
 const feature = 'bucket-origin'
 const optionsFeature = 'origin-options'
+const publicFeature = 'origin-public'
+const features = [feature, optionsFeature, publicFeature]
 const renamingText =
   'Another prefix, layout or name encoding gives the files of the origin other names. What was copied also stays under its old name, and what was deleted returns under its new name'
 /** A write that is in flight while the origin is set, or is dated by a slower clock, must still outrank fetched copies. */
@@ -50,11 +52,11 @@ export function planSetOrigin(model: ClusterModel, request: SetOriginRequest): E
     refuse(`Bucket ${name} has the origin ${before.source}. If that has moved, repeat this with --force`)
   const isRenaming = before !== undefined && changesNames(present.originOptions, options)
   if (isRenaming && !force) refuse(`${renamingText}. To accept that, repeat this with --force`)
-  if (options?.acls === true && present.objectAcls === undefined)
+  if (aclOptionOf(options) !== undefined && present.objectAcls === undefined)
     refuse(`Bucket ${name} has no object ACLs. First run: backpack-cluster bucket object-acls ${name}`)
   const changed = {
     ...present,
-    requires: present.requires?.filter((each) => each !== optionsFeature),
+    requires: present.requires?.filter((each) => each !== optionsFeature && each !== publicFeature),
     originKey: key,
     originOptions: options && { ...options },
     origin: originAfter(before, origin),
@@ -63,6 +65,8 @@ export function planSetOrigin(model: ClusterModel, request: SetOriginRequest): E
   // Version 1.4.0 also cannot tell whether a directory without a witness is mounted.
   if (options !== undefined || (origin.endpoint ?? origin.witness) === undefined)
     entry = requireFeature(model, entry, { feature: optionsFeature, action: 'This origin' })
+  if (options?.public === true)
+    entry = requireFeature(model, entry, { feature: publicFeature, action: 'A public origin' })
   const warnings = isRenaming ? [renamingText] : []
   if (before !== undefined && !isSame)
     warnings.push(
@@ -74,10 +78,7 @@ export function planSetOrigin(model: ClusterModel, request: SetOriginRequest): E
     warnings.push(
       'Listings are refused again until the origin has been read once more. --partial-listings allows them',
     )
-  if (present.objectAcls !== undefined && options?.acls !== true)
-    warnings.push('The objects from the origin become private. --acls takes their ACLs along')
-  else if (options?.acls === true && before !== undefined && present.originOptions?.acls !== true)
-    warnings.push('The objects that are already copied stay private until you use --replace-conflicts')
+  if (present.objectAcls !== undefined) warnings.push(...warnOfAcls(present, options))
   if (options?.excludeHidden === false)
     warnings.push('The bucket also serves hidden files, such as .htpasswd')
   return {
@@ -88,6 +89,22 @@ export function planSetOrigin(model: ClusterModel, request: SetOriginRequest): E
     ],
     warnings,
   }
+}
+
+/** The option that decides which objects arrive as public. */
+function aclOptionOf(options: OriginOptions = {}): 'public' | 'acls' | undefined {
+  return (['public', 'acls'] as const).find((option) => options[option] === true)
+}
+
+function warnOfAcls(present: BucketEntry, options: OriginOptions | undefined): string[] {
+  const option = aclOptionOf(options)
+  const isChanged = present.origin !== undefined && option !== aclOptionOf(present.originOptions)
+  const kept = 'The objects that are already copied keep their ACLs'
+  if (option !== undefined) return isChanged ? [`${kept} until you use --replace-conflicts`] : []
+  return [
+    'The objects from the origin become private. --public makes them all public, and --acls takes the ACLs of S3 or an export along',
+    ...(isChanged ? [kept] : []),
+  ]
 }
 
 /** A first encoding only adds names. */
@@ -117,7 +134,7 @@ export function planRemoveOrigin(
   if (origin === undefined) return { writes: [], done, warnings: [] }
   if (comparedWith !== undefined && comparedWith.changedAtMs !== origin.changedAtMs)
     refuse(`The origin of bucket ${name} was changed during the comparison. Repeat this command`)
-  const requires = present.requires?.filter((each) => each !== feature && each !== optionsFeature)
+  const requires = present.requires?.filter((each) => !features.includes(each))
   const entry = {
     ...present,
     requires,

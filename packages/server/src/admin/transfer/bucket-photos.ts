@@ -60,6 +60,8 @@ interface BucketPhotosOptions {
   readonly measures: boolean
   /** Whether objects that are public at their source stay public. */
   readonly takesAcls?: boolean
+  /** Whether every object becomes public. */
+  readonly publishes?: boolean
   /** The program to name in advice. */
   readonly program: string
   readonly signal: AbortSignal
@@ -100,11 +102,9 @@ export class BucketPhotos implements PhotoService, BlobTarget {
     // The bucket finds the type itself. Another one at the source is no reason to store an image again.
     const contentType = acceptedImages === undefined ? metadata.contentType : undefined
     const storable = storableMetadata({ ...metadata, contentType, attributes }, Date.now(), this.#options)
-    if (this.#options.takesAcls !== true) return storable
-    return {
-      ...storable,
-      attributes: { ...storable.attributes, isPublic: metadata.attributes?.isPublic === true },
-    }
+    if (!this.#setsAcls) return storable
+    const isPublic = this.#options.publishes === true || metadata.attributes?.isPublic === true
+    return { ...storable, attributes: { ...storable.attributes, isPublic } }
   }
 
   async head(name: string): Promise<TargetBlob | undefined> {
@@ -131,8 +131,7 @@ export class BucketPhotos implements PhotoService, BlobTarget {
   async put(put: TargetPut): Promise<StoredBlob> {
     const { name, sizeBytes, contentType, headers, onlyNew, signal, open } = put
     const { isPublic, ...given } = put.attributes ?? {}
-    const acl =
-      isPublic === true && this.#options.takesAcls === true ? this.#bucket.model().objectAcls?.id : undefined
+    const acl = isPublic === true && this.#setsAcls ? this.#bucket.model().objectAcls?.id : undefined
     const attributes = put.attributes && { ...given, acl }
     const expiresAtMs = expiresAtMsOf(put)
     const options = { sizeBytes, contentType, headers, attributes, expiresAtMs }
@@ -162,6 +161,10 @@ export class BucketPhotos implements PhotoService, BlobTarget {
 
   close(): Promise<void> {
     return this.#guard[Symbol.asyncDispose]()
+  }
+
+  get #setsAcls(): boolean {
+    return this.#options.takesAcls === true || this.#options.publishes === true
   }
 
   async #head(

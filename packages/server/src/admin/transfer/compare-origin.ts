@@ -45,6 +45,9 @@ export interface ComparisonReport
   readonly count: number
   readonly sizeBytes: number
   readonly uncopiedCount: number
+  /** The ACLs that the uncopied objects will get. Only a dry run in a bucket with object ACLs has them. */
+  readonly publicCount?: number
+  readonly privateCount?: number
   readonly fits: boolean
   readonly expectedMs: number
   readonly leftBehind: LeftBehind[]
@@ -98,7 +101,7 @@ export async function compareOrigin(server: Server, request: ComparisonRequest):
     replacedCount,
     hiddenCount,
   } = survey
-  const { unreplacedCount, uncopiedBytes, neededBytes, availableBytes } = survey
+  const { unreplacedCount, uncopiedBytes, neededBytes, availableBytes, publicCount, privateCount } = survey
   const entries = count - hiddenCount - survey.unlisted.count
   const problem = describeShrinkage(move, { entriesMax: saved.entriesMax, entries })
   // The background copy has ended, so `status` would go on showing its older result.
@@ -125,6 +128,7 @@ export async function compareOrigin(server: Server, request: ComparisonRequest):
     uncopiedBytes,
     neededBytes,
     availableBytes,
+    ...(isPlanned && model.objectAcls && { publicCount, privateCount }),
     fits: neededBytes <= availableBytes,
     expectedMs: expectedCopyMs({
       ...setting,
@@ -172,7 +176,7 @@ export function describeComparison(report: ComparisonReport): string[] {
 }
 
 export function describeForecast(
-  { fits, neededBytes, availableBytes, expectedMs }: ComparisonReport,
+  { fits, neededBytes, availableBytes, expectedMs, publicCount = 0, privateCount }: ComparisonReport,
   { bytesPerSecond }: BucketOrigin,
 ): string[] {
   const space = `it needs ${formatBytes(neededBytes)}, and the bucket has room for ${formatBytes(availableBytes)}`
@@ -185,6 +189,9 @@ export function describeForecast(
         ? countOf(hours, 'hour')
         : countOf(Math.round(hours / 24), 'day')
   return [
+    ...(privateCount === undefined
+      ? []
+      : [`${countOf(privateCount, 'object')} will be private, and ${formatCount(publicCount)} public.`]),
     fits ? `The copy fits: ${space}.` : `The copy does not fit: ${space}. Add a disk first.`,
     `It takes about ${duration} at a --rate of ${formatBytes(bytesPerSecond)} a second.`,
   ]

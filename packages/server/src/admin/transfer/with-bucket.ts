@@ -49,11 +49,12 @@ export function connectionsFor({ parallel }: TransferArguments): number {
   return 4 * parallel
 }
 
-/** Only an import has `acls`. With `needsListing`, it throws CliError after the work if the listing may have lacked objects. */
+/** Only an import has `acls` and `public`. With `needsListing`, it throws CliError after the work if the listing may have lacked objects. */
 export async function withBucket<Result>(
   args: ServerArguments &
     Pick<TransferArguments, 'bucket' | 'parallel' | 'wait' | 'spool'> & {
-      readonly acls?: boolean
+      readonly acls?: boolean | undefined
+      readonly public?: boolean | undefined
       readonly needsListing?: boolean
     },
   signal: AbortSignal,
@@ -72,14 +73,15 @@ export async function withBucket<Result>(
         if (copyEntryOf(record, shard, node)?.state === 'outdated')
           printNote(`Warning: ${showName(describeLag(model, record, { shard, node }))}.`)
     const hasAcls = model.buckets.get(args.bucket)?.objectAcls !== undefined
-    if (args.acls === true && !hasAcls)
+    if ((args.acls === true || args.public === true) && !hasAcls)
       throw new CliError(`Bucket ${args.bucket} has no object ACLs.`, {
         advice: `Turn them on with: ${programFor(model)} bucket object-acls ${args.bucket}`,
       })
-    if (args.acls === false && hasAcls && !args.quiet)
+    if (args.acls === false && args.public !== true && hasAcls && !args.quiet)
       printNote('The imported objects will be private. `import --acls` takes their ACLs along.')
     const options = {
       takesAcls: args.acls === true,
+      publishes: args.public === true,
       smallInFlightMax: Math.min(smallFactor * args.parallel, smallInFlightMax),
       waitMs: args.wait,
       measures: server.measures,

@@ -277,7 +277,7 @@ const originCommand: SharedCommand = {
     ...editOptions,
   },
   optionGroups: {
-    'The move': ['prefix', 'acls', 'rate', 'partial-listings'],
+    'The move': ['prefix', 'acls', 'public', 'rate', 'partial-listings'],
     'From a directory': ['follow-links', 'exclude-hidden', 'hidden-images', 'layout', 'name-encoding'],
     'From S3': ['s3-endpoint', 's3-region', 'ignore-etags'],
     'Finishing the move': ['list', 'expect-files', 'replace-conflicts', 'off', 'force'],

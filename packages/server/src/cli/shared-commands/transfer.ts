@@ -70,7 +70,7 @@ export const importCommand: SharedCommand = {
     ...transferOptions,
   },
   optionGroups: {
-    'What to store': ['prefix', 'keep', 'header', 'expire-after', 'acls'],
+    'What to store': ['prefix', 'keep', 'header', 'expire-after', 'acls', 'public'],
     'From a directory': ['follow-links', 'exclude-hidden', 'hidden-images', 'layout', 'name-encoding'],
     'From S3 or a store': ['s3-endpoint', 's3-region', 'ignore-etags', 'store-secret-file'],
     'Copying and verifying': ['verify', 'map', 'parallel', 'wait', 'spool'],

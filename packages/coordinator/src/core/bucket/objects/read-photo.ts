@@ -26,7 +26,7 @@ import type { NameQueryOptions } from '../../consistency/name-query.js'
 import { bucketOf } from '../../consistency/current-bucket.js'
 import { isBelowObject, mayOmitObjects } from './unlisted-objects.js'
 import { isPublicObject } from '../../object-attributes.js'
-import { isMoving } from '../../origin-reader.js'
+import { isMoving, setsAcls } from '../../origin-reader.js'
 import { revealFromOne } from '../../consistency/reveal-version.js'
 
 /** The photo may be replaced between the lookup and the read. */
@@ -154,7 +154,7 @@ export async function fetchMissing(scope: BucketScope, name: string, lookup: Nam
   const bucket = bucketOf(scope)
   if (bucket.origin === undefined || scope.ignoresOrigin === true) return false
   // What the origin has would be private.
-  if (scope.isPublicOnly === true && bucket.origin.options?.acls !== true) return false
+  if (scope.isPublicOnly === true && !setsAcls(bucket.origin)) return false
   const objectName = name.slice(prefixOf(scope, 'photo').length)
   const mayBeInOrigin =
     isMoving(bucket) || (mayOmitObjects(bucket.origin) && (await isBelowObject(scope, objectName)))

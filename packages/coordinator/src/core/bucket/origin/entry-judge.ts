@@ -12,7 +12,7 @@ import {
 import { anySignal, formatBytes, formatTime, type Throttle, within } from '@backpack/system'
 import type { Origin, SourceEntry, SourceItem, SourceRejection } from '@backpack/transfer'
 import { findName, existingIn } from '../../consistency/find-name.js'
-import { fetchedVersionOf } from '../../origin-reader.js'
+import { fetchedVersionOf, setsAcls } from '../../origin-reader.js'
 import type { DamageCheck } from '../find-damage.js'
 import { type BucketWriteScope, storedNameOf } from '../objects/bucket-scope.js'
 import type { ListedPhoto, Photo } from '../objects/bucket.js'
@@ -122,7 +122,7 @@ export class EntryJudge {
     if ((await isDamaged?.(photo.name, undefined)) === true)
       return { ...leftBehind('conflict', 'Its copy in the bucket is damaged'), storedEtag: photo.etag }
     // A fetch has stored the metadata, but perhaps before the owner asked for ACLs. The commands find later changes in the origin.
-    const isComplete = photo.version === fetchedVersionOf(setting) && setting.options?.acls !== true
+    const isComplete = photo.version === fetchedVersionOf(setting) && !setsAcls(setting)
     return isComplete && (isBackground || !hasMetadata(item)) ? { state: 'copied' } : undefined
   }
 
@@ -131,7 +131,9 @@ export class EntryJudge {
     const judgement = await this.#judgeAsListed(item, photo)
     if (judgement !== undefined) return judgement
     if (this.#supersedes(write, item)) return { state: 'superseded' }
-    const differences = await this.#differencesOf(item, photo)
+    const differences = await readMetadata(this.#comparison, item, (described) =>
+      metadataDifferences(this.#comparison, photo, described),
+    )
     if (differences.length === 0) return { state: 'copied' }
     const { setting } = this.#comparison
     const versionMs = msOfVersion(write.version)
@@ -143,20 +145,6 @@ export class EntryJudge {
       write.isRetagged || versionMs >= originSetAtMs(setting) || (!isFetched && isLater(write, item))
     const reason = `The bytes are equal, but the metadata differs (${differences.join(', ')})`
     return { ...leftBehind(mayBeWanted ? 'bucket-changed' : 'conflict', reason), storedEtag: photo.etag }
-  }
-
-  async #differencesOf(item: SourceItem, photo: Photo): Promise<string[]> {
-    const comparison = this.#comparison
-    if (!hasMetadata(item)) return metadataDifferences(comparison, photo, undefined)
-    // Only the bytes of an exported file show which of its metadata still applies.
-    if (item.isExported === true) await comparison.bytes?.take(item.sizeBytes, comparison.signal)
-    const headOnly: SourceItem = {
-      ...item,
-      load: (signal, options) => Promise.resolve(item.load?.(signal, { ...options, isHeadOnly: true })),
-    }
-    return readItem(comparison, headOnly, (found) =>
-      Promise.resolve(metadataDifferences(comparison, photo, found)),
-    )
   }
 
   async #lastWriteOf(name: string): Promise<Write | undefined> {
@@ -240,6 +228,22 @@ export async function readItem<Result extends object | string>(
   if (result === undefined) throw originAway(new Error('It is too slow'))
   if (result === null) throw new ClusterError('NAME_INVALID', unreachableName)
   return result
+}
+
+/** Like readItem(), without a download. `read` gets undefined for a plain file. */
+export async function readMetadata<Result extends object>(
+  comparison: Comparison,
+  item: SourceItem,
+  read: (described: SourceItem | undefined) => Result,
+): Promise<Result> {
+  if (!hasMetadata(item)) return read(undefined)
+  // Only the bytes of an exported file show which of its metadata still applies.
+  if (item.isExported === true) await comparison.bytes?.take(item.sizeBytes, comparison.signal)
+  const headOnly: SourceItem = {
+    ...item,
+    load: (signal, options) => Promise.resolve(item.load?.(signal, { ...options, isHeadOnly: true })),
+  }
+  return readItem(comparison, headOnly, (found) => Promise.resolve(read(found)))
 }
 
 /** Every entry of the origin. It ends without an error only if the origin was available before and after. */

@@ -5,6 +5,7 @@ import type { SourceItem } from '@backpack/transfer'
 import { isDeepStrictEqual } from 'node:util'
 import { bucketOf } from '../../consistency/current-bucket.js'
 import { isPublicObject } from '../../object-attributes.js'
+import { arrivesPublic, setsAcls } from '../../origin-reader.js'
 import type { BucketWriteScope } from '../objects/bucket-scope.js'
 import type { Photo } from '../objects/bucket.js'
 import { metadataOfItem } from './store-fetched.js'
@@ -25,7 +26,7 @@ export function metadataDifferences(
 ): string[] {
   const bucket = bucketOf(scope)
   const { contentType = '', headers, attributes } = described ? metadataOfItem(scope, described) : {}
-  const takesAcls = setting.options?.acls === true && bucket.objectAcls !== undefined
+  const takesAcls = setsAcls(setting) && bucket.objectAcls !== undefined
   const secondsOf = (ms = Infinity) => Math.ceil(ms / 1_000)
   // A response header has whole seconds.
   const isRedated = Math.abs((attributes?.modifiedAtMs ?? 0) - (photo.attributes?.modifiedAtMs ?? 0)) >= 1_000
@@ -39,7 +40,7 @@ export function metadataDifferences(
     return wanted[name] !== stored[name]
   }
   const checks = {
-    ACL: takesAcls && (described?.attributes?.isPublic === true) !== isPublicObject(bucket, photo),
+    ACL: takesAcls && arrivesPublic(setting, described) !== isPublicObject(bucket, photo),
     tags:
       attributes?.tags !== undefined &&
       !isDeepStrictEqual(sortedTags(attributes.tags), sortedTags(photo.attributes?.tags)),

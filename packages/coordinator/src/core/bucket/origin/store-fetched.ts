@@ -5,7 +5,7 @@ import type { AdaptedMetadata, SourceItem } from '@backpack/transfer'
 import { bucketOf } from '../../consistency/current-bucket.js'
 import { findName } from '../../consistency/find-name.js'
 import type { ObjectAttributes } from '../../object-attributes.js'
-import { fetchedVersionOf } from '../../origin-reader.js'
+import { arrivesPublic, fetchedVersionOf } from '../../origin-reader.js'
 import { putInParts } from '../multipart/put-in-parts.js'
 import { partsMax } from '../multipart/upload-parts.js'
 import { checkAnnounced } from '../objects/admit-image.js'
@@ -41,7 +41,7 @@ export function metadataOfItem(
   const measures = scope.context.images.watcher?.measures === true
   const storable = storableMetadata(given, Date.now(), { measures })
   const { origin, objectAcls } = bucketOf(scope)
-  const isPublic = origin?.options?.acls === true && item.attributes?.isPublic === true
+  const isPublic = origin !== undefined && arrivesPublic(origin, item)
   return { ...storable, attributes: { ...storable.attributes, acl: isPublic ? objectAcls?.id : undefined } }
 }
 

@@ -7,6 +7,7 @@ import { setMaxListeners } from 'node:events'
 import { buffer } from 'node:stream/consumers'
 import pMap, { pMapIterable } from 'p-map'
 import { bucketOf } from '../../consistency/current-bucket.js'
+import { arrivesPublic } from '../../origin-reader.js'
 import { measurementsOf } from '../../placement/choose-shard.js'
 import { needleBytes, roomOf } from '../../placement/exclude-shard.js'
 import { damageCheck } from '../find-damage.js'
@@ -21,6 +22,7 @@ import {
   EntryJudge,
   type Judgement,
   readItem,
+  readMetadata,
   verdictOfError,
 } from './entry-judge.js'
 import { isUncopied, leftBehind, type LeftBehindCause, type Verdict } from './left-behind.js'
@@ -62,6 +64,9 @@ export interface Survey extends Tallies {
   availableBytes: number
   /** Objects that the origin has served, but does not list. */
   readonly unlisted: Tally
+  /** The ACLs that the uncopied entries will get. They are counted only for a planned origin of a bucket with object ACLs. */
+  publicCount: number
+  privateCount: number
 }
 
 type Writer = Pick<Bucket<PhotoBody, InternalOptions>, 'put'>
@@ -105,6 +110,8 @@ class Surveyor {
     neededBytes: 0,
     availableBytes: 0,
     unlisted: { count: 0, examples: [] },
+    publicCount: 0,
+    privateCount: 0,
   }
 
   constructor(comparison: Comparison, writer: Writer, options: SurveyOptions) {
@@ -190,7 +197,11 @@ class Surveyor {
   async #conclude(entry: SourceEntry, { storedEtag, ...verdict }: Judgement): Promise<Verdict> {
     if (entry.kind !== 'item' || verdict.state !== 'left-behind') return verdict
     try {
-      if (isUncopied(verdict)) return (await this.#findObstacle(entry)) ?? verdict
+      if (isUncopied(verdict)) {
+        const obstacle = await this.#findObstacle(entry)
+        if (obstacle === undefined) await this.#countAcl(entry)
+        return obstacle ?? verdict
+      }
       if (this.#options.replaces?.includes(verdict.cause) !== true) return verdict
       return await this.#replace(entry, storedEtag)
     } catch (error) {
@@ -199,6 +210,17 @@ class Surveyor {
         ? leftBehind('not-accepted', messageOf(error))
         : verdictOfError(error)
     }
+  }
+
+  async #countAcl(item: SourceItem): Promise<void> {
+    const { scope, setting } = this.#comparison
+    if (this.#options.planned === undefined || bucketOf(scope).objectAcls === undefined) return
+    const described =
+      setting.options?.acls === true
+        ? await readMetadata(this.#comparison, item, (found) => found ?? item)
+        : item
+    if (arrivesPublic(setting, described)) this.#survey.publicCount++
+    else this.#survey.privateCount++
   }
 
   /** Makes the checks of a fetch, and stores nothing. */
