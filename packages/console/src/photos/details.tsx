@@ -5,8 +5,8 @@ import { Badge, Button } from '../components/layout.js'
 import { formatBytes, formatNumber, formatTime } from '../format.js'
 import { type Loaded, useLoad } from '../hooks.js'
 import { currentRoute } from '../route.js'
-import { askToDelete } from '../selection/selection-dialogs.js'
-import { type Headers, mayBeImage } from '../server/objects.js'
+import { askToDelete, askToMake } from '../selection/selection-dialogs.js'
+import { type Headers, isPublic, mayBeImage } from '../server/objects.js'
 import { getJson, linkTo } from '../server/requests.js'
 import type { BucketView, Copies, ImageDetails } from '../server/responses.js'
 import { pathOf } from '../server/signing.js'
@@ -39,9 +39,10 @@ export function Details({ bucket, objectKey, headers, onClose, onRestored }: Pro
   const image = useDetail<ImageDetails>('image', mayBeImage(headers))
   const copies = useDetail<Copies>('copies', currentSession().maySeeHealth)
   const download = useMemo(() => linkTo(pathOf(bucket.name, objectKey), {}, downloadLinkSeconds), [])
+  const object = { sizeBytes: 0, etag: '', modifiedAtMs: 0 }
+  const target = { bucket: bucket.name, folder: '', entries: [{ key: objectKey, object }] }
+  const otherAccess = isPublic(headers) ? 'private' : 'public'
   function remove(): void {
-    const object = { sizeBytes: 0, etag: '', modifiedAtMs: 0 }
-    const target = { bucket: bucket.name, folder: '', entries: [{ key: objectKey, object }] }
     askToDelete(target, () => void (currentRoute().object === objectKey && onClose()))
   }
   return (
@@ -51,6 +52,9 @@ export function Details({ bucket, objectKey, headers, onClose, onRestored }: Pro
       {bucket.mayWrite && <EarlierVersions bucket={bucket.name} name={objectKey} onRestored={onRestored} />}
       <div class="row actions">
         {bucket.mayWrite && <Button kind="critical" label="Delete" onClick={remove} />}
+        {bucket.mayWrite && bucket.hasObjectAcls && (
+          <Button label={`Make ${otherAccess}`} onClick={() => askToMake(otherAccess, target)} />
+        )}
         <a class="button" href={download} download={objectKey.split('/').at(-1)}>
           Download
         </a>

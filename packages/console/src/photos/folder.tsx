@@ -10,7 +10,7 @@ import { currentRoute, navigate, type Route } from '../route.js'
 import { downloadAll } from '../selection/operations.js'
 import { Selected } from '../selection/selected.js'
 import { SelectionBar } from '../selection/selection-bar.js'
-import { askToDelete, askToMove, askToRename } from '../selection/selection-dialogs.js'
+import { askToDelete, askToMake, askToMove, askToRename } from '../selection/selection-dialogs.js'
 import { listPage } from '../server/objects.js'
 import type { BucketView } from '../server/responses.js'
 import { currentSession, refreshSession } from '../session.js'
@@ -176,6 +176,11 @@ function Actions({
       <Button label="Download" onClick={start(downloadAll)} />
       {remove && selected.entries.size === 1 && <Button label="Rename" onClick={start(askToRename)} />}
       {remove && <Button label="Move" onClick={start(askToMove)} />}
+      {remove &&
+        bucket.hasObjectAcls &&
+        (['public', 'private'] as const).map((access) => (
+          <Button label={`Make ${access}`} onClick={start((...args) => askToMake(access, ...args))} />
+        ))}
       {remove && <Button kind="critical" label="Delete" onClick={remove} />}
     </SelectionBar>
   )

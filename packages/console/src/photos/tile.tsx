@@ -1,13 +1,15 @@
 import type { VNode } from 'preact'
-import { Icon } from '../components/layout.js'
+import { Badge, Icon } from '../components/layout.js'
 import { formatBytes, formatName, formatTime } from '../format.js'
-import { useLoad } from '../hooks.js'
+import { useEvent, useLoad } from '../hooks.js'
 import { hrefOf, type Route } from '../route.js'
 import type { Selected } from '../selection/selected.js'
-import { type Headers, headObject, isFolderMarker, isVideo } from '../server/objects.js'
+import { objectChanges } from '../server/object-changes.js'
+import { type Headers, headObject, isFolderMarker, isPublic, isVideo } from '../server/objects.js'
 import type { Entry } from '../server/page.js'
 import { pause } from '../server/requests.js'
 import { pathOf } from '../server/signing.js'
+import { currentSession } from '../session.js'
 import { Preview } from './preview.js'
 import { Picture, settleMs } from './picture.js'
 
@@ -66,14 +68,26 @@ export function Tile({ entry, route, selected, loaded }: Props): VNode {
   )
 }
 
-/** A listing has neither content types nor placeholders, so the headers come first. */
+/** A listing has no content types, placeholders or ACLs, so the headers come first. */
 function Thumbnail({ bucket, objectKey }: { bucket: string; objectKey: string }): VNode | null {
   async function load(signal: AbortSignal): Promise<Headers | undefined> {
     await pause(settleMs)
     return signal.aborted ? undefined : headObject(bucket, objectKey, signal)
   }
-  const { value: headers, isLoading } = useLoad(load)
+  const { value: headers, isLoading, reload } = useLoad(load)
+  // A change of the ACL keeps the ETag.
+  useEvent(objectChanges, 'change', () => {
+    if (currentSession().buckets.some(({ name, hasObjectAcls }) => name === bucket && hasObjectAcls)) reload()
+  })
   if (headers === undefined) return isLoading ? null : <Icon name="file" />
-  if (isVideo(headers)) return <Icon name="video" />
-  return <Picture path={pathOf(bucket, objectKey)} headers={headers} width={thumbnailWidth} alt="" />
+  return (
+    <>
+      {isVideo(headers) ? (
+        <Icon name="video" />
+      ) : (
+        <Picture path={pathOf(bucket, objectKey)} headers={headers} width={thumbnailWidth} alt="" />
+      )}
+      {isPublic(headers) && <Badge kind="warning" label="Public" />}
+    </>
+  )
 }

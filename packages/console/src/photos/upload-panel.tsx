@@ -58,13 +58,15 @@ function close(): void {
 function Problems({ problems }: { problems: readonly Upload[] }): VNode {
   return (
     <ul aria-label="Files that were not uploaded" tabIndex={0}>
-      {problems.slice(0, problemsShownMax).map(({ key, state, error }) => (
+      {problems.slice(0, problemsShownMax).map(({ key, state, error, isFoundPublic }) => (
         <li>
           <bdi>{formatName(key)}</bdi>:{' '}
           {state === 'failed' ? (
             <span class="critical">{error}</span>
           ) : (
-            <span class="warning">It exists already.</span>
+            <span class="warning">
+              It exists already.{isFoundPublic && ' Its replacement will be public too.'}
+            </span>
           )}
         </li>
       ))}

@@ -2,7 +2,7 @@
 import { notify, shownMs } from '../components/notices.js'
 import { countOf, formatNumber, messageOf } from '../format.js'
 import { retryAfterMs, warnOfLeaving } from '../hooks.js'
-import { headObject } from '../server/objects.js'
+import { headObject, isPublic } from '../server/objects.js'
 import { pause, RequestError, send, type Sent } from '../server/requests.js'
 import { pathOf } from '../server/signing.js'
 import { announceChange } from '../server/object-changes.js'
@@ -20,6 +20,8 @@ export interface Upload extends NewUpload {
   sentBytes: number
   /** The ETag of the object that was found under its name. Only that one is replaced, and only on request. */
   found?: string | undefined
+  /** Whether that object is public. Its replacement keeps the ACL. */
+  isFoundPublic?: boolean
   mayReplace?: boolean
 }
 
@@ -130,14 +132,16 @@ class Uploads extends EventTarget {
 
 /** The write is conditional, so it never replaces an upload that arrives at the same time. */
 async function put(upload: Upload, sent: Sent & { signal: AbortSignal }): Promise<'done' | 'exists'> {
-  const { bucket, key, found, mayReplace } = upload
+  const { bucket, key, found, isFoundPublic, mayReplace } = upload
   // This spares the body if the name is taken.
-  const etag = (await headObject(bucket, key, sent.signal))?.get('etag')
-  if (etag !== undefined && (mayReplace !== true || etag !== found)) {
-    Object.assign(upload, { found: etag, mayReplace: false })
+  const present = await headObject(bucket, key, sent.signal)
+  const etag = present?.get('etag')
+  if (etag !== undefined && (mayReplace !== true || etag !== found || isPublic(present) !== isFoundPublic)) {
+    Object.assign(upload, { found: etag, isFoundPublic: isPublic(present), mayReplace: false })
     return 'exists'
   }
-  const headers = etag === undefined ? { 'x-backpack-if-none-match': '*' } : { 'x-backpack-if-match': etag }
+  const condition = etag === undefined ? { 'x-backpack-if-none-match': '*' } : { 'x-backpack-if-match': etag }
+  const headers = { ...condition, ...(isPublic(present) && { 'x-amz-acl': 'public-read' }) }
   await send('PUT', pathOf(bucket, key), { ...sent, headers })
   return 'done'
 }

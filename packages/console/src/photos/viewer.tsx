@@ -4,8 +4,9 @@ import { useMemo, useRef, useState } from 'preact/hooks'
 import { Dialog } from '../components/dialog.js'
 import { Button, Empty, Failure } from '../components/layout.js'
 import { formatName } from '../format.js'
-import { isTyping, useLoad } from '../hooks.js'
+import { isTyping, useEvent, useLoad } from '../hooks.js'
 import { currentRoute, navigate } from '../route.js'
+import { objectChanges } from '../server/object-changes.js'
 import { headObject, isVideo } from '../server/objects.js'
 import type { Entry } from '../server/page.js'
 import { linkTo } from '../server/requests.js'
@@ -70,6 +71,7 @@ function Body({
   const { bucket, objectKey } = props
   const load = (signal: AbortSignal) => headObject(bucket.name, objectKey, signal)
   const { value: headers, error, isLoading, reload } = useLoad(load)
+  useEvent(objectChanges, 'change', () => void (bucket.hasObjectAcls && reload()))
   const path = pathOf(bucket.name, objectKey)
   const swipe = useSwipe(onSwipe)
   if (error !== undefined) return <Failure message={error} onRetry={reload} />

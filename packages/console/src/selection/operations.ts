@@ -1,9 +1,10 @@
-// Deletes, restores, moves and downloads a selection. The server takes one batch at a time.
+// Deletes, restores, moves, publishes, withdraws and downloads a selection. The server takes one batch at a time.
 import { listPage } from '../server/objects.js'
 import type { Entry } from '../server/page.js'
 import { linkTo, longTimeoutMs, postJson, postSearch } from '../server/requests.js'
 import type { DeletedBatch, Move, MovedBatch, Restored, Selection } from '../server/responses.js'
 import { hashOf } from '../server/signing.js'
+import { sendAcls } from './access.js'
 import { startTask, type Task } from './tasks.js'
 
 /** A selection whose objects are known with their sizes. */
@@ -53,6 +54,15 @@ export function restoreAll(target: Target, period: { fromMs: number; untilMs?: n
       task.advance(result.count)
       // Without progress, what remains can no longer be restored.
       isComplete = result.isComplete || result.count === 0
+    }
+  })
+}
+
+export function setAllAcls(target: Target, isPublic: boolean): void {
+  startTask(isPublic ? 'publish' : 'withdraw', async (task) => {
+    for await (const batch of batchesOf(target, task, batchBytesMax)) {
+      const objects = batch.map((key) => ({ key }))
+      await sendAcls(target.bucket, objects, task)
     }
   })
 }

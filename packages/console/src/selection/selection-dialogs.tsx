@@ -1,8 +1,9 @@
-// Asks before a selection is deleted, moved or renamed.
+// Asks before a selection is deleted, moved, renamed, published or withdrawn.
 import { ask } from '../components/dialog.js'
 import { Field } from '../components/form.js'
 import { countOf, formatName } from '../format.js'
-import { deleteAll, moveAll, type Target } from './operations.js'
+import { accessTexts } from './access.js'
+import { deleteAll, moveAll, setAllAcls, type Target } from './operations.js'
 
 /** `onStart` is called when the user has confirmed. */
 export function askToDelete(target: Target, onStart: () => void): void {
@@ -15,6 +16,20 @@ export function askToDelete(target: Target, onStart: () => void): void {
   ask(title, { action: 'Delete', kind: 'destructive', onSubmit }, [
     <strong>{describe(target)}</strong>,
     <p class="soft">You can undo this, or use the trash for as long as the server keeps deleted objects.</p>,
+  ])
+}
+
+export function askToMake(access: 'public' | 'private', target: Target, onStart?: () => void): void {
+  async function onSubmit(): Promise<void> {
+    setAllAcls(target, access === 'public')
+    onStart?.()
+  }
+  ask(`Make this ${access}?`, { action: `Make ${access}`, onSubmit }, [
+    <strong>{describe(target)}</strong>,
+    <p>{accessTexts[access]}</p>,
+    <p class="soft">
+      Each changed object is stored again. New uploads get their own ACL, which is private by default.
+    </p>,
   ])
 }
 

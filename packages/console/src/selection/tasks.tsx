@@ -14,6 +14,8 @@ const verbs = {
   delete: ['Deleting', 'Deleted'],
   move: ['Moving', 'Moved'],
   restore: ['Restoring', 'Restored'],
+  publish: ['Publishing', 'Published'],
+  withdraw: ['Withdrawing', 'Withdrew'],
 } as const
 
 export class Task {
@@ -21,6 +23,8 @@ export class Task {
   /** Undefined while the objects are being counted. */
   total: number | undefined
   done = 0
+  /** How many objects needed no change. */
+  unchanged = 0
   problems: readonly Problem[] = []
   problemCount = 0
   /** The work ends after the request in flight, so that an undo knows all that was done. */
@@ -47,13 +51,14 @@ export function startTask(verb: Task['verb'], work: (task: Task) => Promise<void
   void work(task)
     .then(() => '', messageOf)
     .then((error) => {
-      const { done, problems, problemCount, isCancelled, undo } = task
+      const { done, unchanged, problems, problemCount, isCancelled, undo } = task
       if (document.activeElement?.closest('.task')) focusHeading()
       tasks.set(tasks.value.filter((each) => each !== task))
       warnOfLeaving(task, false)
       const sentences = [
         isCancelled && 'Cancelled.',
         `${verbs[verb][1]} ${countOf(done, 'object')}.`,
+        unchanged > 0 && `Already ${verb === 'publish' ? 'public' : 'private'}: ${formatNumber(unchanged)}.`,
         problemCount > 0 && `Could not ${verb} ${formatNumber(problemCount)}.`,
         error,
       ]
@@ -72,7 +77,7 @@ export function Tasks(): VNode {
 }
 
 function progressOf(task: Task): VNode {
-  const { verb, total, done, problemCount, isCancelled } = task
+  const { verb, total, done, unchanged, problemCount, isCancelled } = task
   const [doing] = verbs[verb]
   const cancel = () => {
     task.isCancelled = true
@@ -92,7 +97,7 @@ function progressOf(task: Task): VNode {
       </div>
       <progress
         aria-label="Progress"
-        {...(total !== undefined && { max: total || 1, value: done + problemCount })}
+        {...(total !== undefined && { max: total || 1, value: done + unchanged + problemCount })}
       />
       <small>{formatNumber(done)} done</small>
     </section>

@@ -87,6 +87,11 @@ export function mayBeImage(headers: Headers): boolean {
   return /^image\/|\/octet-stream/i.test(type) && headers.get('content-length') !== '0'
 }
 
+/** By its own ACL. */
+export function isPublic(headers: Headers | undefined): boolean {
+  return headers?.has('x-backpack-acl') === true
+}
+
 export function isVideo(headers: Headers): boolean {
   return /^video\//i.test(headers.get('content-type') ?? '')
 }

@@ -292,6 +292,23 @@ export interface MovedBatch {
   readonly problems: readonly Problem[]
 }
 
+export interface AclObject {
+  readonly key: string
+  /** If given, only this content is published. */
+  readonly checksum?: string | undefined
+}
+
+export interface AclBatch {
+  readonly count: number
+  /** How many had that ACL already. */
+  readonly unchanged: number
+  readonly problems: readonly Problem[]
+}
+
+export interface LeftPrivate extends AclObject {
+  readonly reason: 'replaced' | 'unknown' | 'withdrawn' | 'was-private'
+}
+
 export interface Restored {
   readonly count: number
   /** How many were waiting when this request began. */

@@ -17,7 +17,7 @@ export interface SignedRequest {
   readonly path: string
   readonly query: Query
   readonly nowMs: number
-  /** Sent by the caller. Their names must be sorted, and come after `x-amz-date`. */
+  /** Sent by the caller. Their names must be in lower case. */
   readonly headers?: Readonly<Record<string, string>> | undefined
 }
 
@@ -51,7 +51,8 @@ export function signedHeaders(
 ): Record<string, string> {
   const payloadHash = body === undefined ? unsignedPayload : hashOf(body)
   const headers = { 'x-amz-content-sha256': payloadHash, 'x-amz-date': timeOf(request) }
-  const signed = { host: request.host, ...headers, ...request.headers }
+  const all = Object.entries({ host: request.host, ...headers, ...request.headers })
+  const signed = Object.fromEntries(all.sort(([one], [other]) => (one < other ? -1 : 1)))
   const fields = [
     `Credential=${credentials.accessKey}/${scopeOf(request)}`,
     `SignedHeaders=${Object.keys(signed).join(';')}`,

@@ -1,13 +1,13 @@
-// Deletes and moves a few objects at a time. The page lists what is selected and sends one batch after the other, so a folder can have
-// any size, and the access is checked again for each batch.
+// Deletes, moves, publishes and withdraws a few objects at a time. The page lists what is selected and sends one batch after the other,
+// so a folder can have any size, and the access is checked again for each batch.
 import { parseArguments } from '@backpack/command-line'
-import type { DeletedBatch, MovedBatch, Problem } from '@backpack/console'
+import type { AclBatch, DeletedBatch, MovedBatch, Problem } from '@backpack/console'
 import { codeOf, meaningOf } from '@backpack/protocol'
 import { logFailure } from '@backpack/system'
 import pMap from 'p-map'
 import * as z from 'zod'
 import { ApiError, apiStatuses, asApiError } from '../api/common/api-error.js'
-import { attributesOfCopy, type CoreBucket } from '../core/index.js'
+import { attributesOfCopy, type CoreBucket, setObjectAcl } from '../core/index.js'
 import { allowedBucket, type ConsoleCall, logObject } from './call.js'
 import { nameSchema } from './selection.js'
 
@@ -19,6 +19,10 @@ const moveSchema = z.strictObject({
   moves: z
     .array(z.strictObject({ key: nameSchema, to: nameSchema, etag: z.string().optional() }))
     .max(objectsMax),
+})
+const aclSchema = z.strictObject({
+  objects: z.array(z.strictObject({ key: nameSchema, checksum: z.string().optional() })).max(objectsMax),
+  isPublic: z.boolean(),
 })
 
 type Move = z.output<typeof moveSchema>['moves'][number]
@@ -36,6 +40,20 @@ export async function deleteBatch(call: ConsoleCall): Promise<DeletedBatch> {
     },
   )
   return { count: done.length, problems, fromMs, untilMs: await bucket.versionTimeMs() }
+}
+
+export async function setAcls(call: ConsoleCall): Promise<AclBatch> {
+  const bucket = writableBucket(call)
+  const { objects, isPublic } = parseArguments(aclSchema, call.body)
+  const options = { isPublic, client: call.request.client }
+  const { done, problems } = await forEach(call, objects, async ({ key, checksum }) => {
+    const result = await setObjectAcl(bucket, { name: key, checksum }, options)
+    if (result === undefined) throw new ApiError('NoSuchKey', 'It no longer exists')
+    logObject(call, { operation: 'PutObjectAcl', name: key, status: 200 })
+    return result.isChanged
+  })
+  const count = done.filter(Boolean).length
+  return { count, unchanged: done.length - count, problems }
 }
 
 export async function moveBatch(call: ConsoleCall): Promise<MovedBatch> {

@@ -18,7 +18,7 @@ import { invalidUri, parseTarget } from '../api/common/target.js'
 import { consolePage, describeHealth } from '../api/status/console-page.js'
 import { describeSafety } from '../api/status/describe-safety.js'
 import { sendArchive } from './archive.js'
-import { deleteBatch, moveBatch } from './batches.js'
+import { deleteBatch, moveBatch, setAcls } from './batches.js'
 import { changeSetting, describeSession, describeUsage } from './buckets.js'
 import { allowedBucket, type ConsoleCall, maySeeHealth, requireAdmin } from './call.js'
 import { planRewind, proposeRewind, rewind } from './history.js'
@@ -29,7 +29,7 @@ import { listTrash, listVersions, previewVersion, restoreDeleted, restoreVersion
 const bodyBytesMax = 64 * 1024
 /** For the routes whose body names many objects. */
 const listBytesMax = 2 * 1024 * 1024
-const listRoutes = new Set(['POST delete', 'POST move', 'POST restore', 'POST archive'])
+const listRoutes = new Set(['POST delete', 'POST move', 'POST acl', 'POST restore', 'POST archive'])
 
 export const routes = new Map<string, (call: ConsoleCall) => unknown>([
   ['GET session', describeSession],
@@ -43,6 +43,7 @@ export const routes = new Map<string, (call: ConsoleCall) => unknown>([
   ['GET copies', findCopies],
   ['POST delete', deleteBatch],
   ['POST move', moveBatch],
+  ['POST acl', setAcls],
   ['POST archive', sendArchive],
   ['POST trash', listTrash],
   ['POST versions', listVersions],

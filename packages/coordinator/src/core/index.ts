@@ -1,6 +1,7 @@
 // The only file of the core that other code may import. core.ts has the interface. Only re-exports belong here: the build points each
 // import at the file that has the export, so that a command loads no more of the core than it uses.
 export type { BodyReceiver, Core, CoreBucket } from './core.js'
+export { type AclRequest, setObjectAcl } from './set-object-acl.js'
 export type { CoreShard } from './core-shard.js'
 export { openCore } from './open-core.js'
 export type { LoggedRequest, RequestLog } from './request-log.js'

@@ -59,7 +59,7 @@ describe('on a server with an admin key', () => {
     ['GET copies?bucket=photos&key=empty', '403 403 403 403 403 403'],
     ['GET copies?bucket=open&key=empty', '403 403 403 200 403 403'],
     ['GET safety', '403 403 403 200 403 403'],
-    ...['delete', 'move', 'restore', 'restore-version', 'versions', 'preview'].map((route) => [
+    ...['delete', 'move', 'acl', 'restore', 'restore-version', 'versions', 'preview'].map((route) => [
       `POST ${route}?bucket=photos`,
       '403 403 400 403 403 403',
     ]),

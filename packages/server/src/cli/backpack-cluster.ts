@@ -58,7 +58,7 @@ export const backpackCluster: ProgramOfCommands = {
       isRare: true,
     },
     { heading: 'Investigate', names: ['alarm', 'audit', 'check', 'lost', 'why'], isRare: true },
-    { heading: 'Other tasks', names: ['sign', 'model', 'nginx'], isRare: true },
+    { heading: 'Other tasks', names: ['acl', 'sign', 'model', 'nginx'], isRare: true },
   ],
   examples: [
     ['$0 status --zookeeper one:2181 --root /backpack', 'Show the state of the cluster'],

@@ -15,6 +15,7 @@ export const serverWork = {
   retention: async () => (await import('../admin/run/retention.js')).runRetention,
   audit: async () => (await import('../admin/run/audit.js')).runAudit,
   repair: async () => (await import('../admin/run/repair.js')).runRepair,
+  acl: async () => (await import('../admin/run/acl.js')).runAcl,
   lost: async () => (await import('../admin/run/lost.js')).runLost,
   compact: async () => (await import('../admin/run/compact.js')).runCompact,
   doctor: async () => (await import('../admin/run/doctor.js')).runDoctor,

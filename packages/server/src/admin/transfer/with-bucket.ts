@@ -8,7 +8,7 @@ import {
   showName,
   wholeNumberArgument,
 } from '@backpack/command-line'
-import { describeLag, isMoving } from '@backpack/coordinator/core'
+import { type Core, describeLag, isMoving } from '@backpack/coordinator/core'
 import * as z from 'zod'
 import { BucketPhotos } from './bucket-photos.js'
 import { otherSideShape } from './other-side.js'
@@ -58,7 +58,7 @@ export async function withBucket<Result>(
       readonly needsListing?: boolean
     },
   signal: AbortSignal,
-  work: (photos: BucketPhotos) => Promise<Result>,
+  work: (photos: BucketPhotos, core: Core) => Promise<Result>,
 ): Promise<Result> {
   const withPhotos = async (server: Server) => {
     const core = await server.core()
@@ -92,7 +92,7 @@ export async function withBucket<Result>(
     const isPartial = args.needsListing === true && isMoving(bucket.model())
     const photos = new BucketPhotos(bucket, options)
     try {
-      const result = await work(photos)
+      const result = await work(photos, core)
       if (!isPartial || signal.aborted) return result
       throw new CliError(
         `Bucket ${args.bucket} is still moving in, so the objects that are only in its origin were left out.`,

@@ -7,6 +7,7 @@ import {
   type SharedCommand,
   type SharedGroup,
 } from '@backpack/command-line'
+import { aclCommand } from './acl.js'
 import { auditCommand } from './audit.js'
 import { bucketCommands } from './bucket.js'
 import { keyCommands } from './key.js'
@@ -24,6 +25,7 @@ export const commonCommands: readonly (SharedCommand | SharedGroup)[] = [
   statusCommand,
   bucketCommands,
   keyCommands,
+  aclCommand,
   trashCommands,
   rewindCommand,
   retentionCommand,

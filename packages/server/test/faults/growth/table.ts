@@ -76,6 +76,11 @@ export const table: Readonly<Record<string, Entry>> = {
   'backpack key create': nothing(edit('backpack key create reader --bucket photos')),
   'backpack key list': nothing(command('backpack key list')),
   'backpack key revoke': nothing(edit('backpack key revoke USER')),
+  'backpack acl': changes(
+    tasks.withPrivateObject('by-command', (site, bucket) =>
+      site.run(`backpack acl ${bucket} --public --yes`),
+    ),
+  ),
   'backpack list': changes(
     { ...command('backpack list photos/FOLDER --long'), name: 'a folder' },
     { ...command('backpack list photos --delimiter /'), name: 'the top folders' },
@@ -197,6 +202,11 @@ export const table: Readonly<Record<string, Entry>> = {
   'console POST grant': nothing(tasks.keyRoute('granted', 'POST grant', { access: 'write' })),
   'console POST delete': changes(tasks.deletePhoto),
   'console POST move': changes(tasks.movePhoto),
+  'console POST acl': changes(
+    tasks.withPrivateObject('by-console', (site, bucket) =>
+      site.call('POST acl', { objects: [{ key: 'cat' }], isPublic: true }, { bucket }),
+    ),
+  ),
   'console POST archive': changes(tasks.downloadFolder),
   'console POST trash': changes(tasks.firstTrashPage),
   'console POST restore': changes(tasks.restoreDeleted),

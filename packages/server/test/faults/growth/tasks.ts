@@ -205,6 +205,22 @@ export const movePhoto: Task = {
     }),
 }
 
+/** The object is `cat`, in a new bucket with object ACLs. */
+export function withPrivateObject(
+  bucket: string,
+  work: (site: Site, bucket: string) => Promise<unknown>,
+): Task {
+  return {
+    stage: 'configuring',
+    prepare: (site) => async () => {
+      await site.request('PUT', `/${bucket}`)
+      await site.run(`backpack bucket object-acls ${bucket}`)
+      await site.request('PUT', `/${bucket}/cat`)
+      await work(site, bucket)
+    },
+  }
+}
+
 export const downloadFolder: Task = {
   prepare: (site) => async () => {
     const selection = JSON.stringify({ folder: '', keys: [], prefixes: [expand(site, 'FOLDER')] })

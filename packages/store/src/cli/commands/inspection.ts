@@ -28,7 +28,11 @@ export const getCommand: Command = {
 export const listCommand: Omit<Command, 'describe'> = {
   usage: 'list [directory]',
   options: {
-    long: { type: 'boolean', default: false, describe: 'Also print size and time' },
+    long: {
+      type: 'boolean',
+      default: false,
+      describe: 'Also print size and time, and with --json any object ACL',
+    },
     headers: {
       type: 'boolean',
       default: false,
