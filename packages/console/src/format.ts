@@ -28,6 +28,14 @@ export function formatTime(time: string | number): string {
   return new Date(time).toLocaleString(undefined, { dateStyle: 'medium', timeStyle: 'short' })
 }
 
+/** Shows the times in a sentence of the server in the browser's zone, each on one line. The value of an option stays exact. */
+export function withLocalTimes(message: string): string {
+  return message.replace(
+    /( [a-z]+ )(\d{4}-\d\d-\d\dT[\d:.]+(?:Z|[+-]\d\d:\d\d))/g,
+    (_match, word: string, time: string) => word + formatTime(time).replaceAll(' ', '\u00a0'),
+  )
+}
+
 /** Makes visible what would show as nothing. */
 export function formatName(name: string): string {
   if (name === '') return '(no name)'

@@ -28,10 +28,10 @@ export function closedMode(mode: number): number {
 }
 
 /** For a small file with one writer. After a power cut it has the old content or the new. The new one is durable on return. */
-export async function replacePrivateFile(path: string, text: string): Promise<void> {
+export async function replacePrivateFile(path: string, content: string | Buffer): Promise<void> {
   const file = await open(`${path}.tmp`, 'w', privateFileMode)
   try {
-    await file.writeFile(text)
+    await file.writeFile(content)
     await file.sync()
   } finally {
     await file.close()

@@ -12,6 +12,7 @@ import { postJson, send } from '../server/requests.js'
 import type { BucketView, Report } from '../server/responses.js'
 import { currentSession, refreshSession } from '../session.js'
 import { Exposure } from './bucket-list.js'
+import { MarkPicker } from './mark-picker.js'
 
 interface Setting {
   readonly command: string
@@ -124,7 +125,7 @@ function publicAccess({ publicObjects }: BucketView): Setting {
   }
 }
 
-function imageVariants({ publicVariants, requiredMark = '' }: BucketView): Setting {
+function imageVariants({ name: bucket, publicVariants, requiredMark = '' }: BucketView): Setting {
   const { variants = [], widths = [], qualities = [], ratios = [], prefixes = [] } = publicVariants ?? {}
   const modes = {
     off: 'Have the access of their originals',
@@ -152,12 +153,7 @@ function imageVariants({ publicVariants, requiredMark = '' }: BucketView): Setti
         lines={prefixes}
         hint="One per line, such as public/. Empty means all."
       />
-      <Field
-        label="Watermark"
-        name="mark"
-        defaultValue={requiredMark}
-        hint="A name under marks in the image configuration. Empty means none."
-      />
+      <MarkPicker bucket={bucket} required={requiredMark} />
     </div>,
   ]
   function read(form: FormData): object {

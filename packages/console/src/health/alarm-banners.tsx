@@ -2,6 +2,7 @@
 // The pages of a bucket also show its mass deletion.
 import type { VNode } from 'preact'
 import { Link } from '../components/layout.js'
+import { withLocalTimes } from '../format.js'
 import { useLoad } from '../hooks.js'
 import { getJson } from '../server/requests.js'
 import type { Health } from '../server/responses.js'
@@ -19,14 +20,14 @@ export function AlarmBanners({ bucket }: { bucket: string | undefined }): VNode 
       {first && (
         <p class="message critical" role="status">
           <span class="grow">
-            {first.message + (others.length === 0 ? '' : ` (and ${others.length} more)`)}
+            {withLocalTimes(first.message) + (others.length === 0 ? '' : ` (and ${others.length} more)`)}
           </span>
           <Link to={{ view: 'health' }} label="Show remedy" />
         </p>
       )}
       {deletion && (
         <p class="message warning" role="status">
-          <span>{deletion.message}</span>
+          <span>{withLocalTimes(deletion.message)}</span>
           <RewindButton alarm={deletion} />
         </p>
       )}

@@ -2,7 +2,7 @@
 import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
 import { Badge, Button, Failure, Heading, WithCommands } from '../components/layout.js'
-import { countOf, formatBytes, formatDuration, formatNumber, formatTime } from '../format.js'
+import { countOf, formatBytes, formatDuration, formatNumber, formatTime, withLocalTimes } from '../format.js'
 import { useLoad } from '../hooks.js'
 import { getJson } from '../server/requests.js'
 import type { Alarm, Health, Job, Safety, Sample, ShardHealth } from '../server/responses.js'
@@ -130,7 +130,7 @@ function AlarmItem({ alarm, atMs }: { alarm: Alarm; atMs: number }): VNode {
   const { severity, message, remedy, sinceMs } = alarm
   return (
     <li class="card">
-      <Badge kind={`severity ${severity}`} label={severity} /> <strong>{message}</strong>
+      <Badge kind={`severity ${severity}`} label={severity} /> <strong>{withLocalTimes(message)}</strong>
       <p>
         <WithCommands text={remedy} />
       </p>

@@ -47,8 +47,8 @@ export function Details({ bucket, objectKey, headers, onClose, onRestored }: Pro
   }
   return (
     <div class="stack">
-      <Facts bucket={bucket} headers={headers} image={image} copies={copies} />
       <Links bucket={bucket} objectKey={objectKey} headers={headers} image={image} />
+      <Facts bucket={bucket} headers={headers} image={image} copies={copies} />
       {bucket.mayWrite && <EarlierVersions bucket={bucket.name} name={objectKey} onRestored={onRestored} />}
       <div class="row actions">
         {bucket.mayWrite && <Button kind="critical" label="Delete" onClick={remove} />}

@@ -1,8 +1,8 @@
-// The addresses of an object, to copy. A variant comes first, because it has no metadata.
+// The addresses of an object, to copy. A variant comes first, because it has no metadata, and so does a link with a watermark.
 import type { VNode } from 'preact'
 import { useMemo, useState } from 'preact/hooks'
 import { CopyField } from '../components/copy-field.js'
-import { Button } from '../components/layout.js'
+import { Badge, Button } from '../components/layout.js'
 import { formatNumber } from '../format.js'
 import type { Loaded } from '../hooks.js'
 import { type Headers, isVideo, mayBeImage } from '../server/objects.js'
@@ -27,7 +27,9 @@ export function Links({ bucket, objectKey, headers, image }: Props): VNode {
   const matches = (pattern: string) =>
     pattern.endsWith('*') ? objectKey.startsWith(pattern.slice(0, -1)) : objectKey === pattern
   const isPublic = bucket.isOpen || headers.has('x-backpack-acl') || bucket.publicObjects.some(matches)
-  const { widths: listed = [], prefixes = [] } = bucket.publicVariants ?? {}
+  const { widths: publicWidths = [], variants = [], prefixes = [] } = bucket.publicVariants ?? {}
+  const ofVariants = variants.flatMap((text) => /^w=(\d+)$/.exec(text)?.[1] ?? []).map(Number)
+  const listed = [...new Set([...publicWidths, ...ofVariants])]
   const hasPublicWidths =
     listed.length > 0 && (prefixes.length === 0 || prefixes.some((each) => objectKey.startsWith(each)))
   const allowed = image.value === null ? [] : hasPublicWidths ? listed : imageWidths
@@ -72,7 +74,8 @@ export function Links({ bucket, objectKey, headers, image }: Props): VNode {
           path={path}
           width={width}
           widths={widths}
-          isPublic={isPublic || (width > 0 && hasPublicWidths)}
+          access={isPublic ? 'public' : width > 0 && hasPublicWidths ? 'public variant' : 'private'}
+          mark={image.value === null ? undefined : bucket.requiredMark}
         />
       )}
     </>
@@ -83,35 +86,83 @@ function Addresses(props: {
   path: string
   width: number
   widths: readonly number[]
-  isPublic: boolean
+  access: 'public' | 'public variant' | 'private'
+  /** The watermark that the bucket requires. */
+  mark: string | undefined
 }): VNode {
-  const { path, width, widths, isPublic } = props
+  const { path, width, widths, access, mark } = props
   const [seconds, setSeconds] = useState(3_600)
   const query = { w: width === 0 ? undefined : String(width) }
   // The signature covers the width, so the link cannot be turned into one for the original.
   const presigned = useMemo(() => linkTo(path, query, seconds), [width, seconds])
+  const presignedWithMark = useMemo(() => linkTo(path, { ...query, mark }, seconds), [width, seconds, mark])
   const url = location.origin + path
   const sources = widths.toReversed().map((each) => `${url}?w=${each} ${each}w`)
   // The URL is percent-encoded, so it has no character that could end an attribute.
   const snippet = `<img src="${url}?w=${widths[widths.length >> 1]}" srcset="${sources.join(', ')}" sizes="100vw" alt="">`
-  return (
+  const isUrlMarked = mark !== undefined && access === 'public variant'
+  const address = location.origin + targetOf(path, query)
+  const signed = signedInKey() !== undefined && (
     <>
-      {signedInKey() !== undefined && (
-        <CopyField label="Presigned link" text={presigned}>
-          <label class="row soft">
-            Anyone can open it for
-            <select value={seconds} onChange={(event) => setSeconds(Number(event.currentTarget.value))}>
-              {Object.entries(lifetimes).map(([value, label]) => (
-                <option value={value}>{label}</option>
-              ))}
-            </select>
-          </label>
+      {mark !== undefined && width > 0 && access === 'private' && (
+        <CopyField label="Presigned link with watermark" text={presignedWithMark}>
+          <MarkNote mark={mark} markedLink={presignedWithMark} />
         </CopyField>
       )}
-      <CopyField label="URL" text={location.origin + targetOf(path, query)}>
-        {!isPublic && <small>It is private, so requests need a signature.</small>}
+      <CopyField label="Presigned link" text={presigned}>
+        <MarkNote mark={mark} />
+        <label class="row soft">
+          Anyone can open it for
+          <select value={seconds} onChange={(event) => setSeconds(Number(event.currentTarget.value))}>
+            {Object.entries(lifetimes).map(([value, label]) => (
+              <option value={value}>{label}</option>
+            ))}
+          </select>
+        </label>
       </CopyField>
-      {width > 0 && <CopyField label="HTML with srcset" text={snippet} />}
     </>
+  )
+  const note = <MarkNote mark={mark} markedLink={isUrlMarked ? address : undefined} />
+  return (
+    <>
+      {!isUrlMarked && signed}
+      <CopyField label="URL" text={address}>
+        {note}
+        {access === 'private' && <small>It is private, so requests need a signature.</small>}
+      </CopyField>
+      {width > 0 && (
+        <CopyField label="HTML with srcset" text={snippet}>
+          {note}
+        </CopyField>
+      )}
+      {isUrlMarked && signed}
+    </>
+  )
+}
+
+/** Says whether a link has the watermark of its bucket. */
+function MarkNote({
+  mark,
+  markedLink,
+}: {
+  mark: string | undefined
+  markedLink?: string | undefined
+}): VNode | null {
+  if (mark === undefined) return null
+  if (markedLink === undefined)
+    return (
+      <div>
+        <Badge kind="warning" label="Without the watermark" />
+      </div>
+    )
+  if (!currentSession().marks.includes(mark))
+    return <p class="message critical">This link fails, because the server has no watermark {mark}.</p>
+  return (
+    <div class="row">
+      <Badge kind="good" label={`With the watermark ${mark}`} />
+      <a href={markedLink} target="_blank" rel="noreferrer">
+        Preview
+      </a>
+    </div>
   )
 }

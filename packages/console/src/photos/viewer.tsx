@@ -118,6 +118,8 @@ function Video({ path, label }: { path: string; label: string }): VNode {
       playsInline
       preload="metadata"
       onError={() => setFailed(true)}
+      // A browser that lacks only the video codec, such as HEVC, reports no error and plays the sound.
+      onLoadedMetadata={({ currentTarget }) => setFailed(currentTarget.videoWidth === 0)}
     />
   )
 }

@@ -13,6 +13,8 @@ export interface Session {
   readonly maySeeHealth: boolean
   /** The widths of variants that the image configuration allows. Absent: any. */
   readonly imageWidths?: readonly number[] | undefined
+  /** The names of the watermarks in the image configuration. */
+  readonly marks: readonly string[]
   readonly buckets: readonly BucketView[]
 }
 

@@ -18,6 +18,7 @@ import { exposureOf } from '../settings/describe-access.js'
 import { acceptSchema, acceptSettings } from '../settings/accepted-images.js'
 import { corsSchema, corsSettings } from '../settings/cors-origins.js'
 import { variantsSchema, variantsSettings, variantsWarnings } from '../settings/public-variants.js'
+import { refuseUnknownMark } from '../settings/unknown-mark.js'
 import { creatorOf, isAdmin, isProtected, may } from '../api/auth/bucket-rights.js'
 import { hasKeys } from '../api/auth/setup-code.js'
 import { ApiError } from '../api/common/api-error.js'
@@ -53,6 +54,7 @@ export async function describeSession(call: ConsoleCall): Promise<Session> {
     mayManageKeys: !hasKeys(snapshot) || isVerifiedAdmin(call),
     maySeeHealth: maySeeHealth(call),
     imageWidths: buckets.length === 0 ? undefined : (await call.images()).widths,
+    marks: buckets.length === 0 ? [] : call.core.served.marks,
     buckets,
   }
 }
@@ -130,6 +132,7 @@ export async function changeSetting(call: ConsoleCall): Promise<Report> {
       requireOwnAccess(call, name, 'read')
       const args = parseArguments(variantsSchema.strict(), body)
       const settings = variantsSettings(args)
+      if (typeof args.mark === 'string') refuseUnknownMark(args.mark, core.served.marks)
       const more = await variantsWarnings(core.snapshot(), name, args)
       const { done, warnings } = await set(settings)
       return { done, warnings: [...warnings, ...more] }

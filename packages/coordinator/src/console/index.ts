@@ -23,6 +23,7 @@ import { changeSetting, describeSession, describeUsage } from './buckets.js'
 import { allowedBucket, type ConsoleCall, maySeeHealth, requireAdmin } from './call.js'
 import { planRewind, proposeRewind, rewind } from './history.js'
 import { addKey, grantAccess, listKeys, removeKey } from './keys.js'
+import { previewMark } from './marks.js'
 import { describeImage, findCopies } from './objects.js'
 import { listTrash, listVersions, previewVersion, restoreDeleted, restoreVersion } from './trash.js'
 
@@ -39,6 +40,7 @@ export const routes = new Map<string, (call: ConsoleCall) => unknown>([
   ['POST keys', addKey],
   ['POST revoke', removeKey],
   ['POST grant', grantAccess],
+  ['GET mark', previewMark],
   ['GET image', describeImage],
   ['GET copies', findCopies],
   ['POST delete', deleteBatch],

@@ -45,6 +45,8 @@ export class ServedCounts {
   servesVariants = false
   /** Whether the image configuration has an allow-list. */
   restrictsVariants = false
+  /** The names of the watermarks in the image configuration. */
+  marks: readonly string[] = []
 
   get allowsAnyVariant(): boolean {
     return this.servesVariants && !this.restrictsVariants

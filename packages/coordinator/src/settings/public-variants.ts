@@ -93,10 +93,7 @@ export async function variantsWarnings(
       `A name has no effect unless the image configuration lists it under sizes: ${names.join(', ')}`,
     )
   if (typeof mark === 'string' && mark !== buckets.get(name)?.requiredMark)
-    warnings.push(
-      `Public variants fail with 503 unless the image configuration lists ${mark} under marks`,
-      'Caches and CDNs keep the earlier variants until you purge them',
-    )
+    warnings.push('Caches and CDNs keep the earlier variants until you purge them')
   return warnings
 }
 

@@ -54,6 +54,7 @@ describe('on a server with an admin key', () => {
     ['POST setting?bucket=photos&name=allow', '403 403 403 400 403 403'],
     ['POST setting?bucket=photos&name=variants', '403 403 403 403 403 403'],
     ['POST setting?bucket=open&name=variants', '403 403 403 400 403 403'],
+    ['GET mark?bucket=photos&name=logo', '403 403 403 200 403 403'],
     ['GET image?bucket=photos&key=empty', '403 200 200 403 403 403'],
     ['GET image?bucket=site&key=empty', '403 403 200 403 403 403'],
     ['GET copies?bucket=photos&key=empty', '403 403 403 403 403 403'],

@@ -1,8 +1,11 @@
 // The console of a one-process server in Chromium.
 import { openBrowser } from '@backpack/test-cluster/browser'
 import { requestOnce } from '@backpack/test-cluster/raw-http'
+import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import axe from 'axe-core'
 import { execFileSync } from 'node:child_process'
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
 import sharp from 'sharp'
 import { expect, onTestFinished } from 'vitest'
 import { type BackpackOptions, startBackpack } from '../../../server/src/index.js'
@@ -127,6 +130,16 @@ print(json.dumps({n: z.read(n).decode('latin1') for n in z.namelist()}))`
 
 export function waitForFocus(locator: ReturnType<Page['locator']>): Promise<void> {
   return locator.and(locator.page().locator(':focus')).waitFor()
+}
+
+/** Image options with the watermark `logo`. */
+export function withLogo(): NonNullable<BackpackOptions['images']> {
+  const file = join(temporaryDirectory(), 'logo.svg')
+  writeFileSync(
+    file,
+    '<svg xmlns="http://www.w3.org/2000/svg" width="40" height="8"><path d="M0 0h40v8H0" fill="red"/></svg>',
+  )
+  return { marks: { logo: { file, tile: true } }, limits: { workers: 1, workMs: 120_000, waitMs: 120_000 } }
 }
 
 export function photo(width = 640, height = 480): Promise<Buffer> {

@@ -48,7 +48,10 @@ test('a mass deletion leads from Health and from its bucket to the dialog, which
   await open('#view=health')
   await page.getByRole('button', { name: 'Undo the deletion' }).waitFor()
   await open('#bucket=photos')
-  await page.getByRole('status').getByText('objects of bucket photos were deleted').waitFor()
+  await page
+    .getByRole('status')
+    .getByText(/objects of bucket photos were deleted .*:\d\d\s[AP]M$/)
+    .waitFor()
   await press('Undo the deletion')
   await page.getByText('the last moment before a mass deletion').waitFor()
   await press('Show the plan')

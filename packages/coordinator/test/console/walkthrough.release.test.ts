@@ -14,6 +14,7 @@ import {
   photo,
   tile,
   waitForFocus,
+  withLogo,
 } from './console-page.js'
 
 const markup = `<img src=x onerror=alert(1)>"'&amp;.jpg`
@@ -248,7 +249,7 @@ test('a placeholder stands in until an allowed variant arrives, also if the cloc
 })
 
 test('every form of the settings changes the bucket, and shows the result after a reload', async () => {
-  const { page, complaints, ask, open, signIn, press } = await openConsole(admin)
+  const { page, complaints, ask, open, signIn, press } = await openConsole({ ...admin, images: withLogo() })
   await ask('PUT', '/photos/public/cat.jpg', { body: await photo() })
   await ask('POST', '/-/ui/keys', {
     body: JSON.stringify({ accessKey: 'ops', buckets: [], readOnly: false, admin: true }),
@@ -281,15 +282,15 @@ test('every form of the settings changes the bucket, and shows the result after 
     await anonymously('/photos/public/cat.jpg'),
   ]).toEqual([200, 403])
 
-  await page.getByLabel('Watermark').fill('logo')
+  await page.getByLabel('Watermark').selectOption('logo')
   await save('Image variants', 'with the watermark logo: widths 400 800')
   await page.getByLabel('Widths').fill('400, 900')
   await save('Image variants', 'with the watermark logo: widths 400 900')
   await page.getByLabel('Widths').fill('400, 800')
-  await page.getByLabel('Watermark').fill('')
+  await page.getByLabel('Watermark').selectOption('')
   await save('Image variants', 'requires no watermark')
 
-  await page.getByRole('combobox').selectOption('ops')
+  await page.getByRole('region', { name: 'Access of keys' }).getByRole('combobox').selectOption('ops')
   await save('Access of keys', 'User "ops" of bucket photos may')
   await page.getByLabel('Only images').check()
   await page.getByLabel('Largest file').fill('2mb')

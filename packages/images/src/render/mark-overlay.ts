@@ -1,17 +1,11 @@
-// Scales and places a watermark. It always lies on the picture itself, because a mark on the padding could be cut off.
-import { ClusterError, messageOf } from '@backpack/protocol'
+// Places a watermark. It always lies on the picture itself, because a mark on the padding could be cut off.
+import { ClusterError, codeOf, messageOf } from '@backpack/protocol'
 import type { OverlayOptions } from 'sharp'
-import { openSource } from '../decode/open-source.js'
 import type { Limits } from '../limits.js'
 import type { Mark } from '../variant.js'
+import { channels, type Layer, markPixels } from './mark-pixels.js'
 import type { Box } from './plan-geometry.js'
 
-/** RGBA. */
-interface Layer extends Box {
-  readonly data: Buffer
-}
-
-const channels = 4
 /** The distance from an edge, as a fraction of the shorter side of the picture. */
 const marginRatio = 0.03
 /** The distance between tiles, as a fraction of the longer side of the mark. */
@@ -23,7 +17,8 @@ export async function markOverlay(
   { frame, content }: { readonly frame: Box; readonly content: Box },
   limits: Limits,
 ): Promise<OverlayOptions> {
-  const single = await decodeMark(mark, content, limits).catch((cause: unknown) => {
+  const single = await markPixels(mark, content, limits).catch((cause: unknown) => {
+    if (codeOf(cause) === 'IMAGE_FAILED') throw cause
     // Any other code would blame the original.
     throw new ClusterError('IMAGE_FAILED', `The watermark cannot be drawn: ${messageOf(cause)}`, { cause })
   })
@@ -42,24 +37,6 @@ export async function markOverlay(
     left: offsetOf('width', 'left', 'right'),
     top: offsetOf('height', 'top', 'bottom'),
   }
-}
-
-async function decodeMark({ image, size, opacity }: Mark, content: Box, limits: Limits): Promise<Layer> {
-  const source = await openSource(image, limits)
-  const { header } = source
-  const scale = size * Math.min(content.width / header.width, content.height / header.height)
-  const width = Math.max(1, Math.round(header.width * scale))
-  const height = Math.max(1, Math.round(header.height * scale))
-  const decoded = await source.decode({ animated: false, scale })
-  const data = await decoded
-    .resize({ width, height, fit: 'fill' })
-    .toColourspace('srgb')
-    .ensureAlpha()
-    .raw()
-    .toBuffer()
-  for (let at = channels - 1; at < data.length; at += channels)
-    data[at] = Math.round((data[at] as number) * opacity)
-  return { data, width, height }
 }
 
 /** One tile is in the centre, so at least one is whole. */

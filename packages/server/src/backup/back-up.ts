@@ -13,6 +13,7 @@ import { indexAndCompare, type LossContext, withoutReturned } from './find-losse
 import { type Generation, generationOf, readEarlierGenerations } from './generations.js'
 import { defaultKeep, type Keep, keepsHistory, periodMsOf } from './keep-policy.js'
 import { type BackupContents, readManifest, segmentsOf, spareManifest, writeManifest } from './manifest.js'
+import { saveMarks } from './mark-files.js'
 import { NameIndex } from './names/name-index.js'
 import type { Target } from './open-target.js'
 import { Pruner } from './prune.js'
@@ -274,6 +275,7 @@ async function copyAndCommit(run: Run): Promise<Committed> {
   const missing = segmentsOf(copied.contents).find((segment) => !segments.has(segment))
   if (missing !== undefined) refuseMissing(segments.nameOf(missing.sha256))
   space.plannedBytes = 0
+  const { marks, problems: ofMarks } = await saveMarks(copied.contents, run)
   const context = { ...run, index }
   const indexed = await indexAndCompare(context, { ...copied.contents, keep, split: split?.facts })
   const unsettled = await reviewFindings(context, copied.findings, indexed)
@@ -284,7 +286,7 @@ async function copyAndCommit(run: Run): Promise<Committed> {
   if (retired !== undefined && pruner.retire(retired, createdAtMs)) await writeGeneration(run, retired)
   for (const generation of reviewed) pruner.replace(generation)
   const kept = pruner.keptBeside(createdAtMs)
-  const contents = { ...indexed.contents, earlierCount: kept.length }
+  const contents = { ...indexed.contents, marks, earlierCount: kept.length }
   await writeManifest(files, { state: 'complete', contents })
   // An object that has returned is safe only now.
   for (const generation of reviewed) if (kept.includes(generation)) await writeGeneration(run, generation)
@@ -303,7 +305,7 @@ async function copyAndCommit(run: Run): Promise<Committed> {
     held: pruner.held,
     writtenBytes: segments.writtenBytes,
     freedBytes: pruner.freedBytes,
-    problems: [...problems, ...unsettled],
+    problems: [...problems, ...unsettled, ...ofMarks],
   }
 }
 

@@ -91,6 +91,7 @@ const contentsSchema = z.object({
   damage: z.array(z.string()).default([]),
   serverId: z.string().optional(),
   startOptions: z.string().optional(),
+  marks: z.array(storedSchema.extend({ file: z.string() })).optional(),
   isSingleStore: z.boolean().optional(),
   keep: z.object({ daily: z.int().min(1), weekly: count, isChosen: z.boolean() }).optional(),
   indexes: indexesSchema.optional(),
@@ -190,7 +191,7 @@ export function indexesOf(contents: Pick<BackupContents, 'shards' | 'indexes'> |
 
 /** The files that the manifest names, except those of its volumes. */
 export function ownFilesOf(contents: BackupContents | undefined): SegmentFile[] {
-  return [...(contents?.indexes ?? []), ...(contents?.vanished?.indexes ?? [])]
+  return [...(contents?.indexes ?? []), ...(contents?.vanished?.indexes ?? []), ...(contents?.marks ?? [])]
 }
 
 export function bucketsOf({ model }: BackupContents): Pick<NamedBucket, 'name' | 'namespace' | 'origin'>[] {

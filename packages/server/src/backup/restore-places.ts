@@ -24,7 +24,7 @@ export async function findUnfinished(directory: string): Promise<string[]> {
     (await readManifest(directoryFiles(directory)))?.state === 'restoring'
   // A single store that has run since has further files.
   const isOwn = (name: string) =>
-    /^(?:store-\d+|volumes|queue|cluster-audit-\d+\.jsonl|(?:store|history|images)\.json(?:\.tmp)?)$/.test(
+    /^(?:store-\d+|volumes|queue|marks|cluster-audit-\d+\.jsonl|(?:store|history|images)\.json(?:\.tmp)?)$/.test(
       name,
     ) || name.startsWith(dataFiles.model)
   const foreign = entries.find((name) => !isUnfinished || !(isOwn(name) || name === dataFiles.backup))

@@ -36,6 +36,7 @@ import {
   totalsOf,
   writeManifest,
 } from './manifest.js'
+import { restoreMarks } from './mark-files.js'
 import { type Target, targetShape, withTarget } from './open-target.js'
 import { planRestore } from './plan-restore.js'
 import { oneAtATime, readingInTurns, restoreInParallel } from './restore-in-parallel.js'
@@ -204,8 +205,12 @@ async function restore(
       losses.push(await restoreLosses(path, damage, { segments, contents }))
       stores[at] = { shardId: shard.id, directory: name, storeUuid }
     })
+    const { record: original, problems: ofMarks } = await restoreMarks(
+      contents,
+      inheritOptions(contents.startOptions, { directory, isRestored: true }),
+      { segments: new SegmentFiles(files, { signal: claimed }), directory },
+    )
     for (const claim of claims) claim.confirm()
-    const original = inheritOptions(contents.startOptions, { directory, isRestored: true })
     const inherited = drill && original ? withoutAlerts(original) : original
     await writeImageSettings(directory, inherited)
     if (!isSingleStore)
@@ -237,7 +242,7 @@ async function restore(
       isDrill: drill,
       damagedBytes,
       ...named,
-      problems: [...problems, ...ofLosses],
+      problems: [...problems, ...ofLosses, ...ofMarks],
       isSingleStore,
       startCommand: advice.startCommand,
       startNotes: [...drillNotes, ...advice.startNotes],

@@ -24,7 +24,7 @@ const sampleShareMin = 1 / 2_000
 /** With a low rate or a large budget, the next backup would have to wait. */
 const durationMsMax = 4 * 3_600_000
 const damagedMax = 100_000
-/** Takes the place of a volume for the files of the catalogue, and comes first. */
+/** Takes the place of a volume for the files of the catalogue and the watermarks, and comes first. */
 const catalogue = '0'
 
 const positionSchema = z.object({ volume: z.string(), sha256: z.string() })
@@ -176,7 +176,7 @@ export class Verifier {
     const damaged: DamagedGeneration[] = []
     for (const generation of generations) {
       const { contents } = generation
-      const broken: SegmentFile[] = []
+      const broken: SegmentFile[] = contents?.marks?.filter(isDamaged) ?? []
       for (const volume of volumesOf(contents).filter((each) => volumes.has(keyOf(each))))
         broken.push(
           ...((await segmentsIn(this.#segments, volume)) ?? volume.list?.files ?? []).filter(isDamaged),

@@ -48,6 +48,8 @@ export const dataFiles = {
   migrated: 'migrated.json',
   /** The image configuration that a takeover or restore has written out. */
   images: 'images.json',
+  /** The files of the watermarks that a restore has written out. */
+  marks: 'marks',
   /** After a takeover: the addresses at which the replaced server expects its replicas. */
   successor: 'successor.json',
   /** In a store's directory: its identity. */

@@ -95,6 +95,13 @@ export const dataFileTable = {
     ifUnreadable: 'refuse',
     unknownEnds: 'Correct it',
   },
+  marks: {
+    ...ofServer,
+    restore: 'rewrite',
+    ifAbsent: 'No watermark was restored',
+    ifUnreadable: 'refuse',
+    unknownEnds: 'Put the file back, or correct `images.json`',
+  },
   successor: {
     ...ofServer,
     takeover: 'rewrite',

@@ -1,15 +1,20 @@
 // Prepares the start of a server that `takeover` or `restore` has made from another one.
 import { existsSync } from 'node:fs'
 import { networkInterfaces } from 'node:os'
-import { dirname, resolve } from 'node:path'
-import * as z from 'zod'
+import { dirname, relative, resolve } from 'node:path'
 import { printLine, showName } from '@backpack/command-line'
 import { replacePrivateFile } from '@backpack/system'
 import { dataFiles } from '../directory/data-directory.js'
 import { fileOptions } from './record-options.js'
-import { optionIn, parseStartOptions, type StartOptions, startCommandOf, valuesIn } from './start-options.js'
-
-const markFilesSchema = z.record(z.string(), z.object({ file: z.string() })).catch({})
+import {
+  marksIn,
+  optionIn,
+  parseStartOptions,
+  type StartOptions,
+  startCommandOf,
+  valuesIn,
+  withMarkFiles,
+} from './start-options.js'
 
 /** How to start a server. `takeover --json` and `restore --json` have these fields. */
 export interface StartAdvice {
@@ -39,10 +44,11 @@ export function inheritOptions(
 
 export async function writeImageSettings(directory: string, record: StartOptions | undefined): Promise<void> {
   if (record?.images === undefined) return
-  await replacePrivateFile(
-    resolve(directory, dataFiles.images),
-    `${JSON.stringify(record.images, undefined, 2)}\n`,
+  // With relative paths, the directory can be moved, or mounted in a container.
+  const { images } = withMarkFiles(record, (file) =>
+    dirname(file) === resolve(directory, dataFiles.marks) ? relative(directory, file) : file,
   )
+  await replacePrivateFile(resolve(directory, dataFiles.images), `${JSON.stringify(images, undefined, 2)}\n`)
 }
 
 export function adviseStart(directory: string, record: StartOptions | undefined): StartAdvice {
@@ -60,11 +66,10 @@ function notesOf(record: StartOptions | undefined): string[] {
       'The options of the old server are not recorded. Add those that it had, such as --host, --port, TLS, --public-read, --images-config and --backup-to.',
     ]
   const valueOf = (name: string) => optionIn(record, name)?.value
-  const marks = markFilesSchema.parse(record.images?.['marks'])
   const files = [
     ...fileOptions.map((name) => [`--${name}`, valueOf(name)] as const),
     ['tokenFile in the image configuration', record.images?.['tokenFile']] as const,
-    ...Object.entries(marks).map(([name, { file }]) => [`the watermark ${name}`, file] as const),
+    ...Object.entries(marksIn(record)).map(([name, { file }]) => [`the watermark ${name}`, file] as const),
   ]
   const notes = files.flatMap(([use, file]) =>
     typeof file === 'string' && !existsSync(file)

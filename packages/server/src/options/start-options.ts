@@ -28,6 +28,8 @@ const schema: z.ZodType<StartOptions> = z.object({
   formerTarget: z.string().optional(),
 })
 
+const marksSchema = z.record(z.string(), z.looseObject({ file: z.string() })).catch({})
+
 /** Undefined if the text is damaged, or has a later format. */
 export function parseStartOptions(text: string | undefined): StartOptions | undefined {
   return schema.safeParse(parseJson(text ?? '')).data
@@ -60,6 +62,21 @@ export function optionIn(
 /** Of an option that may be repeated. */
 export function valuesIn(record: StartOptions | undefined, name: string): string[] {
   return (record?.options ?? []).flatMap((option) => (option.name === name ? (option.value ?? []) : []))
+}
+
+/** The settings of the watermarks, by name. */
+export function marksIn(record: StartOptions | undefined): Record<string, { readonly file: string }> {
+  return marksSchema.parse(record?.images?.['marks'])
+}
+
+/** The same record, with another path for the file of each watermark. */
+export function withMarkFiles(record: StartOptions, replace: (file: string) => string): StartOptions {
+  const marks = Object.entries(marksIn(record)).map(
+    ([name, mark]) => [name, { ...mark, file: replace(mark.file) }] as const,
+  )
+  return marks.length === 0
+    ? record
+    : { ...record, images: { ...record.images, marks: Object.fromEntries(marks) } }
 }
 
 /** Ready to be pasted into a shell. */

@@ -39,8 +39,8 @@ test('strangers get only variants with the current mark, and 1.4.0 refuses the b
 
   await publish('--widths 40 --mark logo.svg', 2)
   await publish('--signed-only --mark logo', 2)
-  expect(await publish('--widths 40 --mark other')).toContain('fail with 503')
-  expect(await read('anonymous', 'w=40')).toBe(503)
+  expect(await publish('--widths 40 --mark other', 2)).toContain('has no watermark other')
+  expect(await read('anonymous', 'w=40')).toBe(403)
   await publish('--widths 40 --mark logo')
   expect(await publish('w=40&mark=other --widths 40 --ratios 1:1')).toContain('with the watermark logo')
   for (const query of ['w=40', 'w=40&mark=', 'w=40&mark=other', 'w=999', 'h=9', 'w=40&h=20&fit=min'])

@@ -83,14 +83,12 @@ export function parseConfigText(text: string, file?: string): ParsedText {
     hint === undefined ? [] : [`line ${line}: ${path}: ${hint}`],
   )
   const locate = (problem: ConfigProblem): ConfigProblem => {
-    const { path, message } = problem
+    const { path, message, expected } = problem
     const place = path && places.get(showPath(path))
     if (place === undefined) return problem
-    return {
-      path,
-      message: place.hint === undefined ? message : `${message} (${place.hint})`,
-      line: place.line,
-    }
+    const isQuoted = expected !== undefined && expected === place.typeWithoutQuotes
+    const hint = isQuoted ? 'quotes make it text; remove them' : place.hint
+    return { path, message: hint === undefined ? message : `${message} (${hint})`, line: place.line }
   }
   return { value, problems, warnings: warnings.slice(0, problemsMax), locate }
 }

@@ -7,6 +7,8 @@ export interface ConfigProblem {
   readonly path?: readonly PropertyKey[] | undefined
   readonly message: string
   readonly line?: number | undefined
+  /** The type that the setting must have, if it has another one. */
+  readonly expected?: string | undefined
 }
 
 export function schemaProblems({ issues }: z.ZodError, schema: z.ZodType): ConfigProblem[] {
@@ -17,7 +19,7 @@ export function schemaProblems({ issues }: z.ZodError, schema: z.ZodType): Confi
         message: `unknown key; ${adviceFor(key, issue.path, schema)}`,
       }))
     const { message } = (issue.code === 'invalid_key' ? issue.issues[0] : undefined) ?? issue
-    return [{ path: issue.path, message }]
+    return [{ path: issue.path, message, ...(issue.code === 'invalid_type' && { expected: issue.expected }) }]
   })
 }
 

@@ -27,6 +27,8 @@ interface Mistake {
 export interface Place {
   readonly line: number
   readonly hint: string | undefined
+  /** Set for a value such as `"0.2"`. */
+  readonly typeWithoutQuotes: 'number' | 'boolean' | undefined
 }
 
 const mistakesMax = 1_000
@@ -36,6 +38,9 @@ const badIndent = 'the indentation is wrong; align the keys of one level, and in
 const notAnEntry =
   'this line is not a "key: value" entry; check for a missing colon, or a missing space after it'
 const curlyQuotes = 'curly quotes are not quotes in YAML; replace them with straight quotes (")'
+const nonBreaking = 'the line contains non-breaking spaces; replace them with ordinary spaces'
+/** Where YAML needs an ordinary space, or would ignore one. Text that was copied from a web page often has these. */
+const misplacedNonBreaking = /(?:^-?|[\s:,[{])[\u00a0\u202f]|[\u00a0\u202f](?:[\s:]|$)/
 const cutByComment = '" #" starts a comment; if it is part of the value, put the value in quotes'
 const unexpected = 'unexpected text; put the whole value in quotes, or check the commas and brackets'
 
@@ -109,6 +114,7 @@ function explain(
   if (/\r(?!\n)/.test(lineText))
     return { offset, message: 'the lines end with CR only; save the file with LF or CRLF line endings' }
   if (/[“”‘’]/.test(lineText)) return { offset, message: curlyQuotes }
+  if (misplacedNonBreaking.test(lineText.replace(/ #.*/, ''))) return { offset, message: nonBreaking }
   if (code === 'BLOCK_AS_IMPLICIT_KEY' || code === 'MULTILINE_IMPLICIT_KEY') {
     // A line that is indented too far continues the value above it, so the parser blames that value.
     const next = lines.lineStarts[line]
@@ -137,25 +143,31 @@ export function placesOf({ text, document, lines }: YamlSource): ReadonlyMap<str
   const places = new Map<string, Place>()
   const add = (path: readonly PropertyKey[], start: unknown, value: unknown): void => {
     const offset = isScalar(start) || isMap(start) || isSeq(start) ? start.range?.[0] : undefined
-    if (offset !== undefined && path.length > 0) {
-      const hint = hintFor(start, text) ?? hintFor(value, text)
-      places.set(showPath(path), { line: lines.linePos(offset).line, hint })
+    const hint = hintFor(start, text) ?? hintFor(value, text)
+    if (offset !== undefined && (path.length > 0 || hint !== undefined)) {
+      const { line } = lines.linePos(offset)
+      places.set(showPath(path), { line, hint, typeWithoutQuotes: typeWithoutQuotes(value) })
     }
     if (isSeq(value)) for (const [index, item] of value.items.entries()) add([...path, index], item, item)
     if (!isMap(value)) return
     for (const pair of value.items)
       if (isScalar(pair.key)) add([...path, String(pair.key.value)], pair.key, pair.value)
   }
-  add([], undefined, document.contents)
+  add([], document.contents, document.contents)
   return places
+}
+
+function typeWithoutQuotes(node: unknown): Place['typeWithoutQuotes'] {
+  if (!isScalar(node) || !node.type?.startsWith('QUOTE')) return undefined
+  if (node.value === 'true' || node.value === 'false') return 'boolean'
+  return /^(?:\d*\.)?\d+$/.test(String(node.value)) ? 'number' : undefined
 }
 
 function hintFor(node: unknown, text: string): string | undefined {
   if (!isScalar(node) || node.type !== 'PLAIN' || !node.range) return undefined
   const [start, end] = node.range
   if (/[“”‘’„]/.test(text.charAt(start))) return curlyQuotes
-  if (text[start] === '\u00a0')
-    return 'the line contains non-breaking spaces; replace them with ordinary spaces'
+  if (misplacedNonBreaking.test(text.slice(start, end))) return nonBreaking
   const mayBeCut = typeof node.value === 'string' || node.value === null
   // A space after the # marks an intended comment.
   return mayBeCut && /^[ \t]*#[^\s#]/.test(text.slice(end, end + 80)) ? cutByComment : undefined

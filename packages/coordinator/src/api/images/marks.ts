@@ -1,6 +1,6 @@
 // The watermarks of the image configuration: their settings, their files, and the lookup of a name.
 import { type Mark, markPositions, type Variant, type WorkerPool } from '@backpack/images'
-import { ClusterError, codeOf, messageOf } from '@backpack/protocol'
+import { ClusterError, codeOf, detailOf, messageOf } from '@backpack/protocol'
 import { createHash } from 'node:crypto'
 import { readFile, stat } from 'node:fs/promises'
 import * as z from 'zod'
@@ -50,28 +50,35 @@ export async function readMarks(
 
 async function readMark(options: MarkOptions): Promise<Mark> {
   const { file, position = 'center', size = 0.3, opacity = 0.5, tile = false } = options
-  const stats = await stat(file)
-  if (!stats.isFile() || stats.size === 0 || stats.size > fileBytesMax)
-    throw new Error('must be an image file of at most 4 MiB')
-  const image = await readFile(file)
+  const image = await readMarkFile(file)
   const settings = { position, size, opacity, tile }
   const digest = createHash('sha256').update(JSON.stringify(settings)).update(image).digest('hex')
   return { ...settings, image, digest }
 }
 
-/** Decodes each file once, so that a damaged one stops the start, and not the requests of visitors. */
-export async function undecodableMarks(
+/** Does not decode it. Throws the errors of the file system, and an Error without a code for an unsuitable size. */
+export async function readMarkFile(file: string): Promise<Buffer> {
+  const stats = await stat(file)
+  if (!stats.isFile() || stats.size === 0 || stats.size > fileBytesMax)
+    throw new Error('must be an image file of at most 4 MiB')
+  return readFile(file)
+}
+
+/** Draws each mark on its own file, so that a damaged or blank one stops the start, and not the requests of visitors. */
+export async function unusableMarks(
   pool: Pick<WorkerPool, 'run'>,
   { marks, limits }: { readonly marks: Marks; readonly limits: ImageLimits },
 ): Promise<ConfigProblem[]> {
   const problems: ConfigProblem[] = []
   for (const [name, { image }] of marks) {
-    const job = { original: image, output: parseVariantText('w=16&h=16&fm=png'), limits }
+    const output = withMark(marks, parseVariantText('w=16&h=16&fm=png'), name)
+    const job = { original: image, output, limits }
     try {
       await pool.run({ isUrgent: true, waiters: [{ client: '' }] }, (worker) => worker.run(job))
     } catch (error) {
       // A busy machine must still start. A mark that cannot be drawn then fails its requests.
-      if (codeOf(error) === 'IMAGE_UNSUPPORTED' || codeOf(error) === 'IMAGE_TOO_LARGE')
+      const isBlank = detailOf(error, 'isBlankMark') === true
+      if (isBlank || codeOf(error) === 'IMAGE_UNSUPPORTED' || codeOf(error) === 'IMAGE_TOO_LARGE')
         problems.push({ path: ['marks', name, 'file'], message: messageOf(error) })
     }
   }

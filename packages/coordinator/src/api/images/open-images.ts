@@ -5,7 +5,7 @@ import { WorkerPool } from '@backpack/images'
 import { findBuiltFile } from '@backpack/system'
 import { readImageConfig, type ImageConfig } from './config.js'
 import { configError } from '../common/config-text.js'
-import { undecodableMarks, withMark } from './marks.js'
+import { unusableMarks, withMark } from './marks.js'
 import { readOriginal } from './read-original.js'
 import { VariantMaker } from './variant-maker.js'
 import { priorityOfUpload } from './upload-priority.js'
@@ -41,9 +41,10 @@ export async function openImages(
   const config = await readImageConfig(options)
   for (const warning of config.warnings) core.log.warn({ file: options.configFile }, warning)
   core.served.restrictsVariants = config.widths !== undefined
+  core.served.marks = [...config.marks.keys()]
   const pool = given ?? new WorkerPool(config.limits, findChildProgram)
   closers.push(() => pool.close())
-  const problems = await undecodableMarks(pool, config)
+  const problems = await unusableMarks(pool, config)
   if (problems.length > 0) throw configError(problems, { file: options.configFile })
   const images = { config, pool, maker: new VariantMaker(core, pool, config.limits) }
   if (config.describe || config.presets.length > 0) core.variants.watchUploads(watchUploads(core, images))

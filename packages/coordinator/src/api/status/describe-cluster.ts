@@ -6,6 +6,7 @@ export async function describeCluster({ status, served }: Core) {
   return {
     ...(await status.describe()),
     allowsAnyVariant: served.allowsAnyVariant,
+    marks: served.marks,
     /** Of this coordinator. */
     load: {
       workers: served.workers?.count ?? 1,

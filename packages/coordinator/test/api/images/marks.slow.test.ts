@@ -127,5 +127,11 @@ test('a mark that cannot work is an error at startup', async () => {
   const marks = { a: { file, size: 30, opacity: 0 }, b: { file, tile: true, position: 'top' } } as const
   await expect(readImageConfig({ marks })).rejects.toThrow(/a\.size: .*a\.opacity: .*b\.position: /s)
   writeFileSync(file, logo.subarray(0, 100))
-  await expect(smallImages({ marks: { a: { file } } })).rejects.toThrow(/marks\.a\.file: .*damaged/)
+  const linked = '<image width="300" height="200" href="logo.png"/>'
+  writeFileSync(`${file}.svg`, `<svg xmlns="http://www.w3.org/2000/svg">${linked}</svg>`)
+  writeFileSync(`${file}.png`, await drawing(9, 9, ''))
+  const unusable = { a: { file }, b: { file: `${file}.svg` }, c: { file: `${file}.png` } }
+  await expect(smallImages({ marks: unusable })).rejects.toThrow(
+    /marks\.a\.file: .*damaged.*b\.file: .*draws nothing: an SVG.*c\.file: .*draws nothing/s,
+  )
 })

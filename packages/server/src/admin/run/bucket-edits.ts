@@ -35,6 +35,7 @@ import {
 import { randomUUID } from 'node:crypto'
 import { randomBytes } from 'node:crypto'
 import * as z from 'zod'
+import { checkRequiredMark } from '../check-required-mark.js'
 import { clusterSecretOf } from '../cluster-options.js'
 import { readToken } from '../read-input.js'
 import { editShape, runEdits } from '../run-edit.js'
@@ -184,7 +185,8 @@ export async function runBucketVariants(given: unknown, signal: AbortSignal): Pr
   )
   return runEdits(args, signal, [
     async (tree, options) => {
-      const warnings = await variantsWarnings(await readCluster(tree), name, args)
+      const warnings = await checkRequiredMark(tree, args.mark, signal)
+      warnings.push(...(await variantsWarnings(await readCluster(tree), name, args)))
       const report = await edit(tree, options)
       return { ...report, warnings: [...report.warnings, ...warnings] }
     },

@@ -191,6 +191,7 @@ export const table: Readonly<Record<string, Entry>> = {
   'console GET session': nothing(route('GET session')),
   'console GET usage': nothing(route('GET usage')),
   'console GET keys': nothing(route('GET keys')),
+  'console GET mark': nothing(route('GET mark')),
   'console GET image': nothing(route('GET image')),
   'console GET copies': nothing(route('GET copies')),
   'console GET health': nothing(route('GET health')),

@@ -7,7 +7,9 @@ import type { ServerResponse } from 'node:http'
 import { serveHttp } from '../../common/serve-http.js'
 import type { ApiRequest, ApiResponse } from '../../common/messages.js'
 import type { Target } from '../../common/target.js'
+import { withMark } from '../marks.js'
 import type { ImageContext } from '../open-images.js'
+import { parseVariantText } from '../parse-variant.js'
 import { readOriginal } from '../read-original.js'
 import { handleImageRequest, imageErrorResponse } from './handle-image-request.js'
 import type { ImageRequest } from './check-reader.js'
@@ -15,6 +17,11 @@ import type { ImageMetrics } from './image-metrics.js'
 import type { Core, ImageLimits, Original } from '../../../core/index.js'
 
 type ImageInput = Pick<Original, 'photo' | 'open'>
+
+/** A landscape with light and dark parts. */
+const samplePicture =
+  '<svg xmlns="http://www.w3.org/2000/svg" width="600" height="400"><path d="M0 0h600v400H0" fill="#a9cbe8"/>' +
+  '<path d="M0 280l170-160 150 130 110-80 170 120v110H0" fill="#66798c"/><path d="M0 330q300-80 600-10v80H0" fill="#35573c"/></svg>'
 
 export class ImageService {
   readonly responses = new ResponseCounts()
@@ -53,6 +60,15 @@ export class ImageService {
     const sides = { width, height: width }
     const output = { ...sides, fit: 'max', quality: undefined, format: 'webp', negotiates: true } as const
     return this.#process(input, request, (worker, job) => worker.run({ ...job, output }))
+  }
+
+  /** A sample picture with this watermark. Undefined if there is no such mark. */
+  async previewMark(name: string, { client, hasEnded }: ApiRequest): Promise<Picture | undefined> {
+    const { config, pool } = this.#images
+    if (!config.marks.has(name)) return undefined
+    const output = withMark(config.marks, parseVariantText('w=600&fm=webp'), name)
+    const job = { original: Buffer.from(samplePicture), output, limits: config.limits }
+    return pool.run({ isUrgent: true, waiters: [{ client, isGone: hasEnded }] }, (worker) => worker.run(job))
   }
 
   async #process<Result>(

@@ -1,0 +1,10 @@
+import { usageError } from '@backpack/command-line'
+
+/** Throws CliError unless `mark` is among the `known` watermarks of `owner`. */
+export function refuseUnknownMark(mark: string, known: readonly string[], owner = 'the server'): void {
+  if (known.includes(mark)) return
+  const choice = known.length === 0 ? 'Add' : `Use ${known.join(' or ')}, or add`
+  throw usageError(
+    `mark: ${owner} has no watermark ${mark}. ${choice} it under marks in the image configuration and restart the server first`,
+  )
+}
