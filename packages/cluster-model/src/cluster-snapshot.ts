@@ -211,6 +211,10 @@ export interface BucketEvents {
 export interface BucketSettings {
   /** Anybody may read the objects whose attribute `acl` is this id. It is random, so no metadata from before the setting has it. */
   readonly objectAcls?: { readonly id: string } | undefined
+  /** Only with `objectAcls`. Anybody may also read the objects that have no ACL and match one of these patterns. */
+  readonly keptPublic?: readonly string[] | undefined
+  /** The `versionMs` of the origin that the bucket had when it got `keptPublic`. */
+  readonly keptOriginMs?: number | undefined
   readonly cors: readonly CorsRule[]
   readonly tags?: readonly Tag[] | undefined
   readonly lifecycle?: readonly LifecycleRule[] | undefined

@@ -23,12 +23,12 @@ export function excludesPublicAccess({ publicVariants, objectAcls }: BucketEntry
 }
 
 /** The ways in which the entry contradicts such a setting. Empty if it has none. */
-export function exposuresOf(name: string, entry: BucketEntry): Exposure[] {
+export function exposuresOf(name: string, entry: BucketEntry, program: string): Exposure[] {
   const { acl, publicAccess } = entry
   if (!excludesPublicAccess(entry)) return []
   if (acl.length === 0)
-    return [{ cause: 'because it has no key', remedy: `backpack-cluster key create NAME --bucket ${name}` }]
-  const deny = (user: string) => `backpack-cluster bucket deny ${name} '${user}'`
+    return [{ cause: 'because it has no key', remedy: `${program} key create NAME --bucket ${name}` }]
+  const deny = (user: string) => `${program} bucket deny ${name} '${user}'`
   return [
     ...acl
       .filter(({ flags }) => (flags & aclFlags.unsigned) !== 0)
@@ -44,21 +44,25 @@ export function exposuresOf(name: string, entry: BucketEntry): Exposure[] {
  * All that an edit may not combine with such a setting: the exposures, and listings, which show the name, size and MD5 of each
  * original. Version 1.2.0 accepted those, so daemons still serve them. `what` completes "anybody can".
  */
-export function conflictsOf(name: string, entry: BucketEntry): { what: string; remedy: string }[] {
+export function conflictsOf(
+  name: string,
+  entry: BucketEntry,
+  program: string,
+): { what: string; remedy: string }[] {
   if (!excludesPublicAccess(entry)) return []
   const ofVariants = {
     what: `get the public or signed variants of bucket ${name}, whatever the ACL of their original`,
-    remedy: `backpack-cluster bucket variants ${name} --off`,
+    remedy: `${program} bucket variants ${name} --off`,
   }
   return [
     ...(entry.objectAcls !== undefined && entry.publicVariants !== undefined ? [ofVariants] : []),
-    ...exposuresOf(name, entry).map(({ cause, remedy }) => ({
+    ...exposuresOf(name, entry, program).map(({ cause, remedy }) => ({
       what: `read the originals of bucket ${name} ${cause}`,
       remedy,
     })),
     ...(entry.publicAccess?.listings ?? []).map((pattern) => ({
       what: `list the originals of bucket ${name} with the prefix ${JSON.stringify(pattern)}`,
-      remedy: `backpack-cluster bucket deny ${name} '*'`,
+      remedy: `${program} bucket deny ${name} '*'`,
     })),
   ]
 }

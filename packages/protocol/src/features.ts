@@ -17,6 +17,7 @@ export const supportedFeatures = [
   'bucket-events',
   'current-copies',
   'object-acls',
+  'kept-public',
   'origin-options',
   'origin-public',
   'event-authorization',

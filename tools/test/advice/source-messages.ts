@@ -103,7 +103,8 @@ function describe(root: Node, file: string): Declaration {
 function textsOf(node: Node, joined: Set<Node>): string[] {
   const part = (inner: unknown) => {
     const { callee, property } = inner as Node
-    if (/^program(?:For)?$/.test(nameOf(callee ?? property ?? inner))) return ['backpack', 'backpack-cluster']
+    if (/^program(?:For|OfModel)?$/.test(nameOf(callee ?? property ?? inner)))
+      return ['backpack', 'backpack-cluster']
     joined.add(inner as Node)
     const texts = textsOf(inner as Node, joined)
     return texts.length === 0 ? [placeholder] : texts

@@ -144,6 +144,8 @@ export const bucketSettingsShape = {
   lifecycle: lifecycleSchema.optional(),
   hasObjectTags: z.literal(true).optional(),
   objectAcls: z.object({ id: z.string().regex(/^[0-9a-f]{16}$/) }).optional(),
+  keptPublic: publicPatterns.optional(),
+  keptOriginMs: z.int().optional(),
   etags: z.literal('md5').optional(),
   requiredMark: z.string().min(1).max(255).optional(),
   acceptedImages: acceptedImagesSchema.optional(),

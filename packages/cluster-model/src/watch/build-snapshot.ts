@@ -151,6 +151,11 @@ export function hasLocalStores({ servers }: KeyContent): boolean {
   return [...(servers?.values() ?? [])].some(isRunByStart)
 }
 
+/** Like programFor(), for the advice of an edit. */
+export function programOfModel(content: KeyContent): 'backpack' | 'backpack-cluster' {
+  return hasLocalStores(content) ? 'backpack' : 'backpack-cluster'
+}
+
 /** Who may use a shard without a list. Versions before 1.2.0 add such shards even to a model that requires keys. */
 function unlistedAccessOf({ adminAcl }: ModelContent): ShardAccess {
   if (typeof adminAcl !== 'object' || adminAcl.requires_keys !== true) return 'open'
@@ -213,7 +218,7 @@ export function findContradictions({
     const other = ownerOf.get(namespace)
     if (other !== undefined) problems.push(`Buckets ${other} and ${name} have the same namespace`)
     ownerOf.set(namespace, name)
-    for (const { cause, remedy } of exposuresOf(name, bucket))
+    for (const { cause, remedy } of exposuresOf(name, bucket, programOfModel({ servers })))
       problems.push(
         `Bucket ${name} has ${bucket.objectAcls === undefined ? 'public variants' : 'object ACLs'}, so it ignores that anybody may read the originals ${cause}. Run: ${remedy}`,
       )

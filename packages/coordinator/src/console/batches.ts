@@ -6,8 +6,9 @@ import { codeOf, meaningOf } from '@backpack/protocol'
 import { logFailure } from '@backpack/system'
 import pMap from 'p-map'
 import * as z from 'zod'
+import { isReadableByAnybody } from '../api/auth/public-reading.js'
 import { ApiError, apiStatuses, asApiError } from '../api/common/api-error.js'
-import { attributesOfCopy, type CoreBucket, setObjectAcl } from '../core/index.js'
+import { attributesOfCopy, type CoreBucket, isPublicObject, publicAcl, setObjectAcl } from '../core/index.js'
 import { allowedBucket, type ConsoleCall, logObject } from './call.js'
 import { nameSchema } from './selection.js'
 
@@ -80,7 +81,9 @@ async function moveObject(call: ConsoleCall, bucket: CoreBucket, { key, to, etag
     if (etag !== undefined && etag !== photo.etag) throw conflict('It was changed after the move')
     // The copy has other parts, or none.
     const checksum = attributes?.checksum?.type === 'FULL_OBJECT' ? attributes.checksum : undefined
-    const kept = attributesOfCopy(photo, { checksum })
+    // The bucket may get ACLs during the copy.
+    const isPublic = isPublicObject(bucket.model(), photo) || isReadableByAnybody(bucket.model(), key)
+    const kept = attributesOfCopy(photo, { checksum, acl: isPublic ? publicAcl : undefined })
     const metadata = { sizeBytes, contentType, headers, expiresAtMs, attributes: kept }
     const copy = await bucket
       .put(to, body, { ...metadata, client: call.request.client, ifNoneMatch: '*', operation: 'Copy' })
@@ -90,7 +93,7 @@ async function moveObject(call: ConsoleCall, bucket: CoreBucket, { key, to, etag
       .delete(key, { ifMatch: photo.etag })
       .catch(async (error: unknown) => {
         // The change may have made the object private.
-        if (kept.acl !== undefined && codeOf(error) === 'PRECONDITION_FAILED')
+        if (isPublicObject(bucket.model(), copy) && codeOf(error) === 'PRECONDITION_FAILED')
           await bucket.retag(to, { acl: undefined })
         throw error
       })

@@ -56,6 +56,7 @@ import { handlePut, type PutRequest } from './upload/handle-put.js'
 import type { PutReceipt } from './upload/upload-request.js'
 import { bucketOf } from './consistency/current-bucket.js'
 import { type BucketWriteScope, storedNameOf } from './bucket/objects/bucket-scope.js'
+import { announceSettings } from './consistency/announce-model.js'
 import { whileOpen } from './consistency/closed-buckets.js'
 import { listPhotoLines, listPhotos } from './bucket/objects/list-names.js'
 import { findOrphans, type OrphanedUpload, removeOrphan } from './bucket/multipart/orphaned-uploads.js'
@@ -153,6 +154,11 @@ export interface CoreBucket extends Omit<Bucket<BucketBody, InternalOptions>, 'g
   deletedVersions(name: string): Promise<DeletedVersionsReport>
   /** Replaces the tags or the ACL of a photo, and keeps its date, expiry and ETag for S3. Returns whether there is such a photo. Throws like a conditional put(). */
   retag(name: string, changes: TagChanges, options?: Pick<BodyOptions, 'client'>): Promise<boolean>
+  /**
+   * Makes the stores reject every coordinator that has missed an earlier edit. Call it after the bucket has got `keptPublic`. Returns a
+   * warning for each store that does not respond. Throws TREE_AWAY and MODEL_OUTDATED.
+   */
+  announceSettings(): Promise<string[]>
   /** For a command that writes many objects. Sends no request. */
   guardEvents(): EventGuard
   /** When lifecycle rules will expire the photo. Sends no request. */
@@ -359,6 +365,10 @@ class BucketPhotos implements CoreBucket {
 
   head(name: string) {
     return headPhoto(this.#scope, name)
+  }
+
+  announceSettings() {
+    return announceSettings(this.#scope)
   }
 
   guardEvents() {

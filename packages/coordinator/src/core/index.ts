@@ -44,6 +44,7 @@ export {
 export {
   attributesOfCopy,
   isPublicObject,
+  publicAcl,
   type BodyAttributes,
   isStorableEtag,
   type ObjectAttributes,

@@ -1,6 +1,6 @@
 // What Backpack records about an object besides the user's metadata, and its form in the headers of a needle. Pure.
 // docs/design/formats/buckets.md describes the headers.
-import type { BucketSettings } from '@backpack/cluster-model'
+import { type BucketSettings, matchesPattern } from '@backpack/cluster-model'
 import { attributeHeaders, type BlobHeaders, ClusterError } from '@backpack/protocol'
 import { hash } from 'node:crypto'
 
@@ -19,7 +19,7 @@ export interface ObjectAttributes {
   readonly modifiedAtMs?: number | undefined
   readonly checksum?: ObjectChecksum | undefined
   readonly tags?: Readonly<Record<string, string>> | undefined
-  /** Set for the ACL `public-read`. It counts only while it is the id in the bucket's `objectAcls`. */
+  /** Only isPublicObject() can tell what a stored value means. An upload gives what aclToStore() takes. */
   readonly acl?: string | undefined
 }
 
@@ -37,9 +37,46 @@ const etagPattern = /^[\w+/=.:~-]{1,80}$/
 /** Up to the year 5138. */
 const timePattern = /^\d{1,14}$/
 const checksumPattern = /^([A-Z\d]{1,16}) (FULL_OBJECT|COMPOSITE) ([A-Za-z\d+/=]{1,88}(?:-\d{1,5})?)$/
+/** With any other value, the header of the ACL is the user's metadata. */
+export const aclPattern = /^[0-9a-f]{16}$/
 
-export function isPublicObject({ objectAcls }: BucketSettings, { attributes }: WithAttributes): boolean {
-  return objectAcls !== undefined && attributes?.acl === objectAcls.id
+/** Asks for a public object, for a caller that may not know yet that the bucket has ACLs. It is never stored. */
+export const publicAcl = 'public-read'
+/** Stored for a private object in a bucket with `keptPublic`. It has no id, so it also counts after the ACLs were off. */
+export const privateAcl = '0'.repeat(16)
+
+/** An unknown object is private. A listing lacks the ACL, so `photo` must come from a lookup or from the history. */
+export function isPublicObject(
+  { objectAcls, keptPublic }: BucketSettings,
+  photo: (WithAttributes & { readonly name: string }) | undefined,
+): boolean {
+  if (objectAcls === undefined || photo === undefined) return false
+  const acl = photo.attributes?.acl
+  if (acl === objectAcls.id) return true
+  return keptPublic !== undefined && acl !== privateAcl && matchesPattern(keptPublic, photo.name)
+}
+
+/** The attribute that makes an object public, if `wanted` is `publicAcl` or the bucket's id, and otherwise private. */
+export function aclToStore(
+  { objectAcls, keptPublic }: BucketSettings,
+  wanted: string | undefined,
+): string | undefined {
+  if (objectAcls === undefined) return undefined
+  if (wanted === publicAcl || wanted === objectAcls.id) return objectAcls.id
+  return keptPublic === undefined ? undefined : privateAcl
+}
+
+/** The attributes of an upload, with the result of aclToStore(). */
+export function withStoredAcl(
+  bucket: BucketSettings,
+  given: ObjectAttributes | undefined,
+): ObjectAttributes | undefined {
+  const acl = aclToStore(bucket, given?.acl)
+  if (acl === given?.acl) return given
+  const { etag, modifiedAtMs, checksum, tags } = given ?? {}
+  return (acl ?? etag ?? modifiedAtMs ?? checksum ?? tags) === undefined
+    ? undefined
+    : { etag, modifiedAtMs, checksum, tags, acl }
 }
 
 /** With its quotes. */
@@ -123,7 +160,7 @@ export function attributesIn(headers: BlobHeaders | undefined, crc: string): Obj
   const tags = parseTags(headers[attributeHeaders.tags])
   if (tags !== undefined) (found ??= {}).tags = tags
   const acl = headers[attributeHeaders.acl]
-  if (acl !== undefined) (found ??= {}).acl = acl
+  if (acl !== undefined && aclPattern.test(acl)) (found ??= {}).acl = acl
   return found
 }
 

@@ -50,6 +50,8 @@ export interface Source {
   readonly removedNamespaces?: ReadonlySet<string> | undefined
   /** Sentences about the buckets whose objects may be only in their origins. */
   readonly originNotes?: readonly string[] | undefined
+  /** The ids of the buckets' object ACLs. */
+  readonly aclIds?: string | undefined
   /** The directory is that of `backpack serve`, so the model is empty. */
   readonly isSingleStore?: true | undefined
   /** Only for a member: where its queue is, and why its copy may not be current although no shard has a gap. */
@@ -128,6 +130,7 @@ export async function readSource(directory: string): Promise<Source> {
       erases: snapshot.retention?.eraseAfterMs !== undefined,
       records: await readOwnBackupRecords(tree),
       removedNamespaces,
+      aclIds: [...buckets.values()].flatMap(({ objectAcls }) => objectAcls?.id ?? []).join(),
       originNotes: [...buckets.values()].flatMap(({ name, origin }) =>
         origin === undefined || origin.copiedAtMs !== undefined
           ? []
@@ -156,6 +159,9 @@ export async function snapshotSource(directory: string, options: SnapshotOptions
     const before = await readBacklog(directory, source.member?.queue)
     const snapshots = await snapshotVolumes(paths)
     const after = await readBacklog(directory, source.member?.queue)
+    // If a public bucket has got ACLs meanwhile, its earlier grant would publish the private objects in these volumes.
+    const isCutOff = (source.member?.doubts.length ?? 0) > 0
+    if (!isCutOff && (await readSource(directory)).aclIds !== source.aclIds) continue
     const backlog = {
       tasks: new Map([...before.tasks, ...after.tasks]),
       needRepair: new Set([...before.needRepair, ...after.needRepair]),

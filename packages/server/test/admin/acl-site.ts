@@ -15,8 +15,14 @@ export const picture = await sharp({ create: { width: 8, height: 8, channels: 3,
   .png()
   .toBuffer()
 
-/** With `options`, the server is a process of its own. */
-export async function aclSite(directory = join(temporaryDirectory(), 'data'), options?: string[]) {
+export async function aclSite(...args: Parameters<typeof siteWithKey>) {
+  const site = await siteWithKey(...args)
+  await site.run('bucket', 'object-acls', 'photos')
+  return site
+}
+
+/** Before the ACLs are on. With `options`, the server is a process of its own. */
+export async function siteWithKey(directory = join(temporaryDirectory(), 'data'), options?: string[]) {
   const server = await (options
     ? startedCommand([directory, ...options], keyVariables).then(({ url, stop }) => ({ url, close: stop }))
     : started({ directory, accessKey: key.accessKeyId, secretKey: key.secretAccessKey }))
@@ -70,6 +76,5 @@ export async function aclSite(directory = join(temporaryDirectory(), 'data'), op
     const visits = await Promise.all(names.map((name) => visit(name)))
     return names.filter((_, at) => visits[at]!.status !== 403)
   }
-  await run('bucket', 'object-acls', 'photos')
   return { directory, server, attempt, run, sign, send, put, putInParts, visit, publicAmong }
 }

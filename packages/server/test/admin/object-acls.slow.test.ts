@@ -78,7 +78,7 @@ test('the setting and other public access refuse each other, and 1.4.0 refuses t
   await run('bucket', 'object-acls', 'photos', '--off', '--force')
   for (const words of grants) {
     await run('bucket', ...words)
-    expect((await attempt('bucket', 'object-acls', 'photos')).stderr).toContain('First run')
+    expect((await attempt('bucket', 'object-acls', 'photos')).stderr).toMatch(/first run.*backpack bucket/)
     await run('bucket', 'deny', 'photos', '*')
   }
   await run('bucket', 'variants', 'photos', '--off')

@@ -1,7 +1,7 @@
 // All access lists of a model, for edits that change several of them, and the rules of a model that requires keys.
 import { createHash, randomBytes } from 'node:crypto'
 import { Secret } from '@backpack/protocol'
-import { requiresKeys } from '../../watch/build-snapshot.js'
+import { programOfModel, requiresKeys } from '../../watch/build-snapshot.js'
 import { aclFlags, reservedUser } from '../../cluster-snapshot.js'
 import { conflictsOf } from '../../private-originals.js'
 import {
@@ -73,12 +73,13 @@ export function refuseRevoked(...args: Parameters<typeof findRevoked>): void {
 }
 
 /** Every edit of the buckets passes here. Refuses one that gives a bucket public variants or object ACLs beside any other anonymous access. */
-export function refuseExposure(present: BucketsMap | undefined, wanted: BucketsMap): void {
+export function refuseExposure(model: ClusterModel, wanted: BucketsMap): void {
+  const program = programOfModel(model)
   for (const [name, entry] of wanted) {
-    const before = present?.get(name)
+    const before = model.buckets?.get(name)
     // What is there already must not block the edits that remove it.
-    const known = before === undefined ? [] : conflictsOf(name, before).map(({ what }) => what)
-    const added = conflictsOf(name, entry).find(({ what }) => !known.includes(what))
+    const known = before === undefined ? [] : conflictsOf(name, before, program).map(({ what }) => what)
+    const added = conflictsOf(name, entry, program).find(({ what }) => !known.includes(what))
     if (added === undefined) continue
     if (before?.objectAcls !== undefined)
       refuse(
@@ -89,7 +90,7 @@ export function refuseExposure(present: BucketsMap | undefined, wanted: BucketsM
       before?.publicVariants === undefined || entry.objectAcls !== undefined
         ? `Anybody can ${added.what}. First run: ${added.remedy}`
         : `Bucket ${name} keeps its originals private, so it cannot have a public policy, ACL or prefix, the user * or --public-read. ` +
-            `To publish the originals with their metadata, first run: backpack-cluster bucket variants ${name} --off`,
+            `To publish the originals with their metadata, first run: ${program} bucket variants ${name} --off`,
     )
   }
 }
@@ -187,7 +188,7 @@ export class AccessLists {
     const { adminAcl, acls, buckets } = this.#model
     const before = typeof adminAcl === 'object' ? adminAcl : { acl: [] }
     const revoking = { ...before, revoked_keys: this.admin.revoked_keys }
-    refuseExposure(buckets, this.buckets)
+    refuseExposure(this.#model, this.buckets)
     const data = bucketsMapCodec.encode(this.buckets)
     return [
       ...writeAcl(treePaths.adminAcl, before, revoking),

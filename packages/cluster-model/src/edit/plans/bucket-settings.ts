@@ -15,7 +15,7 @@ import { type EditPlan, refuse } from './edit-plan.js'
 /** Public access changes together with the user `*`: see public-access.ts. An origin, events and object ACLs have edits of their own. */
 type PlainSettings = Omit<
   BucketSettings,
-  'publicAccess' | 'origin' | 'movedUntilMs' | 'events' | 'objectAcls'
+  'publicAccess' | 'origin' | 'movedUntilMs' | 'events' | 'objectAcls' | 'keptPublic' | 'keptOriginMs'
 >
 
 export interface SettingsRequest extends GrowingRequest, GatedRequest {
@@ -80,7 +80,15 @@ const rules: Readonly<Record<keyof PlainSettings, SettingRule>> = {
 
 const settingsSchema = z
   .object(bucketSettingsShape)
-  .omit({ publicAccess: true, origin: true, movedUntilMs: true, events: true, objectAcls: true })
+  .omit({
+    publicAccess: true,
+    origin: true,
+    movedUntilMs: true,
+    events: true,
+    objectAcls: true,
+    keptPublic: true,
+    keptOriginMs: true,
+  })
 
 export function planSetSettings(model: ClusterModel, request: SettingsRequest): EditPlan {
   const { name, settings, leavesReserve } = request

@@ -6,6 +6,7 @@ import { describeFlags, type AclEntry, aclFlags, type PublicGrants } from '../..
 import { describePublicVariants, noPublicVariants } from '../../private-originals.js'
 import { accessOfGrants, grantsOf, withExactAccess } from '../../public-grants.js'
 import { aclEntryShape, type BucketEntry, type BucketsMap } from '../../schema/acl-schemas.js'
+import { programOfModel } from '../../watch/build-snapshot.js'
 import { bucketsMapCodec } from '../../znode-codec.js'
 import { treePaths } from '../../znode-paths.js'
 import {
@@ -187,7 +188,7 @@ export function planDenyUser(
   if (acl.length === entry.acl.length && !endsPublicAccess && !endsVariants)
     refuse(
       user === '*' && entry.objectAcls !== undefined
-        ? `The objects of bucket ${name} are public by their ACLs. To end that, run: backpack-cluster bucket object-acls ${name} --off`
+        ? `The objects of bucket ${name} are public by their ACLs. To end that, run: ${programOfModel(model)} bucket object-acls ${name} --off`
         : `Bucket ${name} has no user ${shown}`,
     )
   if (acl.length === 0 && entry.acl.length > 0) {
@@ -272,7 +273,7 @@ export function writeBuckets(
     if (entry === undefined) wanted.delete(name)
     else wanted.set(name, entry)
   }
-  refuseExposure(present, wanted)
+  refuseExposure(model, wanted)
   const data = bucketsMapCodec.encode(wanted)
   const before = bucketsMapCodec.encode(present)
   const exceedsLimits =

@@ -116,7 +116,13 @@ function allowPublicRead({ lists, done, warnings }: Draft, name: string): void {
   // Everybody can read an open bucket, and its first user would close it for writing.
   if (bucket === undefined || bucket.acl.length === 0) return
   const grants = grantsOf(bucket)
-  if (operatorAccessOf(grants).objects.includes('*')) {
+  if (bucket.objectAcls !== undefined) {
+    // With the record, a start after the ACLs were turned off does not publish the private objects either.
+    lists.changeBucket(name, () => ({ publicRead: true }))
+    warnings.push(
+      `Bucket ${name} has object ACLs, which decide what is public, so --public-read has no effect: leave it out`,
+    )
+  } else if (operatorAccessOf(grants).objects.includes('*')) {
     lists.changeBucket(name, () => ({ publicRead: true }))
   } else if (bucket.publicRead !== true) {
     lists.buckets.set(name, {
@@ -139,6 +145,8 @@ function endPublicRead({ lists, done, warnings }: Draft, name: string): void {
   const changed =
     grants.startup === true ? withGrants(lists.model, bucket, { ...grants, startup: false }) : bucket
   lists.buckets.set(name, { ...changed, publicRead: undefined })
+  if (bucket.keptPublic !== undefined)
+    done.push(`Bucket ${name} has object ACLs, so its public objects stay public without --public-read`)
   if (changed === bucket) return
   done.push(
     rightsOfEntry(changed).length === 0

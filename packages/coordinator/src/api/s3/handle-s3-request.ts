@@ -145,7 +145,14 @@ async function operate(
   // A form names its sender and its key in its body, so it is checked later, as the PutObject that it becomes.
   if (body === 'form') return await operation(call, perform)
   if (hasBody(request)) await checkBody(route, request)
-  return await perform(call, route)
+  try {
+    return await perform(call, route)
+  } catch (error) {
+    // ACLs have replaced the public grant during the read. Its result may have been a private object, so the read is repeated.
+    if (right !== 'getObject' || readingRight(core.snapshot(), signature, target.bucket) === right)
+      throw error
+    return await perform({ ...call, right: 'getPublicObject' }, route)
+  }
 }
 
 async function perform(

@@ -4,7 +4,7 @@
 // Such a coordinator does query the bucket's first shards, however old its configuration is. So before its first write to a new shard,
 // a coordinator announces the configuration version to their stores, which from then on reject the outdated coordinator. If none of
 // them responds, the new shard becomes writable after `announceMsMax`. See docs/design/protocol.md#configuration-versions.
-import type { NamedBucket, ServerNode } from '@backpack/cluster-model'
+import { type NamedBucket, readModelVersion, type ServerNode } from '@backpack/cluster-model'
 import { namespaceOf } from '@backpack/protocol'
 import type { Announcement } from './model-version.js'
 import { queryNode } from '../nodes/node-health.js'
@@ -23,6 +23,24 @@ export async function announceModel(scope: ConsistencyScope, node: ServerNode): 
   )
   // The store responds once it has saved the version.
   await queryStats()
+}
+
+/** See CoreBucket.announceSettings(). */
+export async function announceSettings(scope: ConsistencyScope): Promise<string[]> {
+  const { tree, model, leases } = scope.context
+  model.noteNewer((await readModelVersion(tree)) ?? 0)
+  // The first call may share an earlier attempt, which aims at a lower version.
+  await model.catchUp()
+  if (model.isBehind) await model.catchUp()
+  const nodes = bucketOf(scope).shards.flatMap((shard) => shard.nodes)
+  const results = await Promise.allSettled(nodes.map((node) => announceModel(scope, node)))
+  await Promise.all(nodes.map((node) => leases.expiryAt(node)))
+  return nodes
+    .filter((_, at) => results[at]?.status === 'rejected')
+    .map(
+      ({ localDirectory, url }) =>
+        `The store ${localDirectory ?? url} does not know of the change yet. A process that has missed it too can store private uploads there as public: repeat this when the store responds`,
+    )
 }
 
 /** Whether the shard may take needles of the bucket now. */

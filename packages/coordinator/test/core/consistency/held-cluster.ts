@@ -92,7 +92,7 @@ export async function heldCluster(shards: Record<string, string[]>, shardIds?: s
         }
       }
       const status = async (...args: Parameters<typeof ask>) => (await ask(...args)).status
-      return { coordinator, link, ask, status }
+      return { coordinator, port, link, ask, status }
     },
   }
 }

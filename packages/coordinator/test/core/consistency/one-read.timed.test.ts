@@ -68,7 +68,7 @@ test('a GET takes one read while the other copy is down', async () => {
   expect(reads).toBe(count)
 })
 
-test('an object that is public by its ACL takes one read', async () => {
+test('an object that is public by its ACL, or was kept public, takes one read', async () => {
   const { cluster, disks, writer, open, fill } = await diskCluster([2, 2])
   const acl = '0123456789abcdef'
   await allowUser(cluster.tree, {
@@ -77,9 +77,20 @@ test('an object that is public by its ACL takes one read', async () => {
     token: new Secret('the token of the app'),
     flags: aclFlags.write,
   })
-  await setObjectAcls(cluster.tree, { name: 'photos', newId: acl, force: false })
+  await allowUser(cluster.tree, {
+    name: 'photos',
+    user: '*',
+    token: new Secret('none'),
+    flags: aclFlags.unsigned,
+  })
   const names = await fill(count)
-  for (const name of names) await writer.core.bucket('photos').retag(name, { acl })
+  await setObjectAcls(cluster.tree, { name: 'photos', newId: acl, force: false, keptPrefixes: [] })
+  const bucket = writer.core.bucket('photos')
+  await bucket.announceSettings()
+  for (const name of names.slice(count / 2)) {
+    await bucket.retag(name, { acl: undefined })
+    await bucket.retag(name, { acl })
+  }
   const { request } = await open()
   const reads = await disks.readsOf(async () => {
     for (const name of names) expect((await request(name)).body).toEqual(dataOf(name))

@@ -20,7 +20,7 @@ import {
   type EditReport,
 } from '@backpack/cluster-model'
 import { CliError, parseArguments, pathArgument, usageError } from '@backpack/command-line'
-import { isNamespaceFor, Secret } from '@backpack/protocol'
+import { isNamespaceFor, messageOf, Secret } from '@backpack/protocol'
 import { HttpNodeClient, queryStoreFeatures } from '@backpack/store-client'
 import {
   acceptSchema,
@@ -36,9 +36,10 @@ import { randomUUID } from 'node:crypto'
 import { randomBytes } from 'node:crypto'
 import * as z from 'zod'
 import { checkRequiredMark } from '../check-required-mark.js'
-import { clusterSecretOf } from '../cluster-options.js'
+import { clusterSecretOf, coreShape } from '../cluster-options.js'
 import { readToken } from '../read-input.js'
 import { editShape, runEdits } from '../run-edit.js'
+import { type Server, withServer } from '../with-server.js'
 import { describeUnused, surveyNamespaces } from '../../start/survey-namespaces.js'
 
 const anybody = '*'
@@ -152,11 +153,34 @@ export async function runBucketCors(given: unknown, signal: AbortSignal): Promis
 const gatedSchema = bucketSchema.extend({ clusterSecretFile: pathArgument.optional() })
 
 export async function runBucketObjectAcls(given: unknown, signal: AbortSignal): Promise<void> {
-  const schema = gatedSchema.extend({ off: z.boolean(), force: z.boolean() })
-  const { name, off, force, ...args } = parseArguments(schema, given)
+  const schema = gatedSchema.extend({
+    ...coreShape,
+    off: z.boolean(),
+    force: z.boolean(),
+    keepPublic: z.boolean(),
+    prefix: prefixesArgument,
+  })
+  const { name, off, force, keepPublic, prefix, ...args } = parseArguments(schema, given)
   if (force && !off) throw usageError('force: only with --off')
-  const request = { name, force, newId: off ? undefined : randomBytes(8).toString('hex') }
-  return runEdits(args, signal, [gatedEdit(setObjectAcls, request, await clusterSecretOf(args))])
+  if (keepPublic && off) throw usageError('keep-public: not with --off')
+  if (prefix.length > 0 && !keepPublic) throw usageError('prefix: only with --keep-public')
+  const newId = off ? undefined : randomBytes(8).toString('hex')
+  const request = { name, force, newId, keptPrefixes: keepPublic ? prefix : undefined }
+  const edit = gatedEdit(setObjectAcls, request, await clusterSecretOf(args))
+  const announce = async (server: Server) =>
+    (await server.stoppedDirectory()) === undefined
+      ? (await server.core()).bucket(name).announceSettings()
+      : []
+  return runEdits(args, signal, [
+    async (tree, options) => {
+      const report = await edit(tree, options)
+      if (!keepPublic || options.dryRun === true) return report
+      const warnings = await withServer(args, announce, { signal }).catch((error: unknown) => [
+        `The change is saved, but the stores could not be told, so repeat the command: ${messageOf(error)}`,
+      ])
+      return { ...report, warnings: [...report.warnings, ...warnings] }
+    },
+  ])
 }
 
 export async function runBucketEtags(given: unknown, signal: AbortSignal): Promise<void> {

@@ -127,6 +127,15 @@ const objectAclsCommand: SharedCommand = {
   describe: 'Let anybody read the objects with the ACL public-read, and keep all others private',
   positionals: { name },
   options: {
+    'keep-public': {
+      type: 'boolean',
+      default: false,
+      describe: 'Keep the existing public objects public, without rewriting them',
+    },
+    prefix: {
+      type: 'string',
+      describe: 'With --keep-public, keep only the keys that begin with this prefix; can be repeated',
+    },
     off: { type: 'boolean', default: false, describe: 'Ignore the ACLs of objects again' },
     force: { type: 'boolean', default: false, describe: 'With --off, accept that the ACLs are forgotten' },
     ...clusterSecretOption,
@@ -134,8 +143,14 @@ const objectAclsCommand: SharedCommand = {
   },
   examples: [
     ['$0 bucket object-acls photos', 'For an application that marks each file as public or private'],
+    ['$0 bucket object-acls photos --keep-public', 'For a public bucket whose site is live'],
+    [
+      '$0 bucket object-acls photos --keep-public --prefix shop/',
+      'Make the existing objects outside of shop/ private',
+    ],
   ],
-  epilogue: 'The bucket needs a key, and cannot have any other public access.',
+  epilogue:
+    'The bucket needs a key, and cannot have any other public access. --keep-public replaces that access in one step.',
 }
 
 const etagsCommand: SharedCommand = {

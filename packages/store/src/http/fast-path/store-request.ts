@@ -25,7 +25,12 @@ export interface StoreHeaders {
 }
 
 /** Most objects of a bucket have one of them. */
-const attributeNames = [attributeHeaders.etag, attributeHeaders.modifiedAtMs, attributeHeaders.checksum]
+const attributeNames = [
+  attributeHeaders.etag,
+  attributeHeaders.modifiedAtMs,
+  attributeHeaders.checksum,
+  attributeHeaders.acl,
+]
 
 export const storeHeaders: OwnHeaders<StoreHeaders> = {
   withBody: new Set([versionHeader, signatureHeader, fenceHeader, ...attributeNames]),

@@ -20,7 +20,7 @@ import type { ImageContext } from '../open-images.js'
 import type { Permitted } from './allow-list.js'
 import { keyOf } from '../variant-key.js'
 import type { Demand, VariantMaker, VariantPicture } from '../variant-maker.js'
-import { checkReader, type ImageRequest, readerOf, shardAddressOf } from './check-reader.js'
+import { checkReader, type ImageRequest, readerOf, type Reading, shardAddressOf } from './check-reader.js'
 import { type ResponseContext, originalResponse, variantResponse } from './image-responses.js'
 import type { Core, Original } from '../../../core/index.js'
 import { requestedHeaders } from './requested-headers.js'
@@ -90,7 +90,24 @@ async function read(
   images: ImageContext,
   { request, target }: { request: ImageRequest; target: Target },
 ): Promise<ApiResponse> {
+  const snapshot = core.snapshot()
   const claimed = checkReader(core, images.config, request, target)
+  try {
+    return await readAs(core, images, { request, target, claimed })
+  } catch (error) {
+    if (core.snapshot() === snapshot) throw error
+    const present = checkReader(core, images.config, request, target)
+    if (present.isPublicOnly === claimed.isPublicOnly) throw error
+    // ACLs have replaced the public grant during the read.
+    return await readAs(core, images, { request, target, claimed: present })
+  }
+}
+
+async function readAs(
+  core: Core,
+  images: ImageContext,
+  { request, target, claimed }: { request: ImageRequest; target: Target; claimed: Reading },
+): Promise<ApiResponse> {
   const markOfBucket = () => core.snapshot().buckets.get(target.bucket)?.requiredMark
   const bucketMark = markOfBucket()
   const authorize = checkedAgain(core, () => {

@@ -144,10 +144,11 @@ function resultOf(copy: Copy): string {
 }
 
 async function copyFrom<Stored extends Copy>(
-  { core, request, signature }: Call,
+  call: Call,
   { source, range }: { readonly source: Target; readonly range: OpenPhoto['range'] },
   store: (open: OpenPhoto) => Promise<Stored>,
 ): Promise<Stored> {
+  const { core, request, signature } = call
   const right = readingRight(core.snapshot(), signature, source.bucket)
   const reader = { core, target: source, right }
   const { cors } = checkRight(core.snapshot(), signature, source.bucket, right, source.key)
@@ -158,6 +159,10 @@ async function copyFrom<Stored extends Copy>(
   open.body.on('error', () => undefined)
   try {
     // The read may have shown that the configuration has changed.
+    if (right === 'getObject' && readingRight(core.snapshot(), signature, source.bucket) !== right) {
+      open.body.destroy()
+      return await copyFrom(call, { source, range }, store)
+    }
     checkRight(core.snapshot(), signature, source.bucket, right, source.key)
     if (isUnchanged(open.photo, request.headers, `${copySourceHeader}-`)) throw conditionFailed()
     return await store(open)

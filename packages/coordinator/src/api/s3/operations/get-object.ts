@@ -193,7 +193,7 @@ function objectHeaders(call: Call, photo: Photo, overrides: ResponseHeaders | un
   const tags = photo.attributes?.tags
   if (tags !== undefined && maySeeTags(call))
     headers['x-amz-tagging-count'] = String(Object.keys(tags).length)
-  if (photo.attributes?.acl !== undefined && call.right === 'getObject') {
+  if (call.signature !== undefined && call.right === 'getObject') {
     const bucket = call.core.snapshot().buckets.get(call.target.bucket)
     if (bucket !== undefined && isPublicObject(bucket, photo)) headers['x-backpack-acl'] = 'public-read'
   }

@@ -9,6 +9,7 @@ import {
   operatorAccessOf,
   type PublicGrants,
   programFor,
+  objectAclsWords,
 } from '@backpack/cluster-model'
 import { isUtf8 } from 'node:buffer'
 import { buffer } from 'node:stream/consumers'
@@ -113,7 +114,7 @@ export async function putObjectAcl(call: Call): Promise<ApiResponse> {
   const photo = await requireObject(call)
   const bucket = allowedBucket(call)
   if (bucket.objectAcls !== undefined) {
-    await retag(call, { acl: attributeOfAcl(bucket, acl) })
+    await retag(call, { acl: attributeOfAcl(acl) })
     return { status: 200, headers: {} }
   }
   const present = presentAcl(bucket, photo)
@@ -122,7 +123,7 @@ export async function putObjectAcl(call: Call): Promise<ApiResponse> {
   throw new ApiError(
     'NotImplemented',
     `This bucket has no ACLs for single objects, and this one is ${present}. ` +
-      'A bucket policy decides which keys and prefixes are public, unless the operator runs the command `bucket object-acls`',
+      `A bucket policy decides which keys and prefixes are public, unless the operator runs the command \`${objectAclsWords(bucket)}\``,
   )
 }
 

@@ -1,18 +1,30 @@
-// The ACL that a request gives to an object, in a bucket that has object ACLs.
-import type { NamedBucket } from '@backpack/cluster-model'
+// The ACL that a request gives to an object.
+import { attributeHeaders, ClusterError } from '@backpack/protocol'
+import { publicAcl } from '../../../core/index.js'
 import { ApiError } from '../../common/api-error.js'
 import type { Call } from '../call.js'
-import { type CannedAcl, cannedAclOf } from './canned-acl.js'
+import { allUsers, type CannedAcl, cannedAclOf } from './canned-acl.js'
 
-/** The attribute `acl` of an upload or a copy. Other buckets ignore the ACL of a request. Throws like cannedAclOf(). */
-export function aclOfUpload({ core, request, target }: Call): string | undefined {
-  const bucket = core.snapshot().buckets.get(target.bucket)
-  return bucket?.objectAcls && attributeOfAcl(bucket, cannedAclOf(request.headers))
+/** The attribute `acl` of an upload or a copy. In a bucket with object ACLs, it throws HEADERS_INVALID, and like cannedAclOf(). */
+export function aclOfUpload({ core, request: { headers }, target }: Call): string | undefined {
+  if (core.snapshot().buckets.get(target.bucket)?.objectAcls === undefined) {
+    // The bucket ignores the ACL, unless it turns out to have ACLs by the time of the write.
+    const isPublic =
+      headers.get('x-amz-acl')?.startsWith('public-read') ??
+      headers.get('x-amz-grant-read')?.includes(allUsers)
+    return isPublic === true ? publicAcl : undefined
+  }
+  if (headers.has(attributeHeaders.acl))
+    throw new ClusterError(
+      'HEADERS_INVALID',
+      `The header ${attributeHeaders.acl} is reserved in a bucket with object ACLs`,
+    )
+  return attributeOfAcl(cannedAclOf(headers))
 }
 
 /** Undefined for a private object. Throws NotImplemented. */
-export function attributeOfAcl({ objectAcls }: NamedBucket, acl: CannedAcl | undefined): string | undefined {
+export function attributeOfAcl(acl: CannedAcl | undefined): string | undefined {
   if (acl === 'public-read-write')
     throw new ApiError('NotImplemented', 'The ACL of an object can be private or public-read')
-  return acl === 'public-read' ? objectAcls?.id : undefined
+  return acl === 'public-read' ? publicAcl : undefined
 }

@@ -33,7 +33,14 @@ import { findName, existingIn, type LiveNeedle } from '../../consistency/find-na
 import { walkNames } from '../objects/list-names.js'
 import type { NameQuery } from '../objects/node-pages.js'
 import { listPrefix, type PartList, placeParts, readPartList, readPlacedParts } from '../objects/part-list.js'
-import { mergeAttributes, multipartEtagOf, type ObjectChecksum, s3EtagOf } from '../../object-attributes.js'
+import {
+  isPublicObject,
+  mergeAttributes,
+  multipartEtagOf,
+  type ObjectChecksum,
+  publicAcl,
+  s3EtagOf,
+} from '../../object-attributes.js'
 import { withChecksums } from './part-checksums.js'
 import { secureCompletion } from './secure-completion.js'
 import { markCompleted, markCompleting } from './upload-markers.js'
@@ -205,8 +212,11 @@ export async function completeUpload(
   await requireOpen(scope, upload)
   const metadata = described?.metadata ?? givenMetadata
   const given = mergeAttributes(begunOptions.attributes, options.attributes)
+  // The record of an earlier version does not tell, so its upload counts as an object from before the ACLs.
+  const { wantsPublic = isPublicObject(bucketOf(scope), { name }) } = begunOptions
   const attributes = {
     ...given,
+    acl: given?.acl ?? (wantsPublic ? publicAcl : undefined),
     etag: given?.etag ?? multipartEtagOf(parts),
     checksum: checksums.whole ?? given?.checksum,
   }

@@ -17,6 +17,8 @@ import type {
   UploadAddress,
   UploadPage,
 } from '../objects/bucket.js'
+import { bucketOf } from '../../consistency/current-bucket.js'
+import { publicAcl, withStoredAcl } from '../../object-attributes.js'
 import { findName, liveIn, type LiveNeedle } from '../../consistency/find-name.js'
 import { parsePageOptions, walkNames } from '../objects/list-names.js'
 import { readJson } from '../objects/part-list.js'
@@ -58,10 +60,13 @@ export async function beginUpload(
   await scope.context.clock.settle()
   const nowMs = scope.context.clock.nowMs()
   const upload = { name, uploadId: formatVersion(versionOfTime(nowMs)) + randomBytes(8).toString('hex') }
-  const { contentType, attributes } = options
+  const { contentType } = options
+  // The bucket may get ACLs before the completion. Version 1.5.0 would store `publicAcl` in the object, and ignores this field.
+  const wantsPublic = options.attributes?.acl === publicAcl
+  const attributes = wantsPublic ? withStoredAcl(bucketOf(scope), options.attributes) : options.attributes
   const metadata = metadataOfPhoto(options)
   checkAnnounced(scope, { sizeBytes, headers: metadata?.headers })
-  const storedOptions = { contentType, ...metadata, attributes }
+  const storedOptions = { contentType, ...metadata, attributes, wantsPublic }
   // Metadata that the photo cannot store is rejected now, not after all parts have arrived.
   headersToStore({
     ...withAttributes(metadata, attributes, noChecksum)?.headers,
@@ -90,7 +95,7 @@ export async function beginUpload(
 export async function readUploadOptions(
   scope: BucketWriteScope,
   upload: UploadAddress,
-): Promise<(PhotoOptions & InternalOptions) | undefined> {
+): Promise<(PhotoOptions & InternalOptions & { readonly wantsPublic?: boolean }) | undefined> {
   return (await readJson(scope, recordNameOf(scope, upload))) as PhotoOptions | undefined
 }
 

@@ -16,6 +16,7 @@ import {
 import type { NodeBlob } from '@backpack/store-client'
 import type { ListedPhoto, Photo, PhotoOptions, PhotoPage } from './bucket.js'
 import {
+  aclPattern,
   attributesIn,
   headersOfAttributes,
   listedAttributes,
@@ -172,14 +173,17 @@ export function withAttributes(
   return headers === undefined ? metadata : { headers, expiresAtMs: metadata?.expiresAtMs }
 }
 
-export function isReservedHeader(name: string): boolean {
+/** Without a `value`, it says whether any value is reserved. */
+export function isReservedHeader(name: string, value?: string): boolean {
+  if (name === attributeHeaders.acl && value !== undefined) return aclPattern.test(value)
   return name === partsHeader || isAttributeHeader(name)
 }
 
 /** The user's metadata. */
 export function withoutReserved(headers: BlobHeaders | undefined): BlobHeaders | undefined {
   let own: Record<string, string> | undefined
-  for (const name in headers) if (!isReservedHeader(name)) (own ??= {})[name] = headers[name] as string
+  for (const name in headers)
+    if (!isReservedHeader(name, headers[name])) (own ??= {})[name] = headers[name] as string
   return own
 }
 
@@ -187,7 +191,7 @@ export function withoutReserved(headers: BlobHeaders | undefined): BlobHeaders |
 export function metadataOfPhoto(options: PhotoOptions): BlobMetadata | undefined {
   const metadata = metadataOfOptions(options)
   for (const name in metadata?.headers)
-    if (isReservedHeader(name))
+    if (isReservedHeader(name, metadata.headers[name]))
       throw new ClusterError('HEADERS_INVALID', `The header ${name} is reserved by Backpack`)
   return metadata
 }

@@ -1,6 +1,6 @@
 // Reads a photo of a bucket: from the shard where it was a moment ago, or else from where a lookup in all shards finds it.
-import type { ServerNode, Shard } from '@backpack/cluster-model'
-import { attributeHeaders, ClusterError, codeOf, requireRange } from '@backpack/protocol'
+import { hasKeptOrigin, type ServerNode, type Shard } from '@backpack/cluster-model'
+import { attributeHeaders, ClusterError, codeOf, namespaceOf, requireRange } from '@backpack/protocol'
 import { AbandonedRequest } from '@backpack/store-client'
 import { type BucketScope, prefixOf, storedNameOf } from './bucket-scope.js'
 import { requireEveryNode, requireEveryShard } from '../../consistency/query-shards.js'
@@ -107,16 +107,16 @@ export async function findLive(
       queryNode(health, node, () => model.send(() => nodes.lookUpOnDisk(node, name, variantKey))),
     )
   const { blob } = checked.read
-  return isHidden(scope, blob) ? undefined : { shard: checked.shard, version: blob.version, blob }
+  return isHidden(scope, name, blob) ? undefined : { shard: checked.shard, version: blob.version, blob }
 }
 
 /** Call it for the very version that is served, and before anything can fail in a way that would reveal it. */
-function isHidden(scope: BucketScope, { headers }: OpenBlob['blob']): boolean {
+function isHidden(scope: BucketScope, storedName: string, { headers }: OpenBlob['blob']): boolean {
   if (scope.isPublicOnly !== true) return false
   const bucket = scope.context.watch.snapshot.buckets.get(scope.bucketName)
-  return (
-    bucket === undefined || !isPublicObject(bucket, { attributes: { acl: headers?.[attributeHeaders.acl] } })
-  )
+  if (bucket === undefined) return true
+  const name = storedName.slice(namespaceOf(bucket, 'photo').length)
+  return !isPublicObject(bucket, { name, attributes: { acl: headers?.[attributeHeaders.acl] } })
 }
 
 async function lookUpLive(
@@ -146,16 +146,17 @@ async function lookUpLive(
       scope.context.leases.confirm(name, version, startedAtMs)
   }
   const live = liveIn(lookup)
-  return live !== undefined && isHidden(scope, live.blob) ? undefined : live
+  return live !== undefined && isHidden(scope, name, live.blob) ? undefined : live
 }
 
 /** Takes the stored name of an object that no node has. Returns whether it must be looked up again. Throws NODES_AWAY and ORIGIN_AWAY. */
 export async function fetchMissing(scope: BucketScope, name: string, lookup: NameLookup): Promise<boolean> {
   const bucket = bucketOf(scope)
   if (bucket.origin === undefined || scope.ignoresOrigin === true) return false
-  // What the origin has would be private.
-  if (scope.isPublicOnly === true && !setsAcls(bucket.origin)) return false
   const objectName = name.slice(prefixOf(scope, 'photo').length)
+  const isKept = hasKeptOrigin(bucket) && isPublicObject(bucket, { name: objectName })
+  // What the origin has would be private.
+  if (scope.isPublicOnly === true && !isKept && !setsAcls(bucket.origin)) return false
   const mayBeInOrigin =
     isMoving(bucket) || (mayOmitObjects(bucket.origin) && (await isBelowObject(scope, objectName)))
   // The copy may have stored the name, and finished, since the lookup.
@@ -213,7 +214,7 @@ async function wholeOf(
   wanted: WantedNeedle,
   read: OpenBlob,
 ): Promise<OpenPhoto | undefined> {
-  if (isHidden(scope, read.blob)) {
+  if (isHidden(scope, wanted.name, read.blob)) {
     read.body.on('error', () => undefined).destroy()
     return undefined
   }

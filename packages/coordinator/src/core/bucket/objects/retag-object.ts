@@ -17,14 +17,19 @@ import { ConditionalWrite } from '../../consistency/conditional-write.js'
 import { bucketOf } from '../../consistency/current-bucket.js'
 import { findName, liveIn, type LiveNeedle, type NameLookup, versionIn } from '../../consistency/find-name.js'
 import { writeConflict } from '../../consistency/write-conflict.js'
-import { attributesOfCopy, type ObjectAttributes } from '../../object-attributes.js'
+import {
+  aclToStore,
+  attributesOfCopy,
+  isPublicObject,
+  type ObjectAttributes,
+} from '../../object-attributes.js'
 import { readNeedle } from '../../read/read-replicas.js'
 import { type BucketWriteScope, storedNameOf } from './bucket-scope.js'
-import { photoOf, pointerIn } from './photo-of.js'
+import { isReservedHeader, photoOf, pointerIn } from './photo-of.js'
 import { removeOlderCopies } from './remove-replaced.js'
 import { uploadToBucket } from './upload-to-bucket.js'
 
-/** A field that is present replaces the stored one, and undefined removes it. */
+/** A field that is present replaces the stored one, and undefined removes the tags. `acl` is as for aclToStore(). */
 export type TagChanges = Pick<ObjectAttributes, 'tags' | 'acl'>
 
 interface Retagging {
@@ -51,7 +56,7 @@ export async function retagObject(scope: BucketWriteScope, retagging: Retagging)
     await guard.lock()
     try {
       // Only the intents show that no other tags are on an unreachable node, or still in flight.
-      if (isDone(await guard.check(), retagging.changes) && guard.contestedShardId === undefined) return true
+      if (isDone(scope, await guard.check(), retagging) && guard.contestedShardId === undefined) return true
       await allowTags(scope)
       await rewrite(scope, retagging, { live: seen as LiveNeedle, guard })
       return true
@@ -85,7 +90,8 @@ async function rewrite(
   const { context } = scope
   const { shard, version, blob } = live
   const name = storedNameOf(scope, objectName)
-  const { [attributeHeaders.tags]: _tags, [attributeHeaders.acl]: _acl, ...kept } = blob.headers ?? {}
+  const { [attributeHeaders.tags]: _tags, ...kept }: Record<string, string> = blob.headers ?? {}
+  if (isReservedHeader(attributeHeaders.acl, kept[attributeHeaders.acl])) delete kept[attributeHeaders.acl]
   const taggedAtMs = msOfVersion(await context.versions.next())
   const headers = { ...kept, ...taggedHeader(msOfVersion(version), taggedAtMs) }
   const receive = async () => {
@@ -107,7 +113,7 @@ async function rewrite(
       // The new version has the same date, so that is not pinned.
       attributes: attributesOfCopy(photoOf(objectName, shard.id, blob), {
         modifiedAtMs: undefined,
-        ...changes,
+        ...changesToStore(scope, changes),
       }),
       sizeBytes: blob.sizeBytes,
       client,
@@ -140,14 +146,20 @@ function successorOf(seen: string, intended: readonly string[]): string {
   return formatVersion(next)
 }
 
+/** New tags alone leave the ACL as it is stored, even if there is none. */
+function changesToStore(scope: BucketWriteScope, changes: TagChanges): TagChanges {
+  return 'acl' in changes ? { ...changes, acl: aclToStore(bucketOf(scope), changes.acl) } : changes
+}
+
 /** Whether the object has these changes on every node of its shard that has responded. */
-function isDone(lookup: NameLookup, changes: TagChanges): boolean {
+function isDone(scope: BucketWriteScope, lookup: NameLookup, { name, changes }: Retagging): boolean {
   const live = liveIn(lookup)
   if (live === undefined) return false
   const { attributes: present = {} } = photoOf('', live.shard.id, live.blob)
-  const wanted = { ...present, ...changes }
+  const wanted = { ...present, ...changesToStore(scope, changes) }
+  const isPublic = (attributes: ObjectAttributes) => isPublicObject(bucketOf(scope), { name, attributes })
   return (
-    present.acl === wanted.acl &&
+    isPublic(present) === isPublic(wanted) &&
     isDeepStrictEqual(sortedTags(present.tags), sortedTags(wanted.tags)) &&
     lookup.responses.every(({ shard, result }) => shard !== live.shard || versionIn(result) === live.version)
   )

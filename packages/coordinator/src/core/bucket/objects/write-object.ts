@@ -2,6 +2,8 @@
 import { type ConditionalOptions, ConditionalWrite } from '../../consistency/conditional-write.js'
 import { findName, type NameLookup } from '../../consistency/find-name.js'
 import { UnconditionalWrite } from '../../consistency/unconditional-write.js'
+import { writeConflict } from '../../consistency/write-conflict.js'
+import { aclToStore, withStoredAcl } from '../../object-attributes.js'
 import { type Admission, checkAnnounced, requireAdmitted } from './admit-image.js'
 import { type BucketWriteScope, storedNameOf } from './bucket-scope.js'
 import type { InternalOptions, ListedPhoto, WriteConditions } from './bucket.js'
@@ -42,7 +44,7 @@ export async function writeObject(
   object: ObjectToWrite,
   conditions: WriteConditions & InternalOptions,
 ): Promise<ListedPhoto> {
-  const { body, contentType, metadata, attributes, sizeBytes, client } = object
+  const { body, contentType, metadata, sizeBytes, client } = object
   const name = storedNameOf(scope, object.name)
   const isMultipart = metadata !== undefined && pointerIn(metadata) !== undefined
   const isConditional = hasConditions(conditions)
@@ -52,6 +54,7 @@ export async function writeObject(
   // The lookup has made the coordinator catch up with the settings of the bucket.
   checkAnnounced(scope, { sizeBytes, headers: metadata?.headers })
   if (isMultipart) requireAdmitted(scope, object.admission)
+  const attributes = withStoredAcl(bucketOf(scope), object.attributes)
   const blob: BucketBlob = {
     name,
     body,
@@ -66,6 +69,12 @@ export async function writeObject(
   const receipt = await (isConditional
     ? writeConditionally(scope, { object, blob, before }, (lookup) => checkConditions(lookup, conditions))
     : writeUnconditionally(scope, { object, blob, before }))
+  // If no store has responded to the lookup, only the write may have shown that the object needs an ACL.
+  if (
+    before.responses.length === 0 &&
+    aclToStore(bucketOf(scope), object.attributes?.acl) !== attributes?.acl
+  )
+    throw writeConflict({ mayBeStored: true })
   const stored = listedPhotoOf(object.name, receipt.shardId, receipt)
   if (hasEvents(scope)) {
     const kind = isMultipart ? 'CompleteMultipartUpload' : (conditions.operation ?? 'Put')

@@ -1,11 +1,11 @@
 // Stores an object from the origin of its bucket.
-import type { BucketOrigin } from '@backpack/cluster-model'
+import { type BucketOrigin, hasKeptOrigin } from '@backpack/cluster-model'
 import { ClusterError, codeOf, crc32, messageOf } from '@backpack/protocol'
 import type { AdaptedMetadata, SourceItem } from '@backpack/transfer'
 import { bucketOf } from '../../consistency/current-bucket.js'
 import { findName } from '../../consistency/find-name.js'
-import type { ObjectAttributes } from '../../object-attributes.js'
-import { arrivesPublic, fetchedVersionOf } from '../../origin-reader.js'
+import { aclToStore, type ObjectAttributes, publicAcl } from '../../object-attributes.js'
+import { arrivesPublic, fetchedVersionOf, setsAcls } from '../../origin-reader.js'
 import { putInParts } from '../multipart/put-in-parts.js'
 import { partsMax } from '../multipart/upload-parts.js'
 import { checkAnnounced } from '../objects/admit-image.js'
@@ -40,9 +40,13 @@ export function metadataOfItem(
   }
   const measures = scope.context.images.watcher?.measures === true
   const storable = storableMetadata(given, Date.now(), { measures })
-  const { origin, objectAcls } = bucketOf(scope)
+  const bucket = bucketOf(scope)
+  const { origin } = bucket
   const isPublic = origin !== undefined && arrivesPublic(origin, item)
-  return { ...storable, attributes: { ...storable.attributes, acl: isPublic ? objectAcls?.id : undefined } }
+  // Like the copies from before the ACLs, it then gets none.
+  const isKept = origin !== undefined && !setsAcls(origin) && hasKeptOrigin(bucket)
+  const acl = isKept ? undefined : aclToStore(bucket, isPublic ? publicAcl : undefined)
+  return { ...storable, attributes: { ...storable.attributes, acl } }
 }
 
 /** Says so if the item exceeds the size of any object. A bucket that accepts only images has a limit of its own. */

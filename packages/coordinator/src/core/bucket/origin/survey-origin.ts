@@ -7,6 +7,7 @@ import { setMaxListeners } from 'node:events'
 import { buffer } from 'node:stream/consumers'
 import pMap, { pMapIterable } from 'p-map'
 import { bucketOf } from '../../consistency/current-bucket.js'
+import { isPublicObject, publicAcl } from '../../object-attributes.js'
 import { arrivesPublic } from '../../origin-reader.js'
 import { measurementsOf } from '../../placement/choose-shard.js'
 import { needleBytes, roomOf } from '../../placement/exclude-shard.js'
@@ -16,6 +17,7 @@ import { type BucketWriteScope, prefixOf } from '../objects/bucket-scope.js'
 import type { Bucket, InternalOptions, PhotoBody } from '../objects/bucket.js'
 import { EventGuard } from '../objects/event-guard.js'
 import { walkNames } from '../objects/list-names.js'
+import { headPhoto } from '../objects/read-photo.js'
 import {
   batchesOf,
   type Comparison,
@@ -247,7 +249,11 @@ class Surveyor {
   async #replace(item: SourceItem, storedEtag: string | undefined): Promise<Verdict> {
     const found = await readItem(this.#comparison, item, (each) => Promise.resolve(each))
     const { sizeBytes, expiresAtMs } = found
-    const { contentType, headers, attributes } = metadataOfItem(this.#comparison.scope, found)
+    const { scope } = this.#comparison
+    const { contentType, headers, attributes } = metadataOfItem(scope, found)
+    // An upload needs an ACL. A file that is public only by its name gets that of the object which it replaces.
+    const isKept = attributes.acl === undefined && isPublicObject(bucketOf(scope), { name: item.name })
+    const staysPublic = isKept && isPublicObject(bucketOf(scope), await headPhoto(scope, item.name))
     const condition = storedEtag === undefined ? { ifNoneMatch: '*' } : { ifMatch: storedEtag }
     try {
       await this.#writer.put(item.name, found.open(), {
@@ -255,7 +261,7 @@ class Surveyor {
         expiresAtMs,
         contentType,
         headers,
-        attributes,
+        attributes: staysPublic ? { ...attributes, acl: publicAcl } : attributes,
         ...condition,
       })
     } catch (error) {

@@ -5,6 +5,8 @@ import type { BucketWriteContext, BucketWriteScope } from '../../bucket/objects/
 import { deleteObject } from '../../bucket/objects/delete-object.js'
 import { EventGuard } from '../../bucket/objects/event-guard.js'
 import type { RewindObject } from '../../bucket/objects/rewind-types.js'
+import { bucketOf } from '../../consistency/current-bucket.js'
+import { aclToStore } from '../../object-attributes.js'
 import { deleteAt } from '../../delete/handle-delete.js'
 import type { ChooseVersion } from '../rewind/history-source.js'
 import { planRewind, rewindBucket } from '../rewind/rewind-bucket.js'
@@ -102,7 +104,8 @@ async function revertObjects(
     )
     if (earlier?.photo === undefined) return undefined
     // The lost version may have replaced it in order to withdraw it.
-    const photo = { ...earlier.photo, attributes: { ...earlier.photo.attributes, acl: undefined } }
+    const acl = aclToStore(bucketOf(scope), undefined)
+    const photo = { ...earlier.photo, attributes: { ...earlier.photo.attributes, acl } }
     return { version: { ...earlier, photo }, mayReplace: current.version === lost.version }
   }
   choose.isLostOnly = true

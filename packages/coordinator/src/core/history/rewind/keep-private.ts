@@ -3,7 +3,7 @@
 import type { NamedBucket } from '@backpack/cluster-model'
 import { compareCodePoints, msOfVersion } from '@backpack/protocol'
 import type { BucketWriteScope } from '../../bucket/objects/bucket-scope.js'
-import { isPublicObject } from '../../object-attributes.js'
+import { aclToStore, isPublicObject } from '../../object-attributes.js'
 import type { History, HistoryOptions, ObjectHistory } from '../versions/history.js'
 import { readHistory } from '../versions/read-history.js'
 import type { Change, SourceBlob } from './rewind-source.js'
@@ -21,9 +21,9 @@ export function keepPrivate(bucket: NamedBucket, change: Change): Change {
   const isWithdrawn =
     retagged !== undefined &&
     retagged.version !== earlier.photo.version &&
-    !isPublicObject(bucket, retagged.photo ?? {})
-  if (isPublicObject(bucket, latest ?? {}) && !isWithdrawn) return change
-  return { ...change, earlier: withAcl(earlier, undefined) }
+    !isPublicObject(bucket, retagged.photo)
+  if (isPublicObject(bucket, latest) && !isWithdrawn) return change
+  return { ...change, earlier: withAcl(earlier, aclToStore(bucket, undefined)) }
 }
 
 export function withAcl(blob: SourceBlob, acl: string | undefined): SourceBlob {
@@ -33,7 +33,7 @@ export function withAcl(blob: SourceBlob, acl: string | undefined): SourceBlob {
 /** Whether the object is public now or was so then, and will be private. `kept` is what keepPrivate() has made of `found`. */
 export function endsPrivate(bucket: NamedBucket, found: Change, kept: Change): boolean {
   if (typeof kept.earlier === 'string' || isPublicObject(bucket, kept.earlier.photo)) return false
-  return kept !== found || isPublicObject(bucket, found.current.photo ?? {})
+  return kept !== found || isPublicObject(bucket, found.current.photo)
 }
 
 /** There is no `lastPhoto` if a later version may be missing from the history. */

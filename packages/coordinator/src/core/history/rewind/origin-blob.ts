@@ -5,6 +5,7 @@ import type { BucketWriteScope } from '../../bucket/objects/bucket-scope.js'
 import type { Photo } from '../../bucket/objects/bucket.js'
 import { metadataOfItem } from '../../bucket/origin/store-fetched.js'
 import { bucketOf } from '../../consistency/current-bucket.js'
+import { privateAcl } from '../../object-attributes.js'
 import type { Change, SourceBlob } from './rewind-source.js'
 
 /** Undefined if the origin lacks the name, or its object has expired. Throws ORIGIN_AWAY. */
@@ -40,7 +41,7 @@ export async function originBlobOf(
 export function resemblesOrigin(stored: Photo, { sizeBytes, attributes }: Photo): boolean {
   return (
     stored.sizeBytes === sizeBytes &&
-    (stored.attributes?.acl === undefined || stored.attributes.acl === attributes?.acl) &&
+    [undefined, privateAcl, attributes?.acl].includes(stored.attributes?.acl) &&
     stored.attributes?.modifiedAtMs === attributes?.modifiedAtMs &&
     isDeepStrictEqual(sortedTags(stored.attributes?.tags), sortedTags(attributes?.tags))
   )
