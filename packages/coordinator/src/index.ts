@@ -70,6 +70,7 @@ export {
   type RewindCallbacks,
   type RewindCounts,
   type RewindObject,
+  type LeftPrivate,
   type RewindOptions,
   type RewindOutcome,
   type RewindProgress,

@@ -4,9 +4,10 @@ import { useState } from 'preact/hooks'
 import { Button, Failure } from '../components/layout.js'
 import { formatBytes, formatTime, messageOf } from '../format.js'
 import { useLoad } from '../hooks.js'
+import { offerToPublish } from '../selection/access.js'
 import { announceChange } from '../server/object-changes.js'
 import { postSearch } from '../server/requests.js'
-import type { EarlierVersion, Versions } from '../server/responses.js'
+import type { EarlierVersion, LeftPrivate, Versions } from '../server/responses.js'
 import { Preview } from './preview.js'
 
 interface Props {
@@ -38,8 +39,8 @@ function List({ bucket, name, onRestored }: Props): VNode {
   const { current, earlier } = value
   function restore({ version, replacedAtMs }: EarlierVersion): void {
     setState({ isBusy: true })
-    postSearch('restore-version', bucket, { name, version, replacedAtMs, current }).then(
-      () => [announceChange(), onRestored()],
+    postSearch<LeftPrivate[]>('restore-version', bucket, { name, version, replacedAtMs, current }).then(
+      (left) => [announceChange(), onRestored(), offerToPublish(bucket, left)],
       (thrown: unknown) => [setState({ failure: messageOf(thrown) }), reload()],
     )
   }

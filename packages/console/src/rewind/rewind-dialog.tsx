@@ -3,6 +3,7 @@ import { ask } from '../components/dialog.js'
 import { Field, textIn } from '../components/form.js'
 import { notify } from '../components/notices.js'
 import { countOf, formatBytes, formatName, formatNumber } from '../format.js'
+import { offerToPublish } from '../selection/access.js'
 import { postSearch } from '../server/requests.js'
 import type { RewindProposal, RewindView } from '../server/responses.js'
 import { announceChange } from '../server/object-changes.js'
@@ -39,6 +40,7 @@ export async function askToRewind(bucket: string, prefix: string): Promise<void>
     const result = await send('rewind', toMs).finally(announceChange)
     const lost = describeLost(result)
     notify(`Rewound: ${describeChanges(result)}. ${lost}`, { isError: lost !== '' })
+    offerToPublish(bucket, result.leftPrivate ?? [], result.keptPrivate)
   }
 
   const hint =

@@ -2,9 +2,9 @@
 import { listPage } from '../server/objects.js'
 import type { Entry } from '../server/page.js'
 import { linkTo, longTimeoutMs, postJson, postSearch } from '../server/requests.js'
-import type { DeletedBatch, Move, MovedBatch, Restored, Selection } from '../server/responses.js'
+import type { DeletedBatch, LeftPrivate, Move, MovedBatch, Restored, Selection } from '../server/responses.js'
 import { hashOf } from '../server/signing.js'
-import { sendAcls } from './access.js'
+import { offerToPublish, sendAcls } from './access.js'
 import { startTask, type Task } from './tasks.js'
 
 /** A selection whose objects are known with their sizes. */
@@ -47,14 +47,20 @@ export function deleteAll(target: Target): void {
 export function restoreAll(target: Target, period: { fromMs: number; untilMs?: number }): void {
   const body = { selection: selectionOf(target), ...period }
   startTask('restore', async (task) => {
+    const left = new Map<string, LeftPrivate>()
+    let unnamed = 0
     for (let isComplete = false; !isComplete && !task.isCancelled; ) {
       const result = await postSearch<Restored>('restore', target.bucket, body)
       Object.assign(task, { problems: result.problems, problemCount: result.problemCount })
       task.total = task.done + result.total
       task.advance(result.count)
+      const { leftPrivate = [], keptPrivate = 0 } = result
+      for (const each of leftPrivate) left.set(each.key, left.get(each.key) ?? each)
+      unnamed += keptPrivate - leftPrivate.length
       // Without progress, what remains can no longer be restored.
       isComplete = result.isComplete || result.count === 0
     }
+    offerToPublish(target.bucket, [...left.values()], left.size + unnamed)
   })
 }
 

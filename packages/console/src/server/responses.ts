@@ -311,7 +311,7 @@ export interface LeftPrivate extends AclObject {
   readonly reason: 'replaced' | 'unknown' | 'withdrawn' | 'was-private'
 }
 
-export interface Restored {
+export interface Restored extends Pick<RewindView, 'keptPrivate' | 'leftPrivate'> {
   readonly count: number
   /** How many were waiting when this request began. */
   readonly total: number
@@ -360,6 +360,8 @@ export interface RewindView {
   readonly newerDeleted: number
   readonly lacksOrigin?: true
   readonly keptPrivate?: number
+  /** In a result: the first of these objects. */
+  readonly leftPrivate?: readonly LeftPrivate[]
   readonly neededBytes: number
 }
 

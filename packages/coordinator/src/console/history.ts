@@ -1,6 +1,6 @@
 // The access to a bucket's history, and its rewind. A removed bucket is unknown here, even to admins: only the command brings one back.
 import { parseArguments } from '@backpack/command-line'
-import type { RewindProposal, RewindView } from '@backpack/console'
+import type { LeftPrivate, RewindProposal, RewindView } from '@backpack/console'
 import { massDeletionCodec, readIfValid, treePaths } from '@backpack/cluster-model'
 import { ProgressDeadline } from '@backpack/system'
 import * as z from 'zod'
@@ -19,6 +19,7 @@ import { allowedBucket, type ConsoleCall } from './call.js'
 /** Each call may read very many changes, and a rewind keeps them from dropping trash. */
 const callsAtOnceMax = 4
 const stalledMsMax = 15 * 60_000
+const leftPrivateMax = 1_000
 const clientCheckMs = 250
 
 const runningCalls = new WeakMap<Core, Set<string>>()
@@ -58,16 +59,25 @@ export function rewind(call: ConsoleCall): Promise<RewindView> {
   const { tree, log } = call.core
   return withHistory(call, rewindSchema, async (bucket, options) => {
     const onWarning = (warning: string) => log.warn({ bucket: bucket.name }, warning)
-    return viewOf(
-      options,
-      await auditedRewind(
-        tree,
-        bucket,
-        { actor: clientActor('console', call), onWarning },
-        await inVersionTime(call, options),
-      ),
-    )
+    const author = { actor: clientActor('console', call), onWarning }
+    const { leftPrivate, onLeftPrivate } = collectLeftPrivate()
+    const report = await auditedRewind(tree, bucket, author, {
+      ...(await inVersionTime(call, options)),
+      onLeftPrivate,
+    })
+    return { ...viewOf(options, report), ...(leftPrivate.length > 0 && { leftPrivate }) }
   })
+}
+
+/** Keeps the first objects that a rewind leaves private. */
+export function collectLeftPrivate(): Pick<RewindOptions, 'onLeftPrivate'> & { leftPrivate: LeftPrivate[] } {
+  const leftPrivate: LeftPrivate[] = []
+  return {
+    leftPrivate,
+    onLeftPrivate({ name, ...rest }) {
+      if (leftPrivate.length < leftPrivateMax) leftPrivate.push({ key: name, ...rest })
+    },
+  }
 }
 
 /** Checks the access and the body. */

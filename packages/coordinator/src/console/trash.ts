@@ -1,5 +1,5 @@
 // The deleted objects of a folder, the earlier versions of an object, their thumbnails, and their restoration.
-import type { EarlierVersion, Problem, Restored, TrashPage, Versions } from '@backpack/console'
+import type { EarlierVersion, LeftPrivate, Problem, Restored, TrashPage, Versions } from '@backpack/console'
 import { LRUCache } from 'lru-cache'
 import { Readable } from 'node:stream'
 import { buffer } from 'node:stream/consumers'
@@ -15,7 +15,7 @@ import {
   trashOf,
 } from '../core/index.js'
 import { type ConsoleCall, logObject } from './call.js'
-import { allowedHistory, withHistory } from './history.js'
+import { allowedHistory, collectLeftPrivate, withHistory } from './history.js'
 import { matcherOf, nameSchema, prefixOf, selectionSchema } from './selection.js'
 
 const pageSize = 1_000
@@ -148,13 +148,18 @@ export function restoreDeleted(call: ConsoleCall): Promise<Restored> {
     }
     const { onObject, problems } = outcomesOf(call)
     const options = { prefix: prefixOf(selection), toMs: Math.max(0, fromMs - 1), signal, onPlan, onObject }
-    const { restored, skipped, unavailable } = await bucket.rewind(options, choose)
-    return { count: restored, total, isComplete, problems, problemCount: skipped + unavailable }
+    const { leftPrivate, onLeftPrivate } = collectLeftPrivate()
+    const { restored, skipped, unavailable, keptPrivate } = await bucket.rewind(
+      { ...options, onLeftPrivate },
+      choose,
+    )
+    const access = keptPrivate === undefined ? {} : { keptPrivate, leftPrivate }
+    return { count: restored, total, isComplete, problems, problemCount: skipped + unavailable, ...access }
   })
 }
 
 /** Makes an earlier version the current one, if that is still the one that the user has seen. */
-export function restoreVersion(call: ConsoleCall): Promise<void> {
+export function restoreVersion(call: ConsoleCall): Promise<LeftPrivate[]> {
   const schema = versionSchema.extend({ current: versionText })
   return withHistory(call, schema, async (bucket, { name, replacedAtMs, version: id, current, signal }) => {
     let isFound = false
@@ -164,9 +169,12 @@ export function restoreVersion(call: ConsoleCall): Promise<void> {
       return version && { version, mayReplace: object.versions[0].version === current }
     }
     const { onObject, problems } = outcomesOf(call)
-    await bucket.rewind({ prefix: name, toMs: Math.max(0, replacedAtMs - 1), signal, onObject }, choose)
+    const { leftPrivate, onLeftPrivate } = collectLeftPrivate()
+    const toMs = Math.max(0, replacedAtMs - 1)
+    await bucket.rewind({ prefix: name, toMs, signal, onObject, onLeftPrivate }, choose)
     if (!isFound) throw new ApiError('NoSuchKey', 'This version is no longer stored')
     if (problems[0] !== undefined) throw new ApiError('OperationAborted', problems[0].message)
+    return leftPrivate
   })
 }
 

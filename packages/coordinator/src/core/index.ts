@@ -54,6 +54,7 @@ export {
 } from './object-attributes.js'
 export type { CompletedChecksums, PartsToComplete } from './bucket/objects/bucket.js'
 export type {
+  LeftPrivate,
   RewindCallbacks,
   RewindCounts,
   RewindObject,

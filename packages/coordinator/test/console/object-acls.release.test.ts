@@ -2,7 +2,7 @@
 import { runHosted } from '@backpack/test-cluster/command-host'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { expect, test } from 'vitest'
-import { admin, openConsole } from './console-page.js'
+import { admin, answerNotice, checkPage, openConsole, photo, tile } from './console-page.js'
 
 test('the console shows which objects are public', async () => {
   const directory = temporaryDirectory()
@@ -19,5 +19,55 @@ test('the console shows which objects are public', async () => {
   }
   await open('#bucket=photos&view=settings')
   await page.getByText('All others need a key').waitFor()
+  expect(complaints).toEqual([])
+})
+
+test('the console publishes and withdraws, keeps the ACL of a replacement, and names what stays private', async () => {
+  const directory = temporaryDirectory()
+  const { page, server, open, ask, signIn, press, complaints } = await openConsole({ directory, ...admin })
+  await runHosted('backpack', ['bucket', 'object-acls', 'photos', '--file', directory])
+  const names = ['cat.jpg', 'dog.jpg', 'shop/a.jpg']
+  const visit = async (name: string) =>
+    (await fetch(`${server.url}/photos/${name}`, { method: 'HEAD' })).status
+  const statuses = () => Promise.all(names.map(visit))
+  for (const name of names) await ask('PUT', `/photos/${name}`, { body: await photo() })
+  await open('#bucket=photos')
+  await signIn()
+  for (const name of ['cat.jpg', 'shop']) await page.getByRole('checkbox', { name }).click()
+  await press('Make public')
+  await page.getByText('including any GPS position').waitFor()
+  await press('Make public')
+  await answerNotice(page, 'Published 2 objects.')
+  await tile(page, 'cat.jpg').getByText('Public').waitFor()
+  expect(await statuses()).toEqual([200, 403, 200])
+
+  const buffer = await photo(320)
+  const files = names.slice(0, 2).map((name) => ({ name, mimeType: 'image/jpeg', buffer }))
+  await page.locator('input[type=file]').first().setInputFiles(files)
+  await page.getByText('Its replacement will be public too').waitFor()
+  await press('Replace 2 objects')
+  await page.getByText('Uploaded 2 of 2 files').waitFor()
+  expect(await statuses()).toEqual([200, 403, 200])
+
+  await page.setViewportSize({ width: 390, height: 800 })
+  await page.getByRole('checkbox', { name: 'cat.jpg' }).click()
+  await checkPage(page)
+  await press('Clear the selection')
+  await tile(page, 'cat.jpg').click()
+  await press('Make private')
+  await page.getByText('needs a key or a signed link. Browsers').waitFor()
+  await press('Make private')
+  await page.getByRole('button', { name: 'Make public' }).waitFor()
+  expect(await statuses()).toEqual([403, 403, 200])
+
+  await ask('PUT', '/photos/shop/a.jpg', { body: buffer })
+  await open('#bucket=photos&object=shop/a.jpg')
+  await page.getByRole('heading', { name: 'shop/a.jpg' }).waitFor()
+  await page.getByText('Earlier versions').click()
+  await page.getByRole('button', { name: 'Restore' }).first().click()
+  await page.getByRole('checkbox', { name: 'shop/a.jpg', checked: true }).waitFor()
+  expect(await statuses()).toEqual([403, 403, 403])
+  await press('Make public')
+  await expect.poll(statuses).toEqual([403, 403, 200])
   expect(complaints).toEqual([])
 })

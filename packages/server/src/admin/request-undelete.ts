@@ -36,6 +36,7 @@ export const undeletedSchema = z.looseObject({
   shard: z.string(),
   version: versionSchema,
   sizeBytes: z.number(),
+  isPublic: z.boolean().optional(),
   nodes: z.array(z.string()),
 })
 

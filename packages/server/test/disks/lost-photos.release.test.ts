@@ -146,7 +146,9 @@ test('the owner restores, reverts or deletes what a shortened volume has lost', 
 
   await run(3, 'rewind', 'photos', '--to', 'now', '--from-backup', machine.target, '--yes')
   expect(await read(server)).toEqual(['film', 'new', 503, 503])
-  expect(await run(3, 'lost', 'photos', '--earlier', '--yes')).toContain('1 reverted, 1 unavailable')
+  expect(await run(3, 'lost', 'photos', '--earlier', '--yes')).toMatch(
+    /1 reverted, 1 unavailable.*Left private in photos.* unsaved\nTo publish these: backpack acl/s,
+  )
   await run(0, 'lost', 'photos/young', '--delete', '--yes')
   expect(await read(server)).toEqual(['film', 'new', 'old', 404])
   expect(await read(stranger)).toEqual([403, 'new', 403, 403])

@@ -26,13 +26,14 @@ test('no private version is ever read without a key', async () => {
   ])
   let state: State = Object.fromEntries(names.map((name) => [name, { isPublic: false }]))
   let uploads = 0
-  /** Contents that were made private. They may stay so in a rewind, even if the latest version is public. */
+  /** Contents that were private under any name. They may stay so in a rewind, even if the latest version is public. */
   const withdrawn = new Set<string>()
   const transcript: string[] = []
 
   async function check(step: string): Promise<void> {
     transcript.push(step)
     for (const [name, { body, isPublic }] of Object.entries(state)) {
+      if (body && !isPublic) withdrawn.add(String(body))
       const visits = [site.visit(name), site.visit(name, {}, 'HEAD'), site.visit(`${name}?w=4`)]
       const seen = new Set((await Promise.all(visits)).map(({ status }) => status))
       const stored = await site.send('GET', name)
@@ -55,7 +56,6 @@ test('no private version is ever read without a key', async () => {
     const set = (object: State[string]) => (state = { ...state, [name]: object })
     if (step === 'acl') {
       expect((await site.send('PUT', `${name}?acl`, before.isPublic ? closed : open)).status).toBe(200)
-      if (before.isPublic) withdrawn.add(String(before.body))
       set({ ...before, isPublic: !before.isPublic })
     } else if (step === 'tag') {
       const tags = `<Tagging><TagSet><Tag><Key>n</Key><Value>${uploads}</Value></Tag></TagSet></Tagging>`
@@ -68,7 +68,8 @@ test('no private version is ever read without a key', async () => {
       if (code !== 0) return expect(stderr).toMatch(/to restore|is not deleted|--version/)
       const { body, headers: shown } = await site.send('GET', name)
       // Before an overwrite, the object may have had either ACL.
-      set({ body, isPublic: before.isPublic && (!before.body || shown.has('x-backpack-acl')) })
+      const isCertain = !before.body && !withdrawn.has(String(body))
+      set({ body, isPublic: before.isPublic && (isCertain || shown.has('x-backpack-acl')) })
     } else if (step === 'copy' && source.body) {
       const copy = { 'x-amz-copy-source': `/photos/${other}`, 'x-amz-metadata-directive': 'REPLACE' }
       await site.send('PUT', name, { ...headers, ...copy })

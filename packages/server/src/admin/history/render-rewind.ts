@@ -86,6 +86,6 @@ function describeKeptPrivate({ keptPrivate }: RewindReport): string[] {
   if (keptPrivate === undefined) return []
   return [
     `${countOf(keptPrivate, 'public or formerly public object')} will be private, and no later rewind undoes that.`,
-    'An object stays public only if it was public then, and its latest version is known to be public. If a disk is missing, bring it back first.',
+    'An object stays public only if it was public then, its latest version is public, and its content is known not to have been withdrawn. If a disk is missing, bring it back first.',
   ]
 }

@@ -1,5 +1,5 @@
 // Shows which objects are public, and makes them public or private. A listing has no ACLs, so each object is looked up.
-import { processActor, withAudit } from '@backpack/cluster-model'
+import { objectAclsWords, processActor, withAudit } from '@backpack/cluster-model'
 import {
   CliError,
   exitCodes,
@@ -66,7 +66,7 @@ export async function runAcl(given: unknown, signal: AbortSignal): Promise<numbe
     const bucket = core.bucket(name)
     if (bucket.model().objectAcls === undefined)
       throw new CliError(`Bucket ${name} has no object ACLs, so its settings decide what is public.`, {
-        advice: `See them with \`bucket show\`. To turn ACLs on: ${commandText(args, ['bucket', 'object-acls', name])}`,
+        advice: `See them with \`bucket show\`. To turn ACLs on: ${commandText(args, objectAclsWords(bucket.model()).split(' '))}`,
       })
     const details = { objects: prefix, names: args.names, access: wanted }
     const audited = {

@@ -16,6 +16,7 @@ import { countOf, formatCount, formatTime } from '@backpack/system'
 import * as z from 'zod'
 import { coreShape } from '../cluster-options.js'
 import { commandText } from '../command-text.js'
+import { describeLeftPrivate } from '../history/left-private.js'
 import { withServer } from '../with-server.js'
 
 const lossesRemainExitCode = 3
@@ -54,7 +55,7 @@ async function resolve(core: Core, args: LostArguments, signal: AbortSignal): Pr
     const report = await core.resolveLost({ address, action, dryRun: !yes, signal })
     const dryRun = !yes || report.unchecked.length > 0
     if (json) printJson({ dryRun, ...report })
-    else await printLines(render(report, dryRun), signal)
+    else await printLines(render(args, report, dryRun), signal)
     requireChecked(core.snapshot(), report)
     return report
   }
@@ -92,8 +93,8 @@ function countOutcomes({ photos }: LostReport): Partial<Record<LostOutcome, numb
   return counts
 }
 
-function* render(report: LostReport, dryRun: boolean): Generator<string> {
-  const { photos, leftovers } = report
+async function* render(args: LostArguments, report: LostReport, dryRun: boolean): AsyncGenerator<string> {
+  const { photos, leftovers, leftPrivate = [] } = report
   const { lost: _, ...counts } = countOutcomes(report)
   for (const { outcome, version, address } of photos)
     yield `${outcome.padEnd(11)}  ${formatTime(msOfVersion(version))}  ${showName(address)}`
@@ -102,6 +103,10 @@ function* render(report: LostReport, dryRun: boolean): Generator<string> {
   if (results.length > 0) yield `${dryRun ? 'Plan' : 'Result'}: ${results.join(', ')}.`
   if (leftovers > 0)
     yield `${dryRun ? 'Found' : 'Removed'} ${countOf(leftovers, 'other lost record')}, such as parts of uploads.`
+  for (const bucket of new Set(leftPrivate.map((each) => each.bucket))) {
+    const own = leftPrivate.filter((each) => each.bucket === bucket)
+    yield* describeLeftPrivate(args, own, { bucket, dryRun })
+  }
 }
 
 function advise(args: LostArguments, { photos }: LostReport): string[] {

@@ -13,13 +13,20 @@ import {
   usageError,
 } from '@backpack/command-line'
 import { codeOf, detailOf } from '@backpack/protocol'
-import { auditedRewind, type Core, type RewindOptions, type RewindReport } from '@backpack/coordinator/core'
+import {
+  auditedRewind,
+  type Core,
+  type LeftPrivate,
+  type RewindOptions,
+  type RewindReport,
+} from '@backpack/coordinator/core'
 import { formatBytes, formatLocalTime } from '@backpack/system'
 import * as z from 'zod'
 import { type OpenSavedBucket, withSavedBucket } from '../../backup/names/saved-bucket.js'
 import { targetShape, targetWords, withTarget } from '../../backup/open-target.js'
 import { commandText, describeNamesakes, folderText } from '../command-text.js'
 import { findBucket, folderArgument, type FoundBucket } from '../history/find-bucket.js'
+import { describeLeftPrivate } from '../history/left-private.js'
 import { describeGranting, describeRecovery, planRecovery, recover } from '../history/recover-bucket.js'
 import { renderPlan, renderResult } from '../history/render-rewind.js'
 import { type Server, withServer } from '../with-server.js'
@@ -103,6 +110,7 @@ async function planAndRewind(
   const recovery = found.removed && (await planRecovery(core, found.removed, args.as))
   const name = recovery?.name ?? found.name
   const folder = folderText(name, prefix)
+  const leftPrivate: LeftPrivate[] = []
   const options = {
     prefix,
     toMs: times.versionMsAt(toMs),
@@ -110,6 +118,11 @@ async function planAndRewind(
     restoreNewer,
     includeUncertain,
     signal,
+    onLeftPrivate: (object: LeftPrivate) => void leftPrivate.push(object),
+  }
+  const showLeftPrivate = async (print: (line: string) => void) => {
+    for await (const line of describeLeftPrivate(args, leftPrivate, { bucket: name, dryRun: !yes }))
+      print(line)
   }
   const say = (lines: readonly string[]) => {
     if (!json) for (const line of lines) printLine(line)
@@ -118,7 +131,8 @@ async function planAndRewind(
   const showPlan = (planned: RewindReport) => {
     const plan = inClockTime(planned)
     say([...renderPlan(folder, plan), ...(from === undefined ? [] : describeBackup(from, found, toMs))])
-    if (json && (!yes || !plan.hasSpace)) printJson({ dryRun: true, ...about, ...reportJson(plan) })
+    if (json && (!yes || !plan.hasSpace))
+      printJson({ dryRun: true, ...about, ...reportJson(plan, leftPrivate) })
     if (!plan.hasSpace) throw noSpace(plan)
   }
 
@@ -129,6 +143,7 @@ async function planAndRewind(
     const plan = await bucket.planRewind(options, from)
     showPlan(plan)
     if (!yes) {
+      if (!json) await showLeftPrivate(printLine)
       const hasWork = recovery !== undefined || changesOf(plan) > 0
       say(
         hasWork
@@ -139,14 +154,20 @@ async function planAndRewind(
     }
   }
   if (recovery !== undefined) await recover(core, recovery, signal)
+  leftPrivate.length = 0
   try {
     const onPlan = recovery === undefined ? showPlan : undefined
     const result = inClockTime(await rewind(core, args, { name, options, from, onPlan }))
     const undoToMs = changesOf(result) === 0 ? null : result.startedAtMs
-    if (json) printJson({ dryRun: false, ...about, ...reportJson(result), undoToMs })
+    if (json) printJson({ dryRun: false, ...about, ...reportJson(result, leftPrivate), undoToMs })
     say(renderResult(folder, result))
+    if (!json) await showLeftPrivate(printLine)
     if (undoToMs !== null) say(describeUndo(args, folder, result))
     return result.unknown + result.unavailable > 0 ? incompleteExitCode : exitCodes.done
+  } catch (error) {
+    // A repetition would take these objects for withdrawn ones.
+    await showLeftPrivate(printNote)
+    throw error
   } finally {
     // A repeated command finds a bucket that exists, and so does not say this.
     if (recovery !== undefined) for (const line of describeGranting(args, name)) printNote(line)
@@ -227,8 +248,12 @@ function changesOf({ restored, reverted, deleted }: RewindReport): number {
   return restored + reverted + deleted
 }
 
-function reportJson(report: RewindReport) {
-  return { ...report, completeSinceMs: report.completeSinceMs ?? null }
+function reportJson(report: RewindReport, leftPrivate: readonly LeftPrivate[]) {
+  return {
+    ...report,
+    completeSinceMs: report.completeSinceMs ?? null,
+    ...(leftPrivate.length > 0 && { leftPrivate }),
+  }
 }
 
 /** It has the absolute time, because a duration such as `2h` would mean a later time by then. */

@@ -26,6 +26,7 @@ import {
   type UndeleteRequest,
 } from '../request-undelete.js'
 import { clusterShape } from '../cluster-options.js'
+import { commandText } from '../command-text.js'
 import { requireCoordinators } from '../coordinator-urls.js'
 import { type Server, withServer } from '../with-server.js'
 
@@ -54,9 +55,10 @@ export async function runUndelete(given: unknown, signal: AbortSignal): Promise<
 
 async function listOrUndelete(
   server: Server,
-  { photo, list, version, coordinator, json }: z.output<typeof schema>,
+  args: z.output<typeof schema>,
   signal: AbortSignal,
 ): Promise<void> {
+  const { photo, list, version, coordinator, json } = args
   const snapshot = await readCluster(server.tree)
   const { shards, buckets, requiresKeys, adminAccess } = snapshot
   const { bucketName } = parseBucketAddress(photo) ?? {}
@@ -85,6 +87,9 @@ async function listOrUndelete(
   printLine(
     `${showName(name)} was restored on ${nodes.length} of ${nodeCount} nodes: ${formatBytes(undeleted.sizeBytes)}, version ${undeleted.version}`,
   )
+  if (undeleted.isPublic === true) printLine('It is public: anybody may read it.')
+  if (undeleted.isPublic === false)
+    printLine(`It is private. To publish it: ${commandText(args, ['acl', photo, '--public'])}`)
   if (nodes.length < nodeCount) printNote('The others receive it through the queue, usually within a second.')
 }
 

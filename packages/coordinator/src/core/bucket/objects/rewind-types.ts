@@ -14,6 +14,22 @@ export interface RewindOptions {
   readonly signal?: AbortSignal | undefined
   /** Called once for each object that is not `unchanged`, in no particular order. rewind() calls it when the outcome is final. */
   readonly onObject?: ((object: RewindObject) => void) | undefined
+  /** Called for each object that is counted in `keptPrivate`. rewind() calls it when the outcome is final. */
+  readonly onLeftPrivate?: ((object: LeftPrivate) => void) | undefined
+}
+
+/** An object that ends up private, although it is public now or was so at the time. */
+export interface LeftPrivate {
+  readonly name: string
+  /** The CRC-32 of the restored content. Undefined for an object from the origin. */
+  readonly checksum: string | undefined
+  /**
+   * - 'replaced': its latest version has other content, and is private.
+   * - 'unknown': a later version may have withdrawn it.
+   * - 'withdrawn': the same content was private later, under this name or after a rename.
+   * - 'was-private': the restored version was private, and replaces a public one.
+   */
+  readonly reason: 'replaced' | 'unknown' | 'withdrawn' | 'was-private'
 }
 
 export interface RewindCallbacks {

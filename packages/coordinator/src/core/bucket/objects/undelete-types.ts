@@ -22,6 +22,8 @@ export interface UndeleteReceipt {
   readonly version: string
   readonly etag: string
   readonly sizeBytes: number
+  /** Only in a bucket with object ACLs. */
+  readonly isPublic?: boolean
   /** The nodes that have it now. The others are queued. */
   readonly nodes: readonly ServerNode[]
 }

@@ -4,9 +4,7 @@ import pMap from 'p-map'
 import type { BucketWriteContext, BucketWriteScope } from '../../bucket/objects/bucket-scope.js'
 import { deleteObject } from '../../bucket/objects/delete-object.js'
 import { EventGuard } from '../../bucket/objects/event-guard.js'
-import type { RewindObject } from '../../bucket/objects/rewind-types.js'
-import { bucketOf } from '../../consistency/current-bucket.js'
-import { aclToStore } from '../../object-attributes.js'
+import type { LeftPrivate, RewindObject } from '../../bucket/objects/rewind-types.js'
 import { deleteAt } from '../../delete/handle-delete.js'
 import type { ChooseVersion } from '../rewind/history-source.js'
 import { planRewind, rewindBucket } from '../rewind/rewind-bucket.js'
@@ -27,6 +25,8 @@ export interface LostReport {
     readonly shard: string
     readonly outcome: LostOutcome
   })[]
+  /** The earlier versions that return as private, although they or the lost versions were public. Absent if there is none. */
+  readonly leftPrivate?: Readonly<Run['leftPrivate']>
   /** See Losses. Either action removes those of its bucket. */
   readonly leftovers: number
   readonly unchecked: readonly string[]
@@ -34,6 +34,7 @@ export interface LostReport {
 
 interface Run extends LostOptions {
   readonly outcomes: Map<LostPhoto, LostOutcome>
+  readonly leftPrivate: (LeftPrivate & { readonly bucket: string })[]
 }
 
 const deletesAtOnce = 8
@@ -41,7 +42,7 @@ const deletesAtOnce = 8
 /** Changes nothing while a store is unchecked, because it may have an intact copy. Throws like a rewind. Repeat it after a failure. */
 export async function resolveLost(context: BucketWriteContext, options: LostOptions): Promise<LostReport> {
   const { photos, leftovers, unchecked } = await findLost(context, options)
-  const run: Run = { ...options, outcomes: new Map() }
+  const run: Run = { ...options, outcomes: new Map(), leftPrivate: [] }
   let removed: number | undefined
   if (options.action !== undefined && unchecked.length === 0) {
     for (const bucketName of new Set(photos.map(({ bucket }) => bucket))) {
@@ -58,6 +59,7 @@ export async function resolveLost(context: BucketWriteContext, options: LostOpti
       const { address, bucket, name, shard, version } = photo
       return { address, bucket, name, shard: shard.id, version, outcome: run.outcomes.get(photo) ?? 'lost' }
     }),
+    ...(run.leftPrivate.length > 0 && { leftPrivate: run.leftPrivate }),
     leftovers: removed ?? leftovers.length,
     unchecked,
   }
@@ -89,7 +91,7 @@ async function deleteObjects(
 async function revertObjects(
   scope: BucketWriteScope,
   photos: readonly LostPhoto[],
-  { dryRun, outcomes, signal }: Run,
+  { dryRun, outcomes, leftPrivate, signal }: Run,
 ): Promise<void> {
   const byName = new Map(photos.map((photo) => [photo.name, photo]))
   for (const photo of photos) outcomes.set(photo, 'unavailable')
@@ -103,20 +105,23 @@ async function revertObjects(
         (photo !== undefined && (pointer === undefined || pointer.uploadId !== current.pointer?.uploadId)),
     )
     if (earlier?.photo === undefined) return undefined
-    // The lost version may have replaced it in order to withdraw it.
-    const acl = aclToStore(bucketOf(scope), undefined)
-    const photo = { ...earlier.photo, attributes: { ...earlier.photo.attributes, acl } }
-    return { version: { ...earlier, photo }, mayReplace: current.version === lost.version }
+    return { version: earlier, mayReplace: current.version === lost.version }
   }
   choose.isLostOnly = true
   const onObject = ({ name, outcome }: RewindObject) => {
     if (outcome === 'restored' || outcome === 'skipped')
       outcomes.set(byName.get(name) as LostPhoto, outcome === 'restored' ? 'reverted' : outcome)
   }
+  const onLeftPrivate = (object: LeftPrivate) =>
+    void leftPrivate.push({ bucket: scope.bucketName, ...object })
   let prefix = photos[0]?.name ?? ''
   while (photos.at(-1)?.name.startsWith(prefix) === false || !prefix.isWellFormed())
     prefix = prefix.slice(0, -1)
-  await (dryRun ? planRewind : rewindBucket)(scope, { prefix, toMs: 0, signal, onObject }, choose)
+  await (dryRun ? planRewind : rewindBucket)(
+    scope,
+    { prefix, toMs: 0, signal, onObject, onLeftPrivate },
+    choose,
+  )
 }
 
 async function resolveOutsideBuckets(

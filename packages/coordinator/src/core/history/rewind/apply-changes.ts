@@ -33,10 +33,10 @@ export async function applyChanges(scope: BucketWriteScope, changes: Changes, ru
   let done = 0
   let writtenBytes = 0
 
-  const finish = ({ name, earlier }: Change, outcome: RewindOutcome) => {
+  const finish = (change: Change, outcome: RewindOutcome) => {
     noteProgress(signal)
-    tally.add(name, outcome)
-    if (isWrite(outcome)) writtenBytes += sizeOf(earlier)
+    tally.addChange(change, outcome)
+    if (isWrite(outcome)) writtenBytes += sizeOf(change.earlier)
     run.onProgress?.({ done: ++done, total: Math.max(done, run.total), writtenBytes })
   }
 

@@ -60,7 +60,9 @@ export function historySource(
             else if (chosen !== undefined) {
               const change = changeOf(scope, { ...object, earlier: chosen.version, isComplete: true }, signal)
               const current = { ...change.current, isDamaged: choose.isLostOnly }
-              yield { ...change, ...later, current, isProtected: !chosen.mayReplace }
+              // The lost version may have replaced it in order to withdraw it.
+              const privateIfPublic = choose.isLostOnly === true ? 'unknown' : undefined
+              yield { ...change, ...later, current, privateIfPublic, isProtected: !chosen.mayReplace }
             }
           }
         },

@@ -15,7 +15,8 @@ import { EventGuard } from '../../bucket/objects/event-guard.js'
 import { applyChanges } from './apply-changes.js'
 import { decideObject, isWrite, type RewindRules } from './decide-object.js'
 import { type ChooseVersion, historySource } from './history-source.js'
-import { endsPrivate, keepPrivate } from './keep-private.js'
+import { keepPrivate } from './keep-private.js'
+import { PrivateRenames } from './private-renames.js'
 import type { Change, Changes, RewindSource } from './rewind-source.js'
 import { RewindTally } from './rewind-tally.js'
 import { type SavedBucket, savedSource } from './saved-source.js'
@@ -27,12 +28,8 @@ export type RewindOrigin = SavedBucket | ChooseVersion
 
 interface Rewind extends RewindOptions, RewindRules {
   readonly source: RewindSource
+  readonly renames: PrivateRenames
   readonly lacksOrigin: boolean
-}
-
-interface ChosenChanges extends Changes {
-  /** Final after the iteration. */
-  readonly keptPrivate: number
 }
 
 const callbackSchema = z.custom((value) => typeof value === 'function', 'must be a function').optional()
@@ -47,6 +44,7 @@ const optionsSchema = z
     includeUncertain: z.boolean().optional(),
     signal: z.instanceof(AbortSignal).optional(),
     onObject: callbackSchema,
+    onLeftPrivate: callbackSchema,
     onPlan: callbackSchema,
     onProgress: callbackSchema,
   })
@@ -73,7 +71,7 @@ export async function rewindBucket(
   const rewind = await begin(scope, options, from)
   const hold = typeof from === 'object' ? undefined : await holdTrash(scope.context, bucketOf(scope).shards)
   try {
-    const planned = await plan(scope, { ...rewind, onObject: undefined })
+    const planned = await plan(scope, { ...rewind, onObject: undefined, onLeftPrivate: undefined })
     await options.onPlan?.(planned)
     if (!planned.hasSpace) throw lacksSpace(planned)
     const total = planned.restored + planned.reverted + planned.deleted
@@ -82,7 +80,7 @@ export async function rewindBucket(
     if (planned.restored + planned.reverted > 0) await allowTags(scope)
     await untilAfter(scope, planned.startedAtMs)
     const changes = await readChanges(scope, rewind)
-    const tally = new RewindTally(options.onObject)
+    const tally = new RewindTally(options)
     await applyChanges(scope, changes, { ...rewind, onProgress: options.onProgress, total, tally, guard })
     return reportOf(rewind, { changes, tally, space: planned })
   } finally {
@@ -119,12 +117,12 @@ async function begin(
     timeMs > Math.max(versions.timeMs, msOfVersion(startVersion)) + limits.versionLeadMsMax
   const bucket = bucketOf(scope)
   const lacksOrigin = typeof from !== 'function' && bucket.origin === undefined && isDuringMove(bucket, toMs)
-  return { ...shared, startVersion, isAhead, source, lacksOrigin }
+  return { ...shared, startVersion, isAhead, source, renames: new PrivateRenames(scope, signal), lacksOrigin }
 }
 
 async function plan(scope: BucketWriteScope, rewind: Rewind): Promise<RewindReport> {
   const [changes] = await Promise.all([readChanges(scope, rewind), scope.context.nodeStats.pollNow()])
-  const tally = new RewindTally(rewind.onObject)
+  const tally = new RewindTally(rewind)
   const budget = new SpaceBudget(scope)
   for await (const change of changes) {
     const outcome = decideObject(change, rewind)
@@ -135,16 +133,11 @@ async function plan(scope: BucketWriteScope, rewind: Rewind): Promise<RewindRepo
   return reportOf(rewind, { changes, tally, space: budget.report })
 }
 
-async function readChanges(scope: BucketWriteScope, rewind: Rewind): Promise<ChosenChanges> {
+async function readChanges(scope: BucketWriteScope, rewind: Rewind): Promise<Changes> {
   rewind.signal?.throwIfAborted()
   const changes = await rewind.source.changes()
   requireCompleteToDelete(rewind, changes)
-  const bucket = bucketOf(scope)
-  let keptPrivate = 0
   return {
-    get keptPrivate() {
-      return keptPrivate
-    },
     get completeSinceMs() {
       return changes.completeSinceMs
     },
@@ -154,10 +147,10 @@ async function readChanges(scope: BucketWriteScope, rewind: Rewind): Promise<Cho
     async *[Symbol.asyncIterator]() {
       for await (const found of changes) {
         const wanted = rewind.restoreNewer === true ? withNewer(found) : found
-        const change = keepPrivate(bucket, wanted)
-        const outcome = endsPrivate(bucket, wanted, change) ? decideObject(change, rewind) : undefined
-        if (isWrite(outcome) || outcome === 'unchanged') keptPrivate++
-        yield change
+        const bucket = bucketOf(scope)
+        yield bucket.objectAcls === undefined
+          ? wanted
+          : keepPrivate(bucket, await rewind.renames.mark(wanted))
       }
     },
   }
@@ -188,7 +181,7 @@ async function untilAfter({ context }: BucketWriteScope, startedAtMs: number): P
 
 function reportOf(
   { toMs, startVersion, lacksOrigin }: Rewind,
-  { changes, tally, space }: { changes: ChosenChanges; tally: RewindTally; space: SpaceReport },
+  { changes, tally, space }: { changes: Changes; tally: RewindTally; space: SpaceReport },
 ): RewindReport {
   const { neededBytes, availableBytes, hasSpace, shards } = space
   return {
@@ -197,7 +190,7 @@ function reportOf(
     startedAtMs: msOfVersion(startVersion),
     completeSinceMs: Number.isFinite(changes.completeSinceMs) ? changes.completeSinceMs : undefined,
     ...(lacksOrigin && { lacksOrigin }),
-    ...(changes.keptPrivate > 0 && { keptPrivate: changes.keptPrivate }),
+    ...(tally.keptPrivate > 0 && { keptPrivate: tally.keptPrivate }),
     ...tally.counts,
     unchanged: tally.counts.unchanged + changes.unchanged,
     neededBytes,

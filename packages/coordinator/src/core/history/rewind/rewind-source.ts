@@ -1,6 +1,7 @@
 // Where a rewind finds the earlier state of a bucket. The plan, the rules and the writes know only this interface.
 import type { Photo, PhotoBody } from '../../bucket/objects/bucket.js'
 import type { PartsPointer } from '../../bucket/objects/photo-of.js'
+import type { LeftPrivate } from '../../bucket/objects/rewind-types.js'
 import type { ObjectVersion } from '../versions/history.js'
 
 export interface RewindSource {
@@ -29,8 +30,14 @@ export interface Change {
   readonly newer?: SourceBlob | undefined
   /** For an object that is deleted now: its latest version, if that is known for certain. */
   readonly lastPhoto?: Photo | undefined
-  /** What the history of the bucket has of this name, with the newest first. */
+  /** What the history of the bucket has of this name, with the newest first, as far back as no version is missing. */
   readonly versions?: readonly ObjectVersion[]
+  /** What a backup has of this name, without the deletions. It may lack any version. */
+  readonly savedVersions?: readonly Pick<ObjectVersion, 'version' | 'photo'>[]
+  /** Why `earlier` must not return as public, whatever the versions show. */
+  readonly privateIfPublic?: LeftPrivate['reason'] | undefined
+  /** Set by keepPrivate() if the object will be private, although it is public now or was so then. */
+  readonly privateBecause?: LeftPrivate['reason'] | undefined
   /** The version of a tombstone that the bucket has lost, and that kept the origin's object out. */
   readonly lostDeletion?: string | undefined
   /** Whether the current version must not be replaced, although it is older than the rewind. */

@@ -1,5 +1,8 @@
 import type { RewindObject, RewindOptions, RewindOutcome } from '../../bucket/objects/rewind-types.js'
+import { isWrite } from './decide-object.js'
 import type { Change } from './rewind-source.js'
+
+type Listeners = Pick<RewindOptions, 'onObject' | 'onLeftPrivate'>
 
 const namesPerOutcomeMax = 20
 
@@ -16,11 +19,12 @@ export class RewindTally {
     skipped: 0,
   }
   newerDeleted = 0
+  keptPrivate = 0
   readonly #sample: RewindObject[] = []
-  readonly #onObject: RewindOptions['onObject']
+  readonly #listeners: Listeners
 
-  constructor(onObject: RewindOptions['onObject']) {
-    this.#onObject = onObject
+  constructor(listeners: Listeners) {
+    this.#listeners = listeners
   }
 
   get sample(): RewindObject[] {
@@ -29,16 +33,23 @@ export class RewindTally {
     )
   }
 
-  addChange({ name, newer }: Change, outcome: RewindOutcome | undefined): void {
+  addChange(
+    { name, newer, earlier, privateBecause: reason }: Change,
+    outcome: RewindOutcome | undefined,
+  ): void {
     if (outcome === undefined && newer !== undefined) this.newerDeleted++
-    this.add(name, outcome)
-  }
-
-  add(name: string, outcome: RewindOutcome | undefined): void {
     if (outcome === undefined) return
+    if (
+      reason !== undefined &&
+      typeof earlier !== 'string' &&
+      (isWrite(outcome) || outcome === 'unchanged')
+    ) {
+      this.keptPrivate++
+      this.#listeners.onLeftPrivate?.({ name, checksum: earlier.photo.checksum || undefined, reason })
+    }
     const count = ++this.counts[outcome]
     if (outcome === 'unchanged') return
     if (count <= namesPerOutcomeMax) this.#sample.push({ name, outcome })
-    this.#onObject?.({ name, outcome })
+    this.#listeners.onObject?.({ name, outcome })
   }
 }

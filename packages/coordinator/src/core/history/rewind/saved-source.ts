@@ -65,8 +65,8 @@ interface Pair {
   readonly saved: SavedVersion | undefined
   /** The newest content that it has from after the time. */
   readonly newer?: SavedVersion | undefined
-  /** The newest version that it has of any time. */
-  readonly last?: SavedVersion | undefined
+  /** All that it has, the newest first. */
+  readonly versions?: readonly SavedVersion[]
   /** What the bucket lists. */
   readonly listed: BlobFacts | undefined
 }
@@ -89,19 +89,26 @@ export function savedSource(
       ].sort()
       const isAbsenceLoss =
         objectAcls !== undefined && (await hasTombstonesSince(scope, from.createdAtMs ?? 0))
-      // If the bucket has lost a name, the backup has its latest known version.
-      const withSavedLast = (change: Change, { name, last }: Pair): Change =>
-        isAbsenceLoss && change.current.version === noVersion && last?.kind === 'blob'
-          ? { ...change, lastPhoto: blobOf(name, last).photo }
-          : change
+      const withSaved = (change: Change, { name, versions = [] }: Pair): Change => {
+        if (objectAcls === undefined) return change
+        const savedVersions = versions.flatMap(({ kind, shardId, blob }) =>
+          kind === 'tombstone'
+            ? []
+            : { version: blob.version, photo: kind === 'blob' ? photoOf(name, shardId, blob) : undefined },
+        )
+        // If the bucket has lost a name, the backup has its latest known version.
+        const hasLatest =
+          isAbsenceLoss && change.current.version === noVersion && versions[0]?.kind === 'blob'
+        return { ...change, savedVersions, lastPhoto: hasLatest ? savedVersions[0]?.photo : undefined }
+      }
       const compare = async (pair: Pair) => {
         signal?.throwIfAborted()
         const lost = await lostWriteOf(scope, pair, fetchedVersions)
-        if (lost !== undefined) return withSavedLast(lost, pair)
+        if (lost !== undefined) return withSaved(lost, pair)
         const found = await changeOf(scope, pair, toMs)
         const change = (await repairOf(scope, pair, { found, isDamaged })) ?? found
         if (change === undefined && pair.listed !== undefined) unchanged++
-        return change && withSavedLast(change, pair)
+        return change && withSaved(change, pair)
       }
       return {
         completeSinceMs: from.completeSinceMs,
@@ -152,8 +159,7 @@ async function* pairsOf(
     for (; present && compareCodePoints(present.name, name) < 0; present = await nextListed()) yield present
     const saved = versions.find(({ blob }) => timeOf(blob) <= toMs)
     const newer = versions.find(({ kind, blob }) => kind === 'blob' && timeOf(blob) > toMs)
-    const [last] = versions
-    yield { name, saved, newer, last, listed: present?.name === name ? present.listed : undefined }
+    yield { name, saved, newer, versions, listed: present?.name === name ? present.listed : undefined }
     if (present?.name === name) present = await nextListed()
   }
   for (; present; present = await nextListed()) yield present

@@ -87,7 +87,7 @@ export async function undeleteObject(
     const blob = { ...receipt, headers: source?.headers, contentType: source?.contentType }
     await reportCreation(scope, 'ObjectCreated:Copy', photoName, blob)
     const { etag, sizeBytes } = listedPhotoOf(photoName, receipt.shardId, blob)
-    return { ...receipt, etag, sizeBytes }
+    return { ...receipt, etag, sizeBytes, ...(bucketOf(scope).objectAcls && { isPublic: false }) }
   } catch (error) {
     const hasNoVersion = (version ?? source) === undefined && detailOf(error, 'code') === 'VERSION_GONE'
     const receipt = hasNoVersion ? await undeleteUnfetched(scope, photoName) : undefined
@@ -120,12 +120,14 @@ async function undeleteUnfetched(
   })) {
     if (object.name !== name) break
     const times = await scope.context.versions.times()
-    const change = keepPrivate(bucketOf(scope), await changeWithOrigin(scope, object, { times }))
+    const bucket = bucketOf(scope)
+    const change = keepPrivate(bucket, await changeWithOrigin(scope, object, { times }))
     const { earlier } = change
     if (typeof earlier === 'string' || earlier.isInOrigin !== true) break
     await allowTags(scope)
     const { shardId, version, etag, sizeBytes, nodes } = await restoreObject(scope, { ...change, earlier })
-    return { shardId, version, etag, sizeBytes, nodes }
+    const access = bucket.objectAcls && { isPublic: isPublicObject(bucket, earlier.photo) }
+    return { shardId, version, etag, sizeBytes, nodes, ...access }
   }
   return undefined
 }

@@ -4,8 +4,10 @@ import { msOfVersion } from '@backpack/protocol'
 import { type BucketWriteScope, storedNameOf } from '../../bucket/objects/bucket-scope.js'
 import { listedPhotoOf } from '../../bucket/objects/photo-of.js'
 import type { UndeleteReceipt } from '../../bucket/objects/undelete-types.js'
+import { bucketOf } from '../../consistency/current-bucket.js'
 import { findName, liveIn, versionIn } from '../../consistency/find-name.js'
 import { writeConflict } from '../../consistency/write-conflict.js'
+import { isPublicObject } from '../../object-attributes.js'
 import type { ChooseVersion } from '../rewind/history-source.js'
 import { rewindBucket } from '../rewind/rewind-bucket.js'
 import { gone } from '../versions/deleted-versions.js'
@@ -28,7 +30,8 @@ export async function undeletePublic(
   const lookup = await findName(scope, storedNameOf(scope, name), 'write')
   const live = liveIn(lookup)
   if (skipped > 0 || live === undefined) throw writeConflict({ mayBeStored: skipped === 0 })
-  const { shardId, version, etag, sizeBytes } = listedPhotoOf(name, live.shard.id, live.blob)
+  const photo = listedPhotoOf(name, live.shard.id, live.blob)
+  const { shardId, version, etag, sizeBytes } = photo
   const nodes = lookup.responses.flatMap(({ node, result }) => (versionIn(result) === version ? node : []))
-  return { shardId, version, etag, sizeBytes, nodes }
+  return { shardId, version, etag, sizeBytes, nodes, isPublic: isPublicObject(bucketOf(scope), photo) }
 }

@@ -1,0 +1,59 @@
+// Finds the public objects that were withdrawn under another name. To the stores, a rename is a copy and a deletion. For example,
+// shop/a.jpg is moved to archive/a.jpg and made private there. The history of shop/a.jpg then shows only a public photo that was deleted.
+import { msOfVersion } from '@backpack/protocol'
+import type { BucketWriteScope } from '../../bucket/objects/bucket-scope.js'
+import type { Photo } from '../../bucket/objects/bucket.js'
+import { bucketOf } from '../../consistency/current-bucket.js'
+import { isPublicObject } from '../../object-attributes.js'
+import { readHistory } from '../versions/read-history.js'
+import type { Change } from './rewind-source.js'
+
+/** How long before the deletion a copy still counts as a rename. */
+const renameMsMax = 3_600_000
+const contentsMax = 1_000_000
+
+/** It serves one rewind, one call at a time. It reads the changes of the whole bucket when it meets a public object that was deleted. */
+export class PrivateRenames {
+  readonly #scope: BucketWriteScope
+  readonly #signal: AbortSignal | undefined
+  /** When each content last arrived under a name where it is private, or was so at the end. */
+  readonly #arrivalsMs = new Map<string, number>()
+  #sinceMs = Infinity
+
+  constructor(scope: BucketWriteScope, signal: AbortSignal | undefined) {
+    this.#scope = scope
+    this.#signal = signal
+  }
+
+  /** Sets `privateIfPublic` for such an object. Throws like readHistory(). */
+  async mark(change: Change): Promise<Change> {
+    const { earlier, versions = [] } = change
+    if (typeof earlier === 'string' || !isPublicObject(bucketOf(this.#scope), earlier.photo)) return change
+    const content = contentOf(earlier.photo)
+    const at = versions.findIndex(({ photo }) => photo && contentOf(photo) === content)
+    const [last, next] = [versions[at], versions[at - 1]]
+    if (last === undefined || next?.isDeletion !== true || earlier.photo.sizeBytes === 0) return change
+    const fromMs = Math.max(msOfVersion(last.version), next.writtenAtMs - renameMsMax)
+    // Each reading covers at least twice the period, so that there are few of them.
+    if (fromMs <= this.#sinceMs) await this.#read(fromMs - Math.max(1, Date.now() - fromMs))
+    if ((this.#arrivalsMs.get(content) ?? 0) >= fromMs) return { ...change, privateIfPublic: 'withdrawn' }
+    return this.#arrivalsMs.size < contentsMax ? change : { ...change, privateIfPublic: 'unknown' }
+  }
+
+  async #read(sinceMs: number): Promise<void> {
+    const bucket = bucketOf(this.#scope)
+    this.#sinceMs = sinceMs
+    for await (const { versions } of await readHistory(this.#scope, { sinceMs, signal: this.#signal })) {
+      if (this.#arrivalsMs.size >= contentsMax) return
+      const photos = versions.flatMap(({ photo }) => (photo ? [[contentOf(photo), photo] as const] : []))
+      const [oldest, newest] = [new Map(photos), new Map(photos.toReversed())]
+      for (const [content, { modifiedAtMs }] of oldest)
+        if (!isPublicObject(bucket, newest.get(content)))
+          this.#arrivalsMs.set(content, Math.max(modifiedAtMs, this.#arrivalsMs.get(content) ?? 0))
+    }
+  }
+}
+
+function contentOf({ checksum, sizeBytes }: Photo): string {
+  return checksum + sizeBytes
+}
