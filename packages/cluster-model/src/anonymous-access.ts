@@ -4,12 +4,10 @@ import {
   type AclEntry,
   aclFlags,
   type AnonymousAccess,
-  type BucketSettings,
   type NamedBucket,
   type PublicAccess,
   type PublicGrants,
 } from './cluster-snapshot.js'
-import { describePublicVariants } from './private-originals.js'
 
 export type { AnonymousAccess }
 
@@ -71,43 +69,4 @@ export function matchesPattern(patterns: readonly string[], text: string): boole
   return patterns.some((pattern) =>
     pattern.endsWith('*') ? text.startsWith(pattern.slice(0, -1)) : text === pattern,
   )
-}
-
-/** One phrase for each kind of access, such as `read public/*`. Empty if there is none. */
-export function describePublicAccess({ objects, listings, location }: PublicAccess): string[] {
-  const listOf = (patterns: readonly string[]) =>
-    patterns.includes('*') ? 'every object' : patterns.map((each) => JSON.stringify(each)).join(', ')
-  const phrases = [
-    ...(objects.length === 0 ? [] : [`read ${listOf(objects)}`]),
-    ...(listings.length === 0 ? [] : [`list ${listOf(listings)}`]),
-  ]
-  return phrases.length === 0 && location ? ['get the region'] : phrases
-}
-
-/** Everything that is possible without a secret, in phrases that complete "anybody may". The bucket is public unless it is empty. */
-export function describeAnonymousRights(bucket: NamedBucket): string[] {
-  const { access } = bucket
-  if (access === 'open') return describeRightsOfAnybody(access, bucket)
-  return describeRightsOfAnybody(access === 'closed' ? [] : [...access.users.values()], bucket)
-}
-
-export function describeRightsOfAnybody(
-  users: readonly Pick<AclEntry, 'flags'>[] | 'open',
-  {
-    publicAccess,
-    publicVariants,
-    objectAcls,
-  }: Pick<BucketSettings, 'publicAccess' | 'publicVariants' | 'objectAcls'>,
-): string[] {
-  // Anybody can claim the name of a user who needs no signature.
-  const ofUsers =
-    users === 'open' ? [accessOfAcl('public-read-write')] : users.map((each) => joinAccess(each))
-  const access = sumOfAccess(...ofUsers, joinAccess(undefined, publicAccess))
-  if (access.writes) return ['read, list and write everything']
-  const variants = publicVariants && describePublicVariants(publicVariants)
-  return [
-    ...describePublicAccess(access),
-    ...(objectAcls === undefined ? [] : ['read the objects with the ACL public-read']),
-    ...(variants === undefined ? [] : [`get the variants ${variants}`]),
-  ]
 }

@@ -1,6 +1,6 @@
 // Selects and copies the znodes that znode-table.ts lets survive an operation.
 import { parseJson } from '@backpack/system'
-import { privateUploadsCodec, readPrivateUploads } from './private-uploads.js'
+import { privateUploadsCodec, readIgnoredAcls } from './ignored-acls.js'
 import type { ClusterTree } from './tree/cluster-tree.js'
 import { bucketsMapCodec, massDeletionCodec, readIfValid } from './znode-codec.js'
 import { treePaths } from './znode-paths.js'
@@ -108,7 +108,7 @@ async function isObsolete(tree: ClusterTree, path: string): Promise<boolean> {
   return (
     path === treePaths.privateUploads &&
     (await readIfValid(tree, path, privateUploadsCodec)) !== undefined &&
-    (await readPrivateUploads(tree)).length === 0
+    (await readIgnoredAcls(tree)).length === 0
   )
 }
 

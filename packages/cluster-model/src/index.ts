@@ -22,15 +22,23 @@ export { requestRepair, type RequestedRepair } from './request-repair.js'
 export {
   type AnonymousAccess,
   anonymousAccessOf,
-  describeAnonymousRights,
-  describePublicAccess,
   grantsNothing,
   matchesPattern,
   noAnonymousAccess,
   sumOfAccess,
 } from './anonymous-access.js'
+export {
+  type AccessChange,
+  describeAccessChanges,
+  describePublicBucket,
+  describeRights,
+  type PublicRight,
+  publicRightsOf,
+} from './public-rights.js'
+export { rightsOfEntry } from './edit/plans/public-access.js'
+export type { AccessKind } from './edit/plans/replace-access.js'
 export { operatorAccessOf } from './public-grants.js'
-export { readPrivateUploads, recordPrivateUpload } from './private-uploads.js'
+export { readIgnoredAcls, recordIgnoredAcl } from './ignored-acls.js'
 export {
   adoptRetention,
   lowerEmptied,
@@ -108,9 +116,9 @@ export {
   provisionAccess,
   revokeKey,
 } from './edit/edit-buckets.js'
-export type { EditOptions, EditReport } from './edit/apply-edit.js'
+export { type EditOptions, type EditReport, questionsOf } from './edit/apply-edit.js'
 export { defaultOriginBytesPerSecond, originAfter, originSetAtMs } from './edit/plans/bucket-origin.js'
-export { describePublicVariants, noPublicVariants } from './private-originals.js'
+export { noPublicVariants } from './private-originals.js'
 export { acceptedImageLimits, lifecycleLimits, settingsOf } from './schema/bucket-settings.js'
 export { generateToken } from './edit/plans/access-lists.js'
 export { whyReserved } from './edit/plans/buckets.js'

@@ -2,7 +2,7 @@
 import { codeOf } from '@backpack/protocol'
 import { Sequence } from '@backpack/system'
 import { backupRecordsCodec } from './backup-records.js'
-import { privateUploadsCodec } from './private-uploads.js'
+import { privateUploadsCodec } from './ignored-acls.js'
 import { removedBucketsCodec } from './removed-buckets.js'
 import type { ClusterTree } from './tree/cluster-tree.js'
 import { ignoreUnreadable, massDeletionCodec, readNode, type ZnodeCodec } from './znode-codec.js'

@@ -32,7 +32,7 @@ export const treePaths = {
   bucketUsage: '/bucket-usage',
   /** Exists while somebody waits for the leading coordinator to update those counts. */
   bucketUsageRequest: '/bucket-usage-request',
-  /** The latest upload with a private ACL that anybody could read, for each bucket that had one. */
+  /** The latest uploads whose private or public ACL was ignored, for each bucket that had one. */
   privateUploads: '/private-uploads',
   /** When `backpack backup` last succeeded, for each target. */
   backups: '/backups',

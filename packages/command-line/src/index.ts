@@ -63,6 +63,7 @@ export {
   backupKeyOption,
   clusterSecretOption,
   compactOptions,
+  accessEditOptions,
   editOptions,
   fileOption,
   imageOptions,

@@ -11,6 +11,16 @@ export const editOptions = {
   ...jsonOption,
 } as const
 
+/** For the edits that can open more to strangers than their arguments name. */
+export const accessEditOptions = {
+  yes: {
+    type: 'boolean',
+    default: false,
+    describe: 'Do not ask if more becomes public than the command names',
+  },
+  ...editOptions,
+} as const
+
 /** For every command that works on a server's directory. */
 export const fileOption = {
   file: {

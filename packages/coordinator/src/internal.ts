@@ -1,5 +1,5 @@
 // What the private package @backpack/server uses. None of it is published under this name. It also uses core/index.ts.
-export { publicPartOf } from './api/auth/public-reading.js'
+export { contradictionOf } from './api/auth/public-reading.js'
 export { describeSetupCode } from './api/auth/setup-code.js'
 export { allowListWarning } from './api/images/allow-list-warning.js'
 export { readImageSettings } from './api/images/config.js'

@@ -1,6 +1,7 @@
 // Carries out an edit plan under the edit lock. Each write is a compare-and-set. When another writer was faster, the edit is
-// planned again. Every edit passes here, so this is where changes of keys, access and settings enter the audit log.
-import { ClusterError, isClusterError } from '@backpack/protocol'
+// planned again. Every edit passes here, so this is where changes of keys, access and settings enter the audit log, and
+// where the owner learns what opens and closes for strangers.
+import { ClusterError, detailOf, isClusterError } from '@backpack/protocol'
 import { isDiskFull, sleep } from '@backpack/system'
 import type { ClusterTree } from '../tree/cluster-tree.js'
 import type { ClusterModel, ReadModel } from './read-model.js'
@@ -10,6 +11,8 @@ import { type Actor, processActor, userName } from '../audit/actor.js'
 import type { AuditEvent } from '../audit/audit-format.js'
 import { withAudit } from '../audit/audit-log.js'
 import { describeChanges, isAudited, isShardAcl } from '../audit/describe-changes.js'
+import { type AccessChange, describeUnnamed } from '../public-rights.js'
+import { accessChangesOf, type Opening } from './access-changes.js'
 import { takeLock, type TreeLock } from '../tree/tree-lock.js'
 import { treePaths } from '../znode-paths.js'
 
@@ -27,6 +30,11 @@ export interface EditOptions {
   readonly waitMs?: number | undefined
   /** Who makes the edit, for the audit log. Default: this process, as a user of the library. */
   readonly actor?: Actor | undefined
+  /**
+   * For a caller that can ask the owner: the warnings that they have accepted. An edit that would open anything else without naming
+   * it throws EDIT_REFUSED, with those warnings in `details.questions`. Default: the edit goes ahead, and only warns.
+   */
+  readonly accepted?: readonly string[] | undefined
 }
 
 export interface EditReport {
@@ -35,13 +43,19 @@ export interface EditReport {
   readonly warnings: readonly string[]
   /** Whether anything was written. For a dry run: whether anything would be. */
   readonly changed: boolean
+  /** What opens and closes for strangers. Absent if nothing does. */
+  readonly access?: readonly AccessChange[]
 }
 
 export interface Edit<Model extends ClusterModel> {
   /** Reads what the plan needs. Called again when another writer was faster. */
   read(tree: ClusterTree): Promise<ReadModel<Model>>
   plan(model: Model): EditPlan
+  /** Whether the request asks for this opening. Default: it asks for none. */
+  readonly isNamed?: (opening: Opening) => boolean
 }
+
+type ReviewedPlan = EditPlan & Pick<EditReport, 'access'>
 
 export type EditFunction<Request> = (
   tree: ClusterTree,
@@ -53,9 +67,23 @@ export type EditFunction<Request> = (
 export function editBy<Request, Model extends ClusterModel>(
   plan: (model: Model, request: Request) => EditPlan,
   read: (tree: ClusterTree, request: Request) => Promise<ReadModel<Model>>,
+  isNamed: (opening: Opening, request: NoInfer<Request>) => boolean = () => false,
 ): EditFunction<Request> {
   return (tree, request, options = {}) =>
-    applyEdit(tree, { read: () => read(tree, request), plan: (model) => plan(model, request) }, options)
+    applyEdit(
+      tree,
+      {
+        read: () => read(tree, request),
+        plan: (model) => plan(model, request),
+        isNamed: (opening) => isNamed(opening, request),
+      },
+      options,
+    )
+}
+
+/** What the owner must accept before the edit is repeated: see `accepted` in EditOptions. Undefined for any other error. */
+export function questionsOf(error: unknown): readonly string[] | undefined {
+  return detailOf(error, 'questions') as readonly string[] | undefined
 }
 
 /** Throws EDIT_REFUSED, EDIT_LOCKED, MODEL_MISSING, MODEL_INVALID, TREE_AWAY, TREE_CLOSED and the signal's reason. */
@@ -67,7 +95,7 @@ export async function applyEdit<Model extends ClusterModel>(
   const progress = { attempted: false, written: false }
   try {
     if (options.dryRun === true) {
-      return report(edit.plan((await edit.read(tree)).model), false)
+      return report(reviewedPlan(edit, (await edit.read(tree)).model), false)
     }
     // On a full disk, this process may have failed to release the lock of its last edit. An edit that changes nothing must not wait for it.
     if ((await tree.get(treePaths.editLock))?.ephemeral === 'own') {
@@ -102,13 +130,13 @@ interface Progress {
 async function applyUnderLock<Model extends ClusterModel>(
   tree: ClusterTree,
   edit: Edit<Model>,
-  { signal, actor = processActor('library') }: EditOptions,
+  { signal, accepted, actor = processActor('library') }: EditOptions,
   progress: Progress,
 ): Promise<EditReport> {
   for (let tries = 1; ; tries++) {
     signal?.throwIfAborted()
     const read = await edit.read(tree)
-    const plan = edit.plan(read.model)
+    const plan = reviewedPlan(edit, read.model, accepted)
     const versions = new Map(read.versions)
     const events = await eventsOf(tree, plan.writes)
     const warnings = [...plan.warnings]
@@ -126,6 +154,21 @@ async function applyUnderLock<Model extends ClusterModel>(
       await sleep(Math.random() * retryMs)
     }
   }
+}
+
+/** Nobody holds the lock while the owner thinks. So an answer counts only if the plan that is written still has the same question. */
+function reviewedPlan<Model extends ClusterModel>(
+  edit: Edit<Model>,
+  model: Model,
+  accepted?: readonly string[],
+): ReviewedPlan {
+  const plan = edit.plan(model)
+  const access = accessChangesOf(model, plan.writes, edit.isNamed)
+  if (access.length === 0) return plan
+  const questions = describeUnnamed(access).filter((each) => accepted?.includes(each) !== true)
+  if (accepted !== undefined && questions.length > 0)
+    throw new ClusterError('EDIT_REFUSED', questions.join('\n'), { reasons: questions, questions })
+  return { ...plan, access, warnings: [...questions, ...plan.warnings] }
 }
 
 /** If a znode has changed since the plan was made, the events are wrong, but then its write fails, too. */
@@ -164,8 +207,8 @@ function isLostRace(error: unknown): boolean {
   return ['VERSION_MISMATCH', 'NODE_EXISTS', 'NODE_MISSING'].includes(error.code)
 }
 
-function report({ done, warnings, writes }: EditPlan, written: boolean): EditReport {
-  return { done, warnings, changed: written || writes.length > 0 }
+function report({ done, warnings, writes, access }: ReviewedPlan, written: boolean): EditReport {
+  return { done, warnings, changed: written || writes.length > 0, ...(access && { access }) }
 }
 
 /** When the tree becomes unreachable, an admin first wants to know whether anything was changed. The message says it. */

@@ -1,5 +1,6 @@
 // Changes named buckets and keys, in the way and with the errors of edit-cluster.ts.
 import type { ClusterTree } from '../tree/cluster-tree.js'
+import type { Opening } from './access-changes.js'
 import { editBy } from './apply-edit.js'
 import { withDaemons } from './feature-gate.js'
 import { readModel, readBucketModel, readRemovalModel } from './read-model.js'
@@ -17,6 +18,7 @@ import { planSetSettings } from './plans/bucket-settings.js'
 import { planCreateKey, planRevokeKey } from './plans/keys.js'
 import { planProvisioning } from './plans/provisioning.js'
 import { planObjectAcls } from './plans/object-acls.js'
+import { replacing } from './plans/replace-access.js'
 import { planRemoveEvents, planSetEvents } from './plans/bucket-events.js'
 import { planOriginCopied, planRemoveOrigin, planSetOrigin } from './plans/bucket-origin.js'
 
@@ -30,10 +32,10 @@ export const revokeKey = editBy(planRevokeKey, readAllLists)
  * Applies the key and the bucket that a one-process server is started with. Idempotent: `done` names only what has changed. After
  * an interruption, the next call completes the work. A revoked key is ignored with a warning.
  */
-export const provisionAccess = editBy(planProvisioning, withDaemons(readAllLists))
+export const provisionAccess = editBy(planProvisioning, withDaemons(readAllLists), isNamedByCreation)
 
 /** The bucket gets a new namespace, so it is refused while a daemon is known not to support that. */
-export const addBucket = editBy(planAddBucket, withDaemons(readModel))
+export const addBucket = editBy(planAddBucket, withDaemons(readModel), isNamedByCreation)
 
 /** Uploads continue. After some seconds they also go to the new shards. */
 export const growBucket = editBy(planGrowBucket, readModel)
@@ -54,25 +56,25 @@ export const reopenBucket = editBy(planReopenBucket, readModel)
 export const removeClosedBucket = editBy(planRemoveClosedBucket, readRemovalModel)
 
 /** Adds a user, or replaces that user's token and rights. Refuses a revoked secret. */
-export const allowUser = editBy(planAllowUser, readModel)
+export const allowUser = editBy(planAllowUser, readModel, isGrant)
 
 /** Refuses to remove the last user, because that would open the bucket. With the user `*`, all public access ends. */
 export const denyUser = editBy(planDenyUser, readModel)
 
 /** Changes what one source grants, such as the policy. Never opens a bucket, and never closes an open one. */
-export const changePublicGrants = editBy(planPublicGrants, withDaemons(readModel))
+export const changePublicGrants = editBy(planPublicGrants, withDaemons(readModel), isGrant)
 
 /** Like changePublicGrants(), but for an operator, who changes the sum, whichever source has granted a part of it. */
-export const changeAnonymousAccess = editBy(planAnonymousAccess, withDaemons(readModel))
+export const changeAnonymousAccess = editBy(replacing(planAnonymousAccess), withDaemons(readModel), isGrant)
 
 /** Refuses a value beyond the limits, and a setting that a daemon is known not to support. */
-export const setBucketSettings = editBy(planSetSettings, withDaemons(readModel))
+export const setBucketSettings = editBy(replacing(planSetSettings), withDaemons(readModel), isListedVariant)
 
 function readAllLists(tree: ClusterTree) {
   return readBucketModel(tree)
 }
 
-export const setOrigin = editBy(planSetOrigin, withDaemons(readModel))
+export const setOrigin = editBy(planSetOrigin, withDaemons(readModel), ({ right }) => right.kind === 'origin')
 
 export const removeOrigin = editBy(planRemoveOrigin, readModel)
 
@@ -82,4 +84,26 @@ export const setEvents = editBy(planSetEvents, withDaemons(readModel))
 
 export const removeEvents = editBy(planRemoveEvents, readModel)
 
-export const setObjectAcls = editBy(planObjectAcls, withDaemons(readModel))
+export const setObjectAcls = editBy(
+  replacing(planObjectAcls),
+  withDaemons(readModel),
+  ({ right }) => right.kind === 'acl',
+)
+
+function isGrant({ right }: Opening): boolean {
+  return ['read', 'list', 'write', 'location'].includes(right.kind)
+}
+
+/** A bucket without keys is open. That is a surprise only if it takes over photos. */
+function isNamedByCreation(
+  { right }: Opening,
+  { namespace }: { readonly namespace?: string | undefined },
+): boolean {
+  return namespace === undefined || right.kind !== 'write'
+}
+
+/** Where only some objects were public, leaving the prefixes out does not name the others. */
+function isListedVariant({ right, before = [] }: Opening): boolean {
+  const wasWhole = before.some(({ kind, patterns }) => kind === 'variants' && patterns.includes('*'))
+  return right.kind === 'variants' && (before.length === 0 || wasWhole || !right.patterns.includes('*'))
+}

@@ -87,6 +87,9 @@ export async function importBuckets(
           read.buckets.map(({ id }) => id),
         ),
       plan: (model) => planImportBuckets(model, { ...request, file: read }),
+      // A list names its users. An existing shard without one would be opened by omission.
+      isNamed: ({ shard, before }) =>
+        before === undefined || read.buckets.some(({ id, rules }) => id === shard && rules.acl.length > 0),
     },
     options,
   )

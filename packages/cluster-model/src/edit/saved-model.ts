@@ -13,6 +13,7 @@ import { TreeFile } from '../tree/file/tree-file.js'
 import { TreeProcesses } from '../tree/file/tree-processes.js'
 import { operationMs } from '../tree/tree-rules.js'
 import { treePaths, notInitialised } from '../znode-paths.js'
+import type { Opening } from './access-changes.js'
 import { applyEdit, type EditOptions, type EditReport } from './apply-edit.js'
 import { type ClusterModel, readModel, type ReadModel } from './read-model.js'
 import { type EditPlan, listIds, refuse } from './plans/edit-plan.js'
@@ -156,7 +157,9 @@ export async function restoreModel(
     done: [`Restored servers ${listIds(servers.keys())} and shards ${listIds(shards.keys())}`],
     warnings,
   })
-  return applyEdit(tree, { read: () => readPresent(tree, wanted.keys()), plan }, options)
+  // A bucket may have been made private since the file was saved. Shards without a list are the default of separate daemons.
+  const isNamed = ({ shard }: Opening) => shard !== undefined && !wanted.has(treePaths.shardAcl(shard))
+  return applyEdit(tree, { read: () => readPresent(tree, wanted.keys()), plan, isNamed }, options)
 }
 
 interface PresentModel extends ClusterModel {

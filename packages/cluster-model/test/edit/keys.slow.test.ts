@@ -1,6 +1,7 @@
 import { Secret } from '@backpack/protocol'
 import { beforeEach, describe, expect, test } from 'vitest'
-import { describeAnonymousRights, noAnonymousAccess } from '../../src/anonymous-access.js'
+import { noAnonymousAccess } from '../../src/anonymous-access.js'
+import { publicRightsOf } from '../../src/public-rights.js'
 import type { PublicGrants, ShardAccess } from '../../src/cluster-snapshot.js'
 import {
   addBucket,
@@ -306,12 +307,12 @@ test('--public-read and a policy end independently', async () => {
   await setPolicy(policy)
   await start({ publicRead: true })
   await setPolicy(undefined)
-  expect(describeAnonymousRights(await bucket())).toEqual(['read every object'])
+  expect(publicRightsOf(await bucket())).toMatchObject([{ text: 'read every object' }])
   await setPolicy(policy)
   expect((await start()).done).toEqual(['In bucket photos, anybody may read every object'])
   expect((await bucket()).grants?.policy).toEqual(policy)
   await setPolicy(undefined)
-  expect(describeAnonymousRights(await bucket())).toEqual([])
+  expect(publicRightsOf(await bucket())).toEqual([])
 })
 
 test('no edit accepts a revoked secret again', async () => {

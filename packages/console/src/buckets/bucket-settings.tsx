@@ -12,7 +12,7 @@ import { postJson, send } from '../server/requests.js'
 import type { BucketView, Report } from '../server/responses.js'
 import { currentSession, refreshSession } from '../session.js'
 import { Exposure } from './bucket-list.js'
-import { MarkPicker } from './mark-picker.js'
+import { PublicAccess } from './public-access.js'
 
 interface Setting {
   readonly command: string
@@ -52,7 +52,6 @@ export function BucketSettings({ bucket }: { bucket: BucketView }): VNode {
 
 function Forms({ bucket }: { bucket: BucketView }): VNode {
   const { mayManageKeys, maySeeHealth, hasKeys } = currentSession()
-  const mayPublish = !bucket.isOpen && !bucket.hasObjectAcls
   function formOf(describe: (bucket: BucketView) => Setting): VNode {
     const { command, title, fields, read } = describe(bucket)
     const query = { bucket: bucket.name, name: command }
@@ -78,17 +77,7 @@ function Forms({ bucket }: { bucket: BucketView }): VNode {
           </span>
         </p>
       )}
-      {bucket.hasObjectAcls && (
-        <section class="card" aria-label="Public access">
-          <h2>Public access</h2>
-          <p>
-            Anyone can read the objects with the ACL <code>public-read</code>, and their variants. All others
-            need a key. The details of an object show its access.
-          </p>
-        </section>
-      )}
-      {mayPublish && formOf(publicAccess)}
-      {mayManageKeys && mayPublish && bucket.mayList && formOf(imageVariants)}
+      {!bucket.isOpen && <PublicAccess key={bucket.name} bucket={bucket} />}
       {mayManageKeys && hasKeys && <BucketKeys bucket={bucket} />}
       {maySeeHealth && <BucketEvents bucket={bucket.name} />}
       {formOf(crossOrigin)}
@@ -100,81 +89,6 @@ function Forms({ bucket }: { bucket: BucketView }): VNode {
       </section>
     </>
   )
-}
-
-function publicAccess({ publicObjects }: BucketView): Setting {
-  const modes = {
-    none: 'Nothing',
-    some: 'Some folders',
-    all: 'Every object, with its metadata and GPS position',
-  }
-  const folders = publicObjects.filter((each) => each !== '*')
-  const mode = publicObjects.includes('*') ? 'all' : folders.length > 0 ? 'some' : 'none'
-  const fields = [
-    <Choices label="Without a key, anyone can read" name="mode" chosen={mode} options={modes} />,
-    <div class="when-some">
-      <Field label="Public folders" name="objects" lines={folders} hint="One per line, such as public/*" />
-    </div>,
-  ]
-  const objectsIn = (form: FormData) => ({ all: ['*'], some: listIn(form, 'objects') })[textIn(form, 'mode')]
-  return {
-    command: 'allow',
-    title: 'Public access',
-    fields,
-    read: (form) => ({ objects: objectsIn(form) ?? [] }),
-  }
-}
-
-function imageVariants({ name: bucket, publicVariants, requiredMark = '' }: BucketView): Setting {
-  const { variants = [], widths = [], qualities = [], ratios = [], prefixes = [] } = publicVariants ?? {}
-  const modes = {
-    off: 'Have the access of their originals',
-    some: 'Are public in these sizes, and originals stay private',
-    signed: 'Are private, and a signed link opens exactly one',
-  }
-  const chosen = !publicVariants ? 'off' : variants.length + widths.length > 0 ? 'some' : 'signed'
-  const fields = [
-    <Choices label="Resized images" name="mode" chosen={chosen} options={modes} />,
-    <div class="when-some">
-      <div class="row">
-        <Field label="Widths" name="widths" defaultValue={widths.join(', ')} hint="Such as 400, 800" />
-        <Field label="Qualities" name="qualities" defaultValue={qualities.join(', ')} hint="Such as 75" />
-        <Field label="Aspect ratios" name="ratios" defaultValue={ratios.join(', ')} hint="Such as 16:9" />
-      </div>
-      <Field
-        label="Other variants"
-        name="variants"
-        lines={variants}
-        hint="One per line, such as w=200&h=200&fit=crop"
-      />
-      <Field
-        label="Only in these folders"
-        name="prefix"
-        lines={prefixes}
-        hint="One per line, such as public/. Empty means all."
-      />
-      <MarkPicker bucket={bucket} required={requiredMark} />
-    </div>,
-  ]
-  function read(form: FormData): object {
-    const mode = textIn(form, 'mode')
-    const used = mode === 'some' ? form : new FormData()
-    const lists = ['widths', 'qualities', 'ratios'].map(
-      (name) => [name, listIn(used, name, /[\s,]/)] as const,
-    )
-    const lines = { variants: listIn(used, 'variants'), prefix: listIn(used, 'prefix') }
-    // Only an edit of the field is sent, so that an outdated page cannot remove the watermark.
-    const typed = textIn(form, 'mark')
-    const mark = mode !== 'some' || typed === requiredMark ? undefined : typed || false
-    return {
-      ...Object.fromEntries(lists),
-      ...lines,
-      mark,
-      off: mode === 'off',
-      signedOnly: mode === 'signed',
-    }
-  }
-  return { command: 'variants', title: 'Image variants', fields, read }
 }
 
 function acceptedFiles({ acceptedImages }: BucketView): Setting {

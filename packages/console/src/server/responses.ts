@@ -29,6 +29,10 @@ export interface BucketView {
   readonly mayWrite: boolean
   readonly mayManage: boolean
   readonly hasObjectAcls: boolean
+  /** Whether objects from before its ACLs have stayed public. */
+  readonly keepsPublic: boolean
+  /** What strangers can read, as `bucket show` says it. */
+  readonly publicText: string
   /** Patterns of the keys that anybody may read, such as `public/*`. */
   readonly publicObjects: readonly string[]
   readonly publicVariants?:
@@ -68,6 +72,8 @@ export interface Key {
 export interface Report {
   readonly done: readonly string[]
   readonly warnings: readonly string[]
+  /** If it is set, nothing was changed. To go ahead, repeat the request with these sentences in `accepted`. */
+  readonly questions?: readonly string[]
 }
 
 export interface CreatedKey extends Report {

@@ -1,14 +1,12 @@
 // The buckets that a key can see, their sizes, and changes of their settings.
 import {
-  type AnonymousAccess,
-  anonymousAccessOf,
   type BucketSettings,
-  changeAnonymousAccess,
+  describePublicBucket,
   type EditOptions,
   type EditReport,
   growBucket,
-  matchesPattern,
   type NamedBucket,
+  publicRightsOf,
   setBucketSettings,
 } from '@backpack/cluster-model'
 import { parseArguments } from '@backpack/command-line'
@@ -17,8 +15,6 @@ import * as z from 'zod'
 import { exposureOf } from '../settings/describe-access.js'
 import { acceptSchema, acceptSettings } from '../settings/accepted-images.js'
 import { corsSchema, corsSettings } from '../settings/cors-origins.js'
-import { variantsSchema, variantsSettings, variantsWarnings } from '../settings/public-variants.js'
-import { refuseUnknownMark } from '../settings/unknown-mark.js'
 import { creatorOf, isAdmin, isProtected, may } from '../api/auth/bucket-rights.js'
 import { hasKeys } from '../api/auth/setup-code.js'
 import { ApiError } from '../api/common/api-error.js'
@@ -30,17 +26,9 @@ import {
   maySeeHealth,
   refusalOf,
   requireOwner,
-  requireOwnAccess,
 } from './call.js'
 import { confirmed } from './confirmed.js'
-
-const pattern = z
-  .string()
-  .regex(
-    /^(?!\/)[^*?]*\*?$/,
-    'each must be a key, or a prefix with a final *, such as public/*, without a leading slash',
-  )
-  .min(1)
+import { chooseGrants, chooseObjectAcls, chooseVariants } from './public-access.js'
 
 export async function describeSession(call: ConsoleCall): Promise<Session> {
   const snapshot = call.core.snapshot()
@@ -88,6 +76,7 @@ function viewOf(call: ConsoleCall, bucket: NamedBucket, mayCreateBuckets: boolea
   const used = bucket.shards.map(({ id }) => id)
   const unused = [...snapshot.shards.keys()].filter((id) => !used.includes(id))
   const mayWrite = may(access, call.signature, 'write')
+  const rights = publicRightsOf(bucket)
   return {
     name,
     exposure: exposureOf(bucket),
@@ -97,7 +86,9 @@ function viewOf(call: ConsoleCall, bucket: NamedBucket, mayCreateBuckets: boolea
     mayWrite,
     mayManage: mayCreateBuckets && (mayWrite || isAdmin(snapshot, call.signature)),
     hasObjectAcls: bucket.objectAcls !== undefined,
-    publicObjects: anonymousAccessOf(bucket).objects,
+    keepsPublic: bucket.keptPublic !== undefined,
+    publicText: describePublicBucket(name, rights),
+    publicObjects: rights.find(({ kind }) => kind === 'read' || kind === 'write')?.patterns ?? [],
     publicVariants,
     acceptedImages,
     requiredMark: bucket.requiredMark,
@@ -110,7 +101,8 @@ function viewOf(call: ConsoleCall, bucket: NamedBucket, mayCreateBuckets: boolea
 /** The parameter `name` is that of the `bucket` command that makes the same change. */
 export async function changeSetting(call: ConsoleCall): Promise<Report> {
   const { core, body } = call
-  const { name } = allowedBucket(call, 'manage')
+  const bucket = allowedBucket(call, 'manage')
+  const { name } = bucket
   const setting = call.query.get('name')
   const save = (edit: (options: EditOptions) => Promise<EditReport>) =>
     confirmed(call, edit, { change: 'bucket setting changed', bucket: name, setting })
@@ -120,23 +112,12 @@ export async function changeSetting(call: ConsoleCall): Promise<Report> {
   // S3 can change only these two.
   if (setting !== 'allow' && setting !== 'cors') requireOwner(call)
   switch (setting) {
-    case 'allow': {
-      const { objects } = parseArguments(z.strictObject({ objects: z.array(pattern) }), body)
-      const change = (present: AnonymousAccess) => withPublicObjects(present, objects)
-      return save(async (options) =>
-        changeAnonymousAccess(core.tree, { ...(await request()), change }, options),
-      )
-    }
-    case 'variants': {
-      // It is this setting that keeps an admin from publishing the originals.
-      requireOwnAccess(call, name, 'read')
-      const args = parseArguments(variantsSchema.strict(), body)
-      const settings = variantsSettings(args)
-      if (typeof args.mark === 'string') refuseUnknownMark(args.mark, core.served.marks)
-      const more = await variantsWarnings(core.snapshot(), name, args)
-      const { done, warnings } = await set(settings)
-      return { done, warnings: [...warnings, ...more] }
-    }
+    case 'allow':
+      return chooseGrants(call, bucket)
+    case 'variants':
+      return chooseVariants(call, bucket)
+    case 'object-acls':
+      return chooseObjectAcls(call, bucket)
     case 'accept':
       return set(acceptSettings(parseArguments(acceptSchema.strict(), body)))
     case 'cors':
@@ -155,10 +136,4 @@ export async function changeSetting(call: ConsoleCall): Promise<Report> {
     default:
       throw new ApiError('InvalidArgument', 'There is no such setting')
   }
-}
-
-/** Anonymous writes end, and so do public listings of anything that is no longer public. */
-function withPublicObjects(present: AnonymousAccess, objects: readonly string[]): AnonymousAccess {
-  const listings = present.writes ? [] : present.listings.filter((each) => matchesPattern(objects, each))
-  return { objects, listings, location: present.location && objects.length > 0, writes: false }
 }

@@ -1,4 +1,9 @@
-import { confirmEdits, type EditOptions, type EditReport } from '@backpack/cluster-model'
+import {
+  confirmEdits,
+  describeAccessChanges,
+  type EditOptions,
+  type EditReport,
+} from '@backpack/cluster-model'
 import type { Report } from '@backpack/console'
 import { clientActor } from '../api/auth/client-actor.js'
 import type { ConsoleCall } from './call.js'
@@ -20,7 +25,10 @@ export async function confirmed(
 ): Promise<Report> {
   const { tree, log } = call.core
   const actor = clientActor('console', call)
-  const { done, warnings } = await edit({ actor })
+  const { done, warnings, access } = await edit({ actor })
   log.warn({ ...fields, actor: actor.key, address: actor.address }, `${change} in the console`)
-  return { done, warnings: [...warnings, ...(await confirmEdits(tree))] }
+  return {
+    done: [...done, ...describeAccessChanges(access)],
+    warnings: [...warnings, ...(await confirmEdits(tree))],
+  }
 }

@@ -3,9 +3,9 @@ import {
   type AclEntry,
   aclFlags,
   describeAdminFlags,
-  describeAnonymousRights,
   describeFlags,
   type NamedBucket,
+  publicRightsOf,
   reservedUser,
   type ShardAccess,
 } from '@backpack/cluster-model'
@@ -52,13 +52,12 @@ export function unsignedUsersOf(access: ShardAccess, flag: keyof typeof aclFlags
   return entriesOf(access).flatMap(({ user, flags }) => ((flags & needed) === needed ? user : []))
 }
 
-/** What is possible without a secret. */
+/** The public rights in one word. */
 export function exposureOf(bucket: NamedBucket): 'open' | 'public-read' | 'partly-public' | 'private' {
-  const { access, publicAccess } = bucket
-  if (access === 'open' || unsignedUsersOf(access, 'write').length > 0) return 'open'
-  if (unsignedUsersOf(access, 'unsigned').length > 0 || publicAccess?.objects.includes('*') === true)
-    return 'public-read'
-  return describeAnonymousRights(bucket).length > 0 ? 'partly-public' : 'private'
+  const rights = publicRightsOf(bucket)
+  if (rights.some(({ kind }) => kind === 'write')) return 'open'
+  if (rights.some(({ kind, patterns }) => kind === 'read' && patterns.includes('*'))) return 'public-read'
+  return rights.length > 0 ? 'partly-public' : 'private'
 }
 
 function entriesOf(access: ShardAccess): AclEntry[] {

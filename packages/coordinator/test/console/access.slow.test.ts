@@ -260,6 +260,7 @@ test('an admin without access cannot publish private originals', async () => {
   const set = (name: string, body: object) =>
     outcome(`POST /-/ui/setting?bucket=photos&name=${name}`, { user: 'root', ...json(body) })
   expect(await set('variants', { off: true, signedOnly: false })).toBe('403')
+  expect(await set('object-acls', { keepPublic: false })).toBe('403')
   expect(await set('allow', { objects: ['*'] })).toBe('409')
   expect((await readCluster(tree)).buckets.get('photos')).toMatchObject({ publicVariants })
 })

@@ -17,7 +17,8 @@ test('a value of the wrong shape is a client error in every field of every setti
   const fields = {
     'setting?name=variants': 'widths qualities ratios variants prefix mark',
     'setting?name=accept': 'types maxSize maxPixels',
-    'setting?name=allow': 'objects',
+    'setting?name=allow': 'objects accepted',
+    'setting?name=object-acls': 'keepPublic prefix',
     'setting?name=cors': 'origins',
     'setting?name=etags': 'form',
     'setting?name=grow': 'shards',

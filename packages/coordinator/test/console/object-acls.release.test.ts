@@ -18,7 +18,20 @@ test('the console shows which objects are public', async () => {
     await expect.poll(() => page.locator('dl').textContent()).toContain(`Access${access}`)
   }
   await open('#bucket=photos&view=settings')
-  await page.getByText('All others need a key').waitFor()
+  await page.getByText('anybody may read the objects with the ACL public-read').waitFor()
+  const section = page.getByRole('region', { name: 'Public access' })
+  await page.getByLabel('Every object').check()
+  for (const [answer, result] of Object.entries({
+    Cancel: 'Nothing was changed',
+    Change: 'Opens in bucket photos',
+  })) {
+    await section.getByRole('button', { name: 'Save' }).click()
+    await page.getByRole('dialog').getByRole('button', { name: answer }).click()
+    await section.getByText(result).waitFor()
+  }
+  await page.getByLabel('Objects that are public now').check()
+  await section.getByRole('button', { name: 'Save' }).click()
+  await section.getByText(/is public: .* from before ACLs/).waitFor()
   expect(complaints).toEqual([])
 })
 

@@ -265,30 +265,30 @@ test('every form of the settings changes the bucket, and shows the result after 
 
   await page.getByLabel('Some folders').check()
   await page.getByLabel('Public folders').fill('public/*')
-  await save('Public access', 'anybody may read "public/*"')
+  await save('Public access', 'Opens in bucket photos: anybody may read "public/*"')
   expect([await anonymously('/photos/public/cat.jpg'), await anonymously('/photos/other')]).toEqual([
     200, 403,
   ])
   await page.getByLabel('Nothing').check()
   await save('Public access', 'grants no anonymous access')
 
-  await page.getByLabel('Are public in these sizes').check()
+  await page.getByLabel('Resized images in some sizes').check()
   await page.getByLabel('Widths').fill('wide')
-  await save('Image variants', 'widths: must be whole numbers')
+  await save('Public access', 'widths: must be whole numbers')
   await page.getByLabel('Widths').fill('400, 800')
-  await save('Image variants', 'the originals are private')
+  await save('Public access', 'the originals are private')
   expect([
     await anonymously('/photos/public/cat.jpg?w=400'),
     await anonymously('/photos/public/cat.jpg'),
   ]).toEqual([200, 403])
 
   await page.getByLabel('Watermark').selectOption('logo')
-  await save('Image variants', 'with the watermark logo: widths 400 800')
+  await save('Public access', 'with the watermark logo: widths 400 800')
   await page.getByLabel('Widths').fill('400, 900')
-  await save('Image variants', 'with the watermark logo: widths 400 900')
+  await save('Public access', 'with the watermark logo: widths 400 900')
   await page.getByLabel('Widths').fill('400, 800')
   await page.getByLabel('Watermark').selectOption('')
-  await save('Image variants', 'requires no watermark')
+  await save('Public access', 'requires no watermark')
 
   await page.getByRole('region', { name: 'Access of keys' }).getByRole('combobox').selectOption('ops')
   await save('Access of keys', 'User "ops" of bucket photos may')

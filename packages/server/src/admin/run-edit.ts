@@ -2,36 +2,70 @@
 import {
   type ClusterTree,
   confirmEdits,
+  describeAccessChanges,
   type EditOptions,
   type EditReport,
   processActor,
+  questionsOf,
 } from '@backpack/cluster-model'
-import { printJson, printLine, printNote } from '@backpack/command-line'
+import { CliError, confirm, printJson, printLine, printNote, showName } from '@backpack/command-line'
 import * as z from 'zod'
 import { type ClusterArguments, clusterShape } from './cluster-options.js'
 import { withServer } from './with-server.js'
 
 /** To be spread into the schema of every command that changes the model. */
-export const editShape = { ...clusterShape, dryRun: z.boolean(), json: z.boolean() }
+export const editShape = {
+  ...clusterShape,
+  dryRun: z.boolean(),
+  json: z.boolean(),
+  yes: z.boolean().optional(),
+}
 
 interface EditArguments extends ClusterArguments {
   readonly dryRun: boolean
   readonly json: boolean
+  readonly yes?: boolean | undefined
 }
+
+type Edit = (tree: ClusterTree, options: EditOptions) => Promise<EditReport>
 
 /** Runs the edits in order and reports each one. Stops at the first edit that is refused. */
 export async function runEdits(
   args: EditArguments,
   signal: AbortSignal,
-  edits: readonly ((tree: ClusterTree, options: EditOptions) => Promise<EditReport>)[],
+  edits: readonly Edit[],
 ): Promise<void> {
   const { dryRun } = args
   await withServer(args, async ({ tree }) => {
     for (const edit of edits) {
       const options = { dryRun, signal, actor: processActor('command') }
-      printReport(await withConfirmation(tree, await edit(tree, options), options), args)
+      const report = await (args.json || args.yes === true
+        ? edit(tree, options)
+        : askingOwner(edit, tree, options))
+      printReport(await withConfirmation(tree, report, options), args)
     }
   })
+}
+
+/** Asks before the edit opens anything that the command does not name. A script gets a warning instead. */
+async function askingOwner(
+  edit: Edit,
+  tree: ClusterTree,
+  options: EditOptions & { readonly signal: AbortSignal },
+): Promise<EditReport> {
+  const accepted: string[] = []
+  for (;;) {
+    try {
+      return await edit(tree, { ...options, accepted })
+    } catch (error) {
+      const questions = questionsOf(error)
+      if (questions === undefined) throw error
+      const answer = await confirm(`${questions.map(showName).join('.\n')}.\nContinue?`, options.signal)
+      if (answer === undefined) return edit(tree, options)
+      if (!answer) throw new CliError('Nothing was changed.')
+      accepted.push(...questions)
+    }
+  }
 }
 
 /** Waits until the running daemons use the edit, so that the user's next request sees it. Adds a warning for each that does not. */
@@ -56,4 +90,5 @@ export function printReport(
       changed ? 'Dry run: nothing was changed. The result would be:' : 'Dry run: there is nothing to change.',
     )
   for (const line of done) printLine(line)
+  for (const line of describeAccessChanges(report.access)) printLine(showName(line))
 }

@@ -1,6 +1,15 @@
 // `backpack restore`. Until it has finished, the new directory has a `backup.json`, which makes `backpack start` refuse it.
 import { anySignal, countOf, formatBytes, formatLocalTime, shellWord, syncDirectory } from '@backpack/system'
-import { isInFuture, type ShardStore, writeModelForStores } from '@backpack/cluster-model'
+import {
+  bucketsMapCodec,
+  describePublicBucket,
+  isInFuture,
+  type PublicRight,
+  rightsOfEntry,
+  treePaths,
+  type ShardStore,
+  writeModelForStores,
+} from '@backpack/cluster-model'
 import {
   actAsOwner,
   describeFuture,
@@ -97,6 +106,8 @@ export async function runRestore(given: unknown, signal: AbortSignal): Promise<n
     )
     if (resumedBytes > 0)
       printLine(`An interrupted restore had written ${formatBytes(resumedBytes)} of that.`)
+    for (const { bucket, rights } of report.public)
+      printLine(showName(`${describePublicBucket(bucket, rights)}.`))
     printStartAdvice({ startCommand, startNotes })
   }
   return problems.length === 0 ? exitCodes.done : exitCodeOfProblems
@@ -244,6 +255,7 @@ async function restore(
       ...named,
       problems: [...problems, ...ofLosses, ...ofMarks],
       isSingleStore,
+      public: publicBucketsOf(contents),
       startCommand: advice.startCommand,
       startNotes: [...drillNotes, ...advice.startNotes],
     }
@@ -251,6 +263,17 @@ async function restore(
     progress.stop()
     for (const claim of claims) await claim.release()
   }
+}
+
+/** A bucket may have been made private since the backup. */
+function publicBucketsOf({ model }: BackupContents): { bucket: string; rights: PublicRight[] }[] {
+  const entries = bucketsMapCodec.decode(
+    treePaths.bucketsMap,
+    Buffer.from(model[treePaths.bucketsMap] ?? '{}'),
+  )
+  return [...entries]
+    .map(([bucket, entry]) => ({ bucket, rights: rightsOfEntry(entry) }))
+    .filter(({ rights }) => rights.length > 0)
 }
 
 /** The origin may have been wiped since the backup, so photos may be missing. */

@@ -317,6 +317,7 @@ async function applyOptions(
   const warnings: string[] = []
   if (applies('key') || applies('bucket') || applies('publicRead')) {
     const access = {
+      onChange: options.access?.onChange,
       key: applies('key') || isKnownKey ? key : undefined,
       bucket,
       publicRead: applies('publicRead') || applies('bucket') ? publicRead : undefined,

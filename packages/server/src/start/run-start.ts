@@ -1,5 +1,5 @@
 // `backpack start`: its arguments, its environment and what it prints.
-import { describeAnonymousRights, machinesOf } from '@backpack/cluster-model'
+import { describePublicBucket, machinesOf, publicRightsOf } from '@backpack/cluster-model'
 import {
   actAsOwner,
   alertArguments,
@@ -207,6 +207,7 @@ async function readAccess({ publicRead }: z.output<typeof schema>): Promise<Serv
     key: accessKey === undefined || secretKey === undefined ? undefined : { accessKey, secretKey },
     bucket,
     publicRead,
+    onChange: (sentence) => printNote(showName(sentence)),
   }
 }
 
@@ -249,9 +250,8 @@ function announce(
   if (queuedAtStart > 0) printNote(`Copies still queued from the previous run: ${queuedAtStart}`)
   for (const warning of warnings) printNote(`Warning: ${warning}.`)
   for (const each of snapshot.buckets.values()) {
-    const rights = each.access === 'open' ? [] : describeAnonymousRights(each)
-    if (rights.length > 0)
-      printNote(`Bucket ${each.name} is public: anybody may ${showName(rights.join(' and '))}`)
+    const rights = each.access === 'open' ? [] : publicRightsOf(each)
+    if (rights.length > 0) printNote(showName(describePublicBucket(each.name, rights)))
   }
   const unrestricted = coordinator.allowsAnyVariant ? allowListWarning(snapshot, { servesOthers }) : undefined
   if (unrestricted !== undefined) printNote(`Warning: ${unrestricted.says}. ${unrestricted.remedy}.`)

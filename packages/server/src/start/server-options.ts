@@ -67,6 +67,8 @@ export interface ServerAccess {
   readonly bucket?: string | undefined
   /** Undefined: public access stays as it is. */
   readonly publicRead: boolean | undefined
+  /** Is told what the start opens and closes for strangers, as soon as that is saved. */
+  readonly onChange?: ((sentence: string) => void) | undefined
 }
 
 export interface SetUpResult {

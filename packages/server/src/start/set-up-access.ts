@@ -1,6 +1,7 @@
 // Applies the key, the bucket and the public access of a start.
 import {
   type ClusterTree,
+  describeAccessChanges,
   processActor,
   provisionAccess,
   readCluster,
@@ -31,7 +32,12 @@ export async function setUpAccess(
     namespace: earlier?.namespace,
     publicRead,
   }
-  const { warnings } = await provisionAccess(tree, request, { actor: processActor('start') })
+  const { warnings, access: changes = [] } = await provisionAccess(tree, request, {
+    actor: processActor('start'),
+  })
+  // A new server closes its shards before it listens, and a server without a key has a notice of its own.
+  const notable = changes.filter(({ shard, opens }) => shard === undefined && opens[0]?.kind !== 'write')
+  for (const sentence of describeAccessChanges(notable)) access?.onChange?.(sentence)
   return [...warnings, ...(earlier?.warnings ?? [])]
 }
 

@@ -170,6 +170,7 @@ describe('bucket show', () => {
             { user: '*', token: '********', flags: 1, may: 'read, unsigned' },
             { user: 'writer', token: '********', flags: 2, may: 'read, write' },
           ],
+          public: [{ kind: 'read', patterns: ['*'], text: 'read every object' }],
           usedBytesMax: null,
           blobsMax: null,
         },

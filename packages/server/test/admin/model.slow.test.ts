@@ -7,6 +7,7 @@ import { join } from 'node:path'
 import { beforeEach, expect, test } from 'vitest'
 import { backpackCluster } from './backpack-cluster.js'
 
+const opened = 'Warning: This also opens what you did not name: in shard 1, anybody may read every object.\n'
 let directory = ''
 let saved = ''
 
@@ -52,10 +53,10 @@ test('a new cluster gets the shards, servers, access lists and queue of the old 
   })
   expect(readdirSync(directory).filter((name) => name.startsWith('saved'))).toEqual(['saved.json'])
   await setUp('new.json')
-  const { code, stdout } = await run('new.json', 'model', 'restore', saved)
-  expect({ code, stdout }).toEqual({
+  expect(await run('new.json', 'model', 'restore', saved)).toEqual({
     code: 0,
-    stdout: 'Restored servers 1 and shards 1\n',
+    stdout: 'Restored servers 1 and shards 1\nOpens in shard 1: anybody may read every object\n',
+    stderr: opened,
   })
   const { lineage, ...kept } = await contents('old.json')
   expect(lineage).toBe('')
@@ -107,7 +108,7 @@ test.each(['utf8', 'utf16le'] as const)(
     await run('old.json', 'model', 'save', saved)
     writeFileSync(saved, `\ufeff${readFileSync(saved, 'utf8').replaceAll('\n', '\r\n')}`, encoding)
     await setUp('new.json')
-    expect(await run('new.json', 'model', 'restore', saved)).toMatchObject({ code: 0, stderr: '' })
+    expect(await run('new.json', 'model', 'restore', saved)).toMatchObject({ code: 0, stderr: opened })
   },
 )
 

@@ -1,4 +1,5 @@
 // What `backpack start` and the commands say about access, and who can read the files that they write.
+import { runHosted } from '@backpack/test-cluster/command-host'
 import { otherModes } from '@backpack/test-cluster/modes-below'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { send } from '@backpack/test-cluster/http-request'
@@ -28,6 +29,7 @@ test('doctor warns of a private upload after the server has stopped, and data an
     headers: { 'x-amz-acl': 'private' },
   })
   expect((await send(Number(new URL(url).port), 'PUT', target, { headers, body })).status).toBe(200)
+  await command.printed(/Opens in bucket photos: anybody may read every object/)
   await command.printed(/asked for a private ACL/)
   expect((await run('bucket allow photos * --prefix a/')).code).toBe(0)
   expect(await signed.status('DELETE', '/photos?policy')).toBe(400)
@@ -39,4 +41,23 @@ test('doctor warns of a private upload after the server has stopped, and data an
   const { stdout } = await run('doctor')
   expect(stdout).toContain('Bucket photos is public: anybody may read every object')
   expect(stdout).toContain('have asked for a private ACL, such as a/passport')
+  expect(stdout).toContain('bucket object-acls photos --keep-public')
+
+  expect((await run('bucket deny photos *')).stdout).toContain(
+    'Closes in bucket photos: strangers can no longer read every object',
+  )
+  expect((await run('bucket variants photos --widths 400 --prefix shop/')).stderr).not.toContain(
+    'did not name',
+  )
+  const opened = 'anybody may get variants (widths 400 800) of every object without a watermark'
+  expect(await run('bucket variants photos --widths 400,800')).toMatchObject({
+    code: 0,
+    stdout: expect.stringContaining(`Opens in bucket photos: ${opened}`) as string,
+    stderr: expect.stringContaining(`did not name: in bucket photos, ${opened}`) as string,
+  })
+  const [backup, restored] = [`${directory}-backup`, `${directory}-restored`]
+  await runHosted('backpack', ['backup', directory, backup])
+  expect((await runHosted('backpack', ['restore', backup, restored])).stdout).toContain(
+    `Bucket photos is public: ${opened}`,
+  )
 })

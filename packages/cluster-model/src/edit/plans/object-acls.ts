@@ -1,8 +1,9 @@
 // Plans the edit that turns the object ACLs of a bucket on or off. Pure.
 import { problemsOf } from '@backpack/system'
-import { describePublicAccess, joinAccess, noAnonymousAccess, sumOfAccess } from '../../anonymous-access.js'
+import { joinAccess, noAnonymousAccess, sumOfAccess } from '../../anonymous-access.js'
 import { aclFlags, reservedUser } from '../../cluster-snapshot.js'
 import { commonPatterns } from '../../kept-public.js'
+import { describeRights, rightsOfUsers } from '../../public-rights.js'
 import type { BucketEntry } from '../../schema/acl-schemas.js'
 import { bucketSettingsShape } from '../../schema/bucket-settings.js'
 import { programOfModel } from '../../watch/build-snapshot.js'
@@ -37,7 +38,8 @@ export function planObjectAcls(model: ClusterModel, request: ObjectAclsRequest):
     done[0] += ', and all others need a key'
     if (isNew) done.push('The objects that it has now are private')
   } else {
-    const [reading] = describePublicAccess({ ...noAnonymousAccess, objects: entry.keptPublic })
+    const publicAccess = { ...noAnonymousAccess, objects: entry.keptPublic }
+    const reading = describeRights(rightsOfUsers([], { publicAccess }))
     done.push(`Among the objects that have no ACL yet, anybody may still ${reading}`)
   }
   return {

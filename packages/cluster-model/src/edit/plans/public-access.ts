@@ -1,15 +1,10 @@
 // Plans changes of what anybody may do in a bucket. The user `*`, the setting `publicAccess` and the record of who granted what
 // change together. Pure, except for random tokens.
 import { problemsOf } from '@backpack/system'
-import {
-  accessOfAcl,
-  describePublicAccess,
-  describeRightsOfAnybody,
-  grantsNothing,
-  noAnonymousAccess,
-  sumOfAccess,
-} from '../../anonymous-access.js'
+import { accessOfAcl, grantsNothing, sumOfAccess } from '../../anonymous-access.js'
 import { aclFlags, type PublicGrants, reservedUser } from '../../cluster-snapshot.js'
+import { excludesPublicAccess, withoutExposures } from '../../private-originals.js'
+import { describeRights, type PublicRight, rightsOfUsers } from '../../public-rights.js'
 import { accessOfGrants, recordOfGrants } from '../../public-grants.js'
 import type { BucketEntry } from '../../schema/acl-schemas.js'
 import { publicAccessSchema } from '../../schema/bucket-settings.js'
@@ -62,21 +57,24 @@ function withAnybody(model: ClusterModel, acl: AccessList, grants: PublicGrants)
   })
 }
 
-/** Like describeAnonymousRights(), but for an entry. */
-export function rightsOfEntry(entry: BucketEntry): string[] {
-  return describeRightsOfAnybody(entry.acl.length === 0 ? 'open' : entry.acl, entry)
+/** What publicRightsOf() says of the bucket that daemons make of this entry. */
+export function rightsOfEntry(entry: BucketEntry): PublicRight[] {
+  const applied = withoutExposures(entry)
+  const isOpen = entry.acl.length === 0 && !excludesPublicAccess(entry)
+  const origin = entry.origin && { ...entry.origin, options: entry.originOptions }
+  return rightsOfUsers(isOpen ? 'open' : applied.acl, { ...applied, origin })
 }
 
 /** As a sentence. */
 export function describeAnonymousAccess(name: string, entry: BucketEntry): string {
   const rights = rightsOfEntry(entry)
   if (rights.length === 0) return `Bucket ${name} grants no anonymous access`
-  return `In bucket ${name}, anybody may ${rights.join(' and ')}`
+  return `In bucket ${name}, anybody may ${describeRights(rights)}`
 }
 
 /** For an open bucket that gets its first user. What a policy or an ACL has granted meanwhile takes effect then. */
 export function describeClosing(name: string, { publicAccess }: BucketEntry): string {
-  const rights = describePublicAccess(publicAccess ?? noAnonymousAccess).join(' and ')
+  const rights = describeRights(rightsOfUsers([], { publicAccess }))
   const rest =
     rights === ''
       ? 'only its users have access'

@@ -20,7 +20,20 @@ export function publicVariantsOf(bucket: NamedBucket, key: string): PublicVarian
 }
 
 /** Undefined if the object is private. */
-export function publicPartOf(bucket: NamedBucket, key: string): 'original' | 'variants' | undefined {
+function publicPartOf(bucket: NamedBucket, key: string): 'original' | 'variants' | undefined {
   if (isReadableByAnybody(bucket, key)) return 'original'
   return publicVariantsOf(bucket, key) === undefined ? undefined : 'variants'
+}
+
+/** How the access to an object contradicts the ACL that its upload asked for, as a clause. Undefined if it does not. */
+export function contradictionOf(
+  bucket: NamedBucket,
+  key: string,
+  acl: 'private' | 'public',
+): string | undefined {
+  if (bucket.objectAcls !== undefined) return undefined
+  const part = publicPartOf(bucket, key)
+  if (acl === 'private') return part && `anybody can read ${part === 'original' ? 'it' : 'its variants'}`
+  if (part === 'original') return undefined
+  return part === 'variants' ? 'strangers can read only its variants' : 'strangers cannot read it'
 }

@@ -1,5 +1,5 @@
 // Warns of the buckets whose visitors can have any variant generated. Pure.
-import { anonymousAccessOf, type ClusterSnapshot } from '@backpack/cluster-model'
+import { type ClusterSnapshot, publicRightsOf } from '@backpack/cluster-model'
 
 const namesMax = 10
 
@@ -11,8 +11,10 @@ export function allowListWarning(
   // Until a one-process server has a key, all its buckets are open, but only to its own machine, unless it `servesOthers`.
   const isOpenPublic = servesOthers || snapshot.requiresKeys || snapshot.setup === 'daemons'
   const names = [...snapshot.buckets.values()]
-    .filter(
-      (bucket) => (isOpenPublic && bucket.access === 'open') || anonymousAccessOf(bucket).objects.length > 0,
+    .filter((bucket) =>
+      bucket.access === 'open'
+        ? isOpenPublic
+        : publicRightsOf(bucket).some(({ kind }) => kind === 'read' || kind === 'write' || kind === 'acl'),
     )
     .map(({ name }) => name)
   if (names.length === 0) return undefined

@@ -2,28 +2,30 @@
 import {
   type ClusterSnapshot,
   type ClusterTree,
-  describeAnonymousRights,
+  describePublicBucket,
+  type NamedBucket,
+  objectAclsWords,
   programFor,
-  readPrivateUploads,
+  publicRightsOf,
+  readIgnoredAcls,
 } from '@backpack/cluster-model'
 import { type Finding, showName } from '@backpack/command-line'
-import { publicPartOf } from '@backpack/coordinator/internal'
+import { contradictionOf } from '@backpack/coordinator/internal'
 import { parseStartOptions, readStartOptions } from '../../options/start-options.js'
 
 const check = 'public access'
 
 export async function examinePublic(snapshot: ClusterSnapshot, tree: ClusterTree): Promise<Finding[]> {
-  const uploads = await readPrivateUploads(tree)
   const started = parseStartOptions(await readStartOptions(tree))
   const findings: Finding[] = []
   for (const bucket of snapshot.buckets.values()) {
-    const { name, namespace, publicAccess, publicVariants, requiredMark } = bucket
-    const rights = describeAnonymousRights(bucket)
+    const { name, publicAccess, publicVariants, requiredMark } = bucket
+    const rights = publicRightsOf(bucket)
     if (rights.length === 0) continue
     findings.push({
       check,
       state: 'ok',
-      says: showName(`Bucket ${name} is public: anybody may ${rights.join(' and ')}`),
+      says: showName(describePublicBucket(name, rights)),
     })
     if (
       started &&
@@ -46,21 +48,29 @@ export async function examinePublic(snapshot: ClusterSnapshot, tree: ClusterTree
         remedy: `Delete its policy: aws s3api delete-bucket-policy --bucket ${name}`,
       })
     }
-    const upload = uploads.find((each) => each.namespace === namespace)
-    const exposed = upload && publicPartOf(bucket, upload.key)
-    if (upload === undefined || exposed === undefined) continue
-    const example = `${showName(upload.key)} on ${new Date(upload.uploadedAtMs).toISOString().slice(0, 10)}`
-    findings.push({
-      check,
-      state: 'warn',
-      says:
-        `Uploads to bucket ${name} have asked for a private ACL, such as ${example}, ` +
-        `but anybody can read ${exposed === 'original' ? 'them' : 'their variants'}`,
-      remedy:
-        `To honour the ACLs of new uploads, end the public access, and run \`${programFor(snapshot)} bucket object-acls ${name}\`. ` +
-        'Or keep private files in a private bucket or prefix. If these may be public, ' +
-        'let the client send the ACL public-read or none, and this warning ends after 30 days',
-    })
   }
-  return findings.length > 0 ? findings : [{ check, state: 'ok', says: 'No bucket is public' }]
+  if (findings.length === 0) findings.push({ check, state: 'ok', says: 'No bucket is public' })
+  return [...findings, ...(await examineIgnoredAcls(snapshot, tree))]
+}
+
+async function examineIgnoredAcls(snapshot: ClusterSnapshot, tree: ClusterTree): Promise<Finding[]> {
+  const uploads = await readIgnoredAcls(tree)
+  return [...snapshot.buckets.values()].flatMap((bucket) =>
+    uploads.flatMap(({ namespace, key, acl, uploadedAtMs }): Finding[] => {
+      const contradiction = namespace === bucket.namespace ? contradictionOf(bucket, key, acl) : undefined
+      if (contradiction === undefined) return []
+      const example = `${showName(key)} on ${new Date(uploadedAtMs).toISOString().slice(0, 10)}`
+      const says = `Uploads to bucket ${bucket.name} have asked for a ${acl} ACL, such as ${example}, but ${contradiction}`
+      return [{ check, state: 'warn', says, remedy: remedyOf(bucket, acl, programFor(snapshot)) }]
+    }),
+  )
+}
+
+function remedyOf(bucket: NamedBucket, acl: 'private' | 'public', program: string): string {
+  const honouring =
+    bucket.publicVariants === undefined
+      ? `To honour the ACLs of new uploads, run \`${program} ${objectAclsWords(bucket)}\`. ` +
+        `Then \`${program} acl ${bucket.name}/NAME --${acl}\` corrects an earlier upload. Or keep ${acl} files in a ${acl} bucket or prefix`
+      : `A bucket with separate variants cannot have object ACLs, so keep ${acl} files in another bucket`
+  return `${honouring}. If the access is right as it is, let the client send no ACL, and this warning ends after 30 days`
 }

@@ -2,11 +2,11 @@
 import { countOf, describeAge, formatBytes, formatCount, formatTime, parseJson } from '@backpack/system'
 import {
   type ClusterSnapshot,
-  describePublicAccess,
-  describePublicVariants,
+  describePublicBucket,
   formatSize,
   importBuckets,
   type NamedBucket,
+  publicRightsOf,
   readCluster,
   settingsOf,
   type Shard,
@@ -116,28 +116,23 @@ function describeNamed(bucket: NamedBucket) {
     shards: shards.map(({ id }) => id),
     access: accessWord(access),
     acl: describeUsers(access),
+    public: publicRightsOf(bucket),
     ...settingsOf(bucket),
   }
 }
 
 function renderNamed(buckets: readonly NamedBucket[]): string[] {
-  const rows = buckets.flatMap(
-    ({ name, shards, access, cors, publicAccess, publicVariants, requiredMark, objectAcls }) => {
-      const origins = cors.flatMap((rule) => rule.origins).join(' ') || 'none'
-      const grants = publicAccess === undefined ? [] : describePublicAccess(publicAccess)
-      if (objectAcls !== undefined) grants.push('read the objects with the ACL public-read')
-      if (publicVariants !== undefined)
-        grants.push(`get only variants: ${describePublicVariants(publicVariants) ?? 'by signed link'}`)
-      if (requiredMark !== undefined) grants.push(`public variants have the watermark ${requiredMark}`)
-      return [
-        ...rowsOf([name, shards.map(({ id }) => id).join(','), origins], access),
-        ...grants.map((grant) => ['', '', '', '*', grant, '']),
-      ]
-    },
-  )
-  return rows.length === 0
-    ? []
-    : [...formatTable(['bucket', 'shards', 'CORS', 'user', 'may', 'token'], rows), '']
+  if (buckets.length === 0) return []
+  const rows = buckets.flatMap(({ name, shards, access, cors }) => {
+    const origins = cors.flatMap((rule) => rule.origins).join(' ') || 'none'
+    return rowsOf([name, shards.map(({ id }) => id).join(','), origins], access)
+  })
+  const sentences = buckets.map((bucket) => {
+    const links =
+      bucket.publicVariants === undefined ? '' : ' A signed link to a variant does not open its original.'
+    return showName(`${describePublicBucket(bucket.name, publicRightsOf(bucket))}.${links}`)
+  })
+  return [...formatTable(['bucket', 'shards', 'CORS', 'user', 'may', 'token'], rows), '', ...sentences, '']
 }
 
 function renderOrigins(buckets: readonly NamedBucket[]): string[] {
@@ -199,6 +194,7 @@ function describeBuckets(shards: readonly Shard[], { adminAccess }: ClusterSnaps
       groups: nodes.map((node) => node.id),
       access: accessWord(access),
       acl: describeUsers(access),
+      public: publicRightsOf({ access }),
       usedBytesMax: usedBytesMax ?? null,
       blobsMax: blobsMax ?? null,
     })),

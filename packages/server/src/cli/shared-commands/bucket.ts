@@ -1,4 +1,5 @@
 import {
+  accessEditOptions,
   clusterSecretOption,
   editOptions,
   jsonOption,
@@ -30,7 +31,7 @@ const addCommand: SharedCommand = {
       describe: 'A namespace from `bucket namespaces`, to serve its photos again; default: a new, empty one',
     },
     ...clusterSecretOption,
-    ...editOptions,
+    ...accessEditOptions,
   },
   examples: [
     [
@@ -196,7 +197,7 @@ const variantsCommand: SharedCommand = {
     },
     off: { type: 'boolean', default: false, describe: 'Give variants the access of their originals again' },
     ...clusterSecretOption,
-    ...editOptions,
+    ...accessEditOptions,
   },
   optionGroups: {
     'Public variants': ['widths', 'qualities', 'ratios', 'prefix', 'mark'],
@@ -210,7 +211,8 @@ const variantsCommand: SharedCommand = {
       'Publish a thumbnail, and a full-size download without metadata',
     ],
   ],
-  epilogue: 'Each run replaces the previous lists. The bucket needs a key, and must have no public objects.',
+  epilogue:
+    'Each run replaces the previous lists, including the prefixes. The bucket needs a key, and must have no public objects.',
 }
 
 const acceptCommand: SharedCommand = {
@@ -407,7 +409,7 @@ const importCommand: SharedCommand = {
       describe:
         "Replace a shard's nodes where they differ from the file, and replace ACLs that cannot be parsed",
     },
-    ...editOptions,
+    ...accessEditOptions,
   },
   examples: [
     ['$0 bucket import buckets.json --dry-run', 'Preview the changes'],

@@ -85,6 +85,14 @@ export async function createBucket(call: Call): Promise<ApiResponse> {
   }
   await untilSeen(call, (bucket) => bucket !== undefined)
   if (earlier !== undefined) throw alreadyExists(call, earlier)
+  if (
+    (canned === 'private' || canned === 'public-read') &&
+    core.snapshot().buckets.get(name)?.access === 'open'
+  )
+    core.log.warn(
+      { bucket: name, acl: canned },
+      'the ACL of a new bucket has no effect yet: anybody may read and write it until the command `key create` gives it a key',
+    )
   return { status: 200, headers: { Location: `/${name}` } }
 }
 

@@ -15,7 +15,7 @@ import { algorithmHeader, checksumFields, checksumOf, fullChecksum, kindOf } fro
 import { bucketOf, type Call, found, readableObjects } from '../call.js'
 import { keptAlive } from '../keep-alive.js'
 import { aclOfUpload } from '../public-access/object-acl.js'
-import { warnOfPrivateUpload } from '../public-access/private-uploads.js'
+import { warnOfIgnoredAcl } from '../public-access/ignored-acls.js'
 import { taggingHeader, tagsInHeader } from '../tags.js'
 import { fields, xmlResponse, xmlTime } from '../xml.js'
 import { checkVersionId, conditionFailed, isUnchanged, writeConditionsOf } from './conditions.js'
@@ -74,7 +74,7 @@ export async function copyObject(call: Call): Promise<ApiResponse> {
   return keptAlive(
     call,
     result.then((copy) => {
-      warnOfPrivateUpload(call)
+      warnOfIgnoredAcl(call)
       const response = xmlResponse(
         'CopyObjectResult',
         resultOf(copy),

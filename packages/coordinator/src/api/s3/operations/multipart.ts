@@ -7,7 +7,7 @@ import { algorithmHeader, checksumOf, headerOf, typeHeader } from '../body/check
 import { uploadOf } from '../body/payload.js'
 import { bucketOf, type Call } from '../call.js'
 import { aclOfUpload } from '../public-access/object-acl.js'
-import { warnOfPrivateUpload } from '../public-access/private-uploads.js'
+import { warnOfIgnoredAcl } from '../public-access/ignored-acls.js'
 import { taggingHeader, tagsInHeader } from '../tags.js'
 import { element, fields, xmlResponse, xmlTime } from '../xml.js'
 import { owner, ownerFields } from './fixed-responses.js'
@@ -51,7 +51,7 @@ export async function createMultipartUpload(call: Call): Promise<ApiResponse> {
   const tags = tagsInHeader(headers.get(taggingHeader))
   const options = { ...photoOptionsOf(headers), attributes: { checksum, tags, acl: aclOfUpload(call) } }
   const { uploadId } = await bucketOf(call).uploads.begin(key, options)
-  warnOfPrivateUpload(call)
+  warnOfIgnoredAcl(call)
   const response = xmlResponse(
     'InitiateMultipartUploadResult',
     fields({ Bucket: bucket, Key: key, UploadId: uploadId }),

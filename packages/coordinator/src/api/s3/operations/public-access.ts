@@ -2,14 +2,14 @@
 import {
   type AnonymousAccess,
   anonymousAccessOf,
-  describeAnonymousRights,
-  describePublicAccess,
+  describeRights,
   grantsNothing,
   type NamedBucket,
   operatorAccessOf,
   type PublicGrants,
   programFor,
   objectAclsWords,
+  publicRightsOf,
 } from '@backpack/cluster-model'
 import { isUtf8 } from 'node:buffer'
 import { buffer } from 'node:stream/consumers'
@@ -26,6 +26,7 @@ import { owner, ownerFields } from './fixed-responses.js'
 import { element, fields, xmlResponse } from '../xml.js'
 import { formatPolicy, parsePolicy, policyBytesMax } from '../public-access/bucket-policy.js'
 import { aclOf, allUsers, type CannedAcl, cannedAclOf, withAcl } from '../public-access/canned-acl.js'
+import { warnOfIgnoredAcl } from '../public-access/ignored-acls.js'
 import { attributeOfAcl } from '../public-access/object-acl.js'
 import { retag } from './tagging.js'
 
@@ -63,7 +64,7 @@ async function setPolicy(call: Call, policy: PublicGrants['policy']): Promise<Ap
 }
 
 export function getBucketPolicyStatus(call: Call): ApiResponse {
-  const status = { IsPublic: describeAnonymousRights(allowedBucket(call)).length > 0 }
+  const status = { IsPublic: publicRightsOf(allowedBucket(call)).length > 0 }
   return xmlResponse('PolicyStatus', fields(status))
 }
 
@@ -119,7 +120,11 @@ export async function putObjectAcl(call: Call): Promise<ApiResponse> {
   }
   const present = presentAcl(bucket, photo)
   // WRITE means nothing on an object, so GetObjectAcl never reports it.
-  if (acl === present || (acl === 'public-read' && present !== 'private')) return { status: 200, headers: {} }
+  if (acl === present || (acl === 'public-read' && present !== 'private')) {
+    // The variants of a private original may be public.
+    if (acl === 'private') warnOfIgnoredAcl(call, acl)
+    return { status: 200, headers: {} }
+  }
   throw new ApiError(
     'NotImplemented',
     `This bucket has no ACLs for single objects, and this one is ${present}. ` +
@@ -137,7 +142,9 @@ function presentAcl(bucket: NamedBucket, photo: Photo | undefined): CannedAcl {
 
 /** For a request that is meant to make the bucket private, and would change nothing. */
 function grantedByOperator({ core, target }: Call, access: AnonymousAccess): ApiError {
-  const rights = access.writes ? 'write' : describePublicAccess(access).join(' and ')
+  const rights = access.writes
+    ? 'write'
+    : describeRights(publicRightsOf({ access: 'closed', publicAccess: access }))
   return new ApiError(
     'InvalidRequest',
     `Anybody may ${rights} because of \`bucket allow\`, the console or --public-read, which no policy or ACL overrides. ` +
@@ -146,7 +153,7 @@ function grantedByOperator({ core, target }: Call, access: AnonymousAccess): Api
 }
 
 function warnIfPublic({ core }: Call, bucket: NamedBucket | undefined): void {
-  const rights = bucket === undefined ? [] : describeAnonymousRights(bucket)
+  const rights = bucket === undefined ? [] : publicRightsOf(bucket).map(({ text }) => text)
   if (rights.length > 0)
     core.log.warn(
       { bucket: bucket?.name, anybodyMay: rights },

@@ -6,7 +6,7 @@ import { typeHeader } from '../body/checksums.js'
 import { uploadOf } from '../body/payload.js'
 import { bucketOf, type Call } from '../call.js'
 import { aclOfUpload } from '../public-access/object-acl.js'
-import { warnOfPrivateUpload } from '../public-access/private-uploads.js'
+import { warnOfIgnoredAcl } from '../public-access/ignored-acls.js'
 import { taggingHeader, tagsInHeader } from '../tags.js'
 import { writeConditionsOf } from './conditions.js'
 import { addExpiration } from './lifecycle.js'
@@ -36,7 +36,7 @@ export async function putObject(call: Call): Promise<ApiResponse> {
     operation: call.isForm && ('Post' as const),
   }
   const photo = await bucketOf(call).put(target.key, receive, options)
-  warnOfPrivateUpload(call)
+  warnOfIgnoredAcl(call)
   const { image } = photo
   if (payload.hasChecksum) verified[typeHeader] = 'FULL_OBJECT'
   return {

@@ -43,6 +43,15 @@ export function cannedAclOf(headers: RequestHeaders, document?: XmlElement): Can
   })
 }
 
+/** Whether the headers ask that strangers can read. Undefined if they have no ACL. Unlike cannedAclOf(), it accepts any ACL. */
+export function roughAclOf(headers: RequestHeaders): 'public' | 'private' | undefined {
+  const name = headers.get('x-amz-acl')
+  if (name) return name.startsWith('public-read') ? 'public' : 'private'
+  const readers = (headers.get('x-amz-grant-read') ?? '') + (headers.get('x-amz-grant-full-control') ?? '')
+  if (readers === '') return undefined
+  return readers.includes(allUsers) ? 'public' : 'private'
+}
+
 /** The ACL that a client has set. */
 export function aclOf({ acl, policy }: PublicGrants): CannedAcl {
   return acl ?? impliedAcl(policy)

@@ -3,16 +3,13 @@ import { attributeHeaders, ClusterError } from '@backpack/protocol'
 import { publicAcl } from '../../../core/index.js'
 import { ApiError } from '../../common/api-error.js'
 import type { Call } from '../call.js'
-import { allUsers, type CannedAcl, cannedAclOf } from './canned-acl.js'
+import { type CannedAcl, cannedAclOf, roughAclOf } from './canned-acl.js'
 
 /** The attribute `acl` of an upload or a copy. In a bucket with object ACLs, it throws HEADERS_INVALID, and like cannedAclOf(). */
 export function aclOfUpload({ core, request: { headers }, target }: Call): string | undefined {
   if (core.snapshot().buckets.get(target.bucket)?.objectAcls === undefined) {
     // The bucket ignores the ACL, unless it turns out to have ACLs by the time of the write.
-    const isPublic =
-      headers.get('x-amz-acl')?.startsWith('public-read') ??
-      headers.get('x-amz-grant-read')?.includes(allUsers)
-    return isPublic === true ? publicAcl : undefined
+    return roughAclOf(headers) === 'public' ? publicAcl : undefined
   }
   if (headers.has(attributeHeaders.acl))
     throw new ClusterError(

@@ -1,14 +1,15 @@
-// Uploads that ask for a private ACL where anybody can read them.
-import { noPublicVariants, readCluster, readPrivateUploads, setBucketSettings } from '@backpack/cluster-model'
+// Uploads that ask for an ACL that their bucket ignores.
+import { noPublicVariants, readCluster, readIgnoredAcls, setBucketSettings } from '@backpack/cluster-model'
 import { until } from '@backpack/test-cluster/until'
 import { pino } from 'pino'
 import { expect, test } from 'vitest'
 import { examinePublic } from '../../../../../server/src/admin/doctor/examine-public.js'
+import { allUsers } from '../../../../src/api/s3/public-access/canned-acl.js'
 import { formOf, formType, signPolicy } from '../forms.js'
 import { smallS3 } from '../small-s3.js'
 import { allow, arn, policyOf } from './policies.js'
 
-test('each kind of upload is accepted, and the log and doctor warn once for each bucket while it is public', async () => {
+test('each kind of upload is accepted, and the log and doctor warn once for each bucket while it ignores the ACL', async () => {
   const logged: { bucket?: string; key?: string; msg: string }[] = []
   const log = pino({ level: 'warn' }, { write: (line) => void logged.push(JSON.parse(line) as never) })
   const own = { wendy: 2 }
@@ -47,11 +48,19 @@ test('each kind of upload is accepted, and the log and doctor warn once for each
   await expect.poll(warned).toEqual(['photos', 'copies', 'parts', 'forms', 'sized'])
   await outcome('DELETE /photos?policy')
   expect(await warned()).not.toContain('photos')
-  expect(await readPrivateUploads(tree, Date.now() + 31 * 86_400_000)).toEqual([])
+  expect(await readIgnoredAcls(tree, Date.now() + 31 * 86_400_000)).toEqual([])
   await outcome('DELETE /sized?policy')
   await outcome('PUT /quiet?policy', { body: policyOf(allow('s3:GetObject', 'arn:aws:s3:::quiet/a/*')) })
   expect(logged.filter(({ msg }) => msg.includes('still public'))).toMatchObject([
     { bucket: 'sized' },
     { bucket: 'quiet' },
   ])
+
+  await outcome('PUT /photos/avatar', { headers: { 'x-amz-acl': 'public-read' } })
+  await outcome('PUT /sized/b', { headers: { 'x-amz-grant-read': `uri="${allUsers}"` } })
+  expect(logged.filter(({ msg }) => /public ACL.*bucket object-acls/.test(msg))).toMatchObject([
+    { key: 'avatar' },
+    { key: 'b' },
+  ])
+  await expect.poll(warned).toEqual(['photos', 'copies', 'parts', 'forms', 'sized', 'sized'])
 })

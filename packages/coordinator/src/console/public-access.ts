@@ -1,0 +1,141 @@
+// The choice among the kinds of public access. Choosing one kind ends the present one in the same edit.
+import {
+  type AccessKind,
+  type AnonymousAccess,
+  changeAnonymousAccess,
+  type EditOptions,
+  type EditReport,
+  matchesPattern,
+  type NamedBucket,
+  publicRightsOf,
+  questionsOf,
+  setBucketSettings,
+  setObjectAcls,
+} from '@backpack/cluster-model'
+import { parseArguments } from '@backpack/command-line'
+import type { Report } from '@backpack/console'
+import { messageOf } from '@backpack/protocol'
+import { randomBytes } from 'node:crypto'
+import * as z from 'zod'
+import { may } from '../api/auth/bucket-rights.js'
+import { prefixesArgument } from '../settings/public-prefixes.js'
+import { variantsSchema, variantsSettings, variantsWarnings } from '../settings/public-variants.js'
+import { refuseUnknownMark } from '../settings/unknown-mark.js'
+import { type ConsoleCall, isVerifiedAdmin, requireOwnAccess } from './call.js'
+import { confirmed } from './confirmed.js'
+
+interface Choice {
+  /** Undefined if the edit deals with the present kind itself. */
+  readonly kind: AccessKind | undefined
+  readonly accepted: readonly string[]
+  readonly edit: (request: { name: string }, options: EditOptions) => Promise<EditReport>
+}
+
+const pattern = z
+  .string()
+  .regex(
+    /^(?!\/)[^*?]*\*?$/,
+    'each must be a key, or a prefix with a final *, such as public/*, without a leading slash',
+  )
+  .min(1)
+
+const choiceSchema = z.strictObject({ accepted: z.array(z.string()).default([]) })
+
+export function chooseGrants(call: ConsoleCall, bucket: NamedBucket): Promise<Report> {
+  const { objects, accepted } = parseArguments(choiceSchema.extend({ objects: z.array(pattern) }), call.body)
+  const change = (present: AnonymousAccess) => withPublicObjects(present, objects)
+  return choose(call, bucket, {
+    kind: 'grants',
+    accepted,
+    edit: (request, options) => changeAnonymousAccess(call.core.tree, { ...request, change }, options),
+  })
+}
+
+export async function chooseVariants(call: ConsoleCall, bucket: NamedBucket): Promise<Report> {
+  const { core } = call
+  // It is this setting that keeps an admin from publishing the originals.
+  requireOwnAccess(call, bucket.name, 'read')
+  const { accepted, ...args } = parseArguments(choiceSchema.extend(variantsSchema.shape), call.body)
+  const settings = variantsSettings(args)
+  if (typeof args.mark === 'string') refuseUnknownMark(args.mark, core.served.marks)
+  const more = await variantsWarnings(core.snapshot(), bucket.name, args)
+  const report = await choose(call, bucket, {
+    kind: args.off ? undefined : 'variants',
+    accepted,
+    edit: (request, options) => setBucketSettings(core.tree, { ...request, settings }, options),
+  })
+  return { ...report, warnings: [...report.warnings, ...more] }
+}
+
+export async function chooseObjectAcls(call: ConsoleCall, bucket: NamedBucket): Promise<Report> {
+  const { core } = call
+  requireOwnAccess(call, bucket.name, 'read')
+  const schema = choiceSchema.extend({ keepPublic: z.boolean(), prefix: prefixesArgument })
+  const { keepPublic, prefix, accepted } = parseArguments(schema, call.body)
+  const acls = {
+    newId: randomBytes(8).toString('hex'),
+    force: false,
+    keptPrefixes: keepPublic ? prefix : undefined,
+  }
+  const report = await choose(call, bucket, {
+    kind: keepPublic ? undefined : 'acls',
+    accepted,
+    edit: (request, options) => setObjectAcls(core.tree, { ...request, ...acls }, options),
+  })
+  if (!keepPublic) return report
+  const more = await core
+    .bucket(bucket.name)
+    .announceSettings()
+    .catch((error: unknown) => [
+      `The change is saved, but the stores could not be told, so save it again: ${messageOf(error)}`,
+    ])
+  return { ...report, warnings: [...report.warnings, ...more] }
+}
+
+async function choose(
+  call: ConsoleCall,
+  bucket: NamedBucket,
+  { kind, accepted, edit }: Choice,
+): Promise<Report> {
+  const { name, access, objectAcls, publicVariants } = bucket
+  const present = objectAcls ? 'acls' : publicVariants ? 'variants' : 'grants'
+  // For anybody else the edit is refused, because they would gain access to private objects.
+  const mayReplace = isVerifiedAdmin(call) && may(access, call.signature, 'list')
+  const isReplacing = mayReplace && kind !== undefined && kind !== present
+  const losses = isReplacing ? lossesOf(bucket, kind).filter((each) => !accepted.includes(each)) : []
+  if (losses.length > 0) return { done: [], warnings: [], questions: losses }
+  const storeFeatures = await call.core.replicas.features()
+  const request = { name, storeFeatures, leavesReserve: true, replaces: isReplacing ? present : undefined }
+  const entry = { change: 'bucket setting changed', bucket: name, setting: call.query.get('name') }
+  try {
+    return await confirmed(call, (options) => edit(request, { ...options, accepted }), entry)
+  } catch (error) {
+    const questions = questionsOf(error)
+    if (questions === undefined) throw error
+    return { done: [], warnings: [], questions }
+  }
+}
+
+/** What the end of the present kind takes with it. On the command line, that is a step of its own. */
+function lossesOf(bucket: NamedBucket, next: AccessKind): string[] {
+  const { objectAcls, publicVariants, requiredMark } = bucket
+  const losses: string[] = []
+  if (objectAcls !== undefined)
+    losses.push(
+      'The ACLs of all objects are forgotten for good. Your new choice also applies to the objects that are private now',
+    )
+  if (publicVariants !== undefined)
+    losses.push(
+      'Signed links to variants will open their originals, until they expire or their key is revoked',
+    )
+  if (requiredMark !== undefined) losses.push(`The watermark ${requiredMark} is no longer required`)
+  if (next === 'acls' && publicRightsOf(bucket).length > 0)
+    losses.push('Everything that is public now becomes private, so its links stop working')
+  return losses
+}
+
+/** Anonymous writes end, and so do public listings of anything that is no longer public. */
+function withPublicObjects(present: AnonymousAccess, objects: readonly string[]): AnonymousAccess {
+  const listings = present.writes ? [] : present.listings.filter((each) => matchesPattern(objects, each))
+  return { objects, listings, location: present.location && objects.length > 0, writes: false }
+}
