@@ -78,3 +78,11 @@ export async function siteWithKey(directory = join(temporaryDirectory(), 'data')
   }
   return { directory, server, attempt, run, sign, send, put, putInParts, visit, publicAmong }
 }
+
+export const adopt = ['bucket', 'object-acls', 'photos', '--keep-public']
+
+export async function publicSite() {
+  const site = await siteWithKey()
+  await site.run('bucket', 'allow', 'photos', '*')
+  return site
+}

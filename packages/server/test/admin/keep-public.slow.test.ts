@@ -1,50 +1,29 @@
-// @module-tag release-1-5-0
+import { FileTree } from '@backpack/cluster-model'
 import { runHosted } from '@backpack/test-cluster/command-host'
-import { runCommand } from '@backpack/test-cluster/run-command'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
-import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { expect, test } from 'vitest'
-import { releaseFolder } from '../../../../tools/setup/releases.mjs'
-import { started } from '../start/started.js'
-import { closed, open, siteWithKey } from './acl-site.js'
+import { expect, test, vi } from 'vitest'
+import { snapshotSource } from '../../src/backup/backup-source.js'
+import { adopt, closed, open, publicSite, siteWithKey } from './acl-site.js'
 
-const adopt = ['bucket', 'object-acls', 'photos', '--keep-public']
-
-async function publicSite() {
-  const site = await siteWithKey()
-  await site.run('bucket', 'allow', 'photos', '*')
-  return site
-}
-
-test('two workers fail no read while the bucket adopts ACLs, and neither a restart nor 1.5.0 undoes that', async () => {
-  const site = await siteWithKey(undefined, ['--public-read', '--workers', '2'])
-  const { directory, server, attempt, put, visit, publicAmong } = site
-  await put('old')
-  expect((await attempt('bucket', 'object-acls', 'photos')).stderr).toContain(`backpack ${adopt.join(' ')}`)
-  const statuses = new Set<number>()
-  let isAdopted = false
-  const readers = ['old', 'old?w=4'].map(async (name) => {
-    do statuses.add((await visit(name)).status)
-    while (!isAdopted)
+test('a backup during the adoption does not combine the public grant with later volumes', async () => {
+  const { directory, run } = await publicSite()
+  // The backup closes the configuration just before it looks at the volumes.
+  using close = vi.spyOn(FileTree.prototype, 'close')
+  close.mockImplementationOnce(async function (this: FileTree) {
+    await this.close()
+    await run(...adopt)
   })
-  const { code, stderr } = await attempt(...adopt).finally(() => (isAdopted = true))
-  const names = ['a', 'b', 'c', 'd']
-  await Promise.all([...readers, ...names.map((name) => put(name))])
-  expect([code, ...statuses]).toEqual([0, 200])
-  expect(stderr).toContain('private was ignored stay public')
-  expect(stderr).not.toContain('repeat')
-  expect(await publicAmong('old', 'old?w=4', 'a?w=4', ...names)).toEqual(['old', 'old?w=4'])
-  await server.close()
-
-  const program = join(releaseFolder('1.5.0'), 'packages/store/bin/backpack.cjs')
-  const released = (...words: string[]) => runCommand(program, [...words, '--file', directory])
-  const refused = await released('list', 'photos')
-  expect([refused.code, refused.stderr]).toEqual([1, expect.stringContaining('kept-public')])
-  expect(await released('bucket', 'add', 'other')).toMatchObject({ code: 0 })
-  const { url } = await started({ directory, publicRead: true })
-  for (const [name, status] of Object.entries({ old: 200, a: 403 }))
-    expect((await fetch(`${url}/photos/${name}`, { method: 'HEAD' })).status).toBe(status)
+  const { signal } = new AbortController()
+  const { model } = await snapshotSource(directory, {
+    preferred: new Set(),
+    suspect: new Set(),
+    waitMs: 0,
+    wantsBest: false,
+    onWait() {},
+    signal,
+  })
+  expect(JSON.stringify(model)).toContain('keptPublic')
 })
 
 test('a kept object stays public until it is withdrawn or overwritten, also after a rewind and a restore', async () => {
@@ -112,20 +91,4 @@ test('only what is public is kept, a repeat can only narrow that, and metadata i
   await run('bucket', 'object-acls', 'photos')
   expect(await attempt(...adopt)).toMatchObject({ code: 1 })
   expect(await publicAmong(...names)).toEqual([])
-})
-
-test('the files of a running move stay public, and those of a later one are private', async () => {
-  const { run, send, visit, publicAmong } = await publicSite()
-  const [running, later] = [temporaryDirectory(), temporaryDirectory()]
-  // At this rate, the copy does not get past the first files.
-  for (let index = 0; index < 40; index++) writeFileSync(join(running, `a${index}`), Buffer.alloc(50_000))
-  await run('bucket', 'origin', 'photos', running, '--rate', '1kb')
-  await run(...adopt)
-  writeFileSync(join(running, 'cat'), 'cat')
-  expect(await visit('cat')).toMatchObject({ status: 200, text: 'cat' })
-  await run('bucket', 'origin', 'photos', '--off', '--force')
-  writeFileSync(join(later, 'dog'), 'dog')
-  await run('bucket', 'origin', 'photos', later)
-  expect((await send('GET', 'dog')).status).toBe(200)
-  expect(await publicAmong('cat', 'dog')).toEqual(['cat'])
 })

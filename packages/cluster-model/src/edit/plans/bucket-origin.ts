@@ -1,6 +1,9 @@
 // Plans for the origin of a bucket. Pure.
 import type { BucketOrigin, OriginOptions } from '../../cluster-snapshot.js'
+import { hasKeptOrigin } from '../../kept-public.js'
+import { accessOfEntry } from '../../public-grants.js'
 import type { BucketEntry } from '../../schema/acl-schemas.js'
+import { programOfModel } from '../../watch/build-snapshot.js'
 import { type GatedRequest, requireFeature } from '../feature-gate.js'
 import type { ClusterModel } from '../read-model.js'
 import { requireBucket, writeBuckets } from './buckets.js'
@@ -52,8 +55,14 @@ export function planSetOrigin(model: ClusterModel, request: SetOriginRequest): E
     refuse(`Bucket ${name} has the origin ${before.source}. If that has moved, repeat this with --force`)
   const isRenaming = before !== undefined && changesNames(present.originOptions, options)
   if (isRenaming && !force) refuse(`${renamingText}. To accept that, repeat this with --force`)
-  if (aclOptionOf(options) !== undefined && present.objectAcls === undefined)
-    refuse(`Bucket ${name} has no object ACLs. First run: backpack-cluster bucket object-acls ${name}`)
+  if (aclOptionOf(options) !== undefined && present.objectAcls === undefined) {
+    const program = programOfModel(model)
+    refuse(
+      accessOfEntry(present).objects.length === 0
+        ? `Bucket ${name} has no object ACLs. First run: ${program} bucket object-acls ${name}`
+        : `Bucket ${name} is public, and has no object ACLs. First run: ${program} bucket object-acls ${name} --keep-public`,
+    )
+  }
   const changed = {
     ...present,
     requires: present.requires?.filter((each) => each !== optionsFeature && each !== publicFeature),
@@ -96,13 +105,25 @@ function aclOptionOf(options: OriginOptions = {}): 'public' | 'acls' | undefined
   return (['public', 'acls'] as const).find((option) => options[option] === true)
 }
 
+/** For a bucket that turns its ACLs off. Otherwise the option would take effect unasked when they are on again. */
+export function withoutAclOption(entry: BucketEntry): BucketEntry {
+  const { public: _, acls: __, ...others } = entry.originOptions ?? {}
+  return {
+    ...entry,
+    requires: entry.requires?.filter((each) => each !== publicFeature),
+    originOptions: Object.keys(others).length === 0 ? undefined : others,
+  }
+}
+
 function warnOfAcls(present: BucketEntry, options: OriginOptions | undefined): string[] {
   const option = aclOptionOf(options)
   const isChanged = present.origin !== undefined && option !== aclOptionOf(present.originOptions)
   const kept = 'The objects that are already copied keep their ACLs'
   if (option !== undefined) return isChanged ? [`${kept} until you use --replace-conflicts`] : []
   return [
-    'The objects from the origin become private. --public makes them all public, and --acls takes the ACLs of S3 or an export along',
+    hasKeptOrigin(present)
+      ? 'This move began while the bucket was public, so its files are public under the prefixes that were kept'
+      : 'The objects from the origin become private. --public makes them all public, and --acls takes the ACLs of S3 or an export along',
     ...(isChanged ? [kept] : []),
   ]
 }

@@ -78,17 +78,15 @@ const rules: Readonly<Record<keyof PlainSettings, SettingRule>> = {
   },
 }
 
-const settingsSchema = z
-  .object(bucketSettingsShape)
-  .omit({
-    publicAccess: true,
-    origin: true,
-    movedUntilMs: true,
-    events: true,
-    objectAcls: true,
-    keptPublic: true,
-    keptOriginMs: true,
-  })
+const settingsSchema = z.object(bucketSettingsShape).omit({
+  publicAccess: true,
+  origin: true,
+  movedUntilMs: true,
+  events: true,
+  objectAcls: true,
+  keptPublic: true,
+  keptOriginMs: true,
+})
 
 export function planSetSettings(model: ClusterModel, request: SettingsRequest): EditPlan {
   const { name, settings, leavesReserve } = request

@@ -9,6 +9,7 @@ import { bucketSettingsShape } from '../../schema/bucket-settings.js'
 import { programOfModel } from '../../watch/build-snapshot.js'
 import { type GatedRequest, requireFeature } from '../feature-gate.js'
 import type { ClusterModel } from '../read-model.js'
+import { withoutAclOption } from './bucket-origin.js'
 import { requireBucket, writeBuckets } from './buckets.js'
 import { type EditPlan, refuse } from './edit-plan.js'
 import { withGrants } from './public-access.js'
@@ -57,7 +58,7 @@ function planOff(model: ClusterModel, { name, force }: ObjectAclsRequest): EditP
     )
   const requires = present.requires?.filter((each) => each !== feature && each !== keptFeature)
   return {
-    writes: writeBuckets(model, [[name, { ...present, requires }]]),
+    writes: writeBuckets(model, [[name, withoutAclOption({ ...present, requires })]]),
     done: [`The objects of bucket ${name} have the access of the bucket`],
     warnings:
       objectAcls === undefined
@@ -129,7 +130,8 @@ function withKeptPublic(
   if (!success) refuse(...problemsOf(error, 'public prefixes'))
   // Only the first edit is gated, so that access can be withdrawn while an old daemon runs.
   if (!isNew) return { ...entry, keptPublic }
-  const closed = withGrants(model, entry, {})
+  // Version 1.5.0 leaves the option of a move in place when it turns ACLs off.
+  const closed = withGrants(model, withoutAclOption(entry), {})
   const acl = closed.acl.map((each) => ({ ...each, flags: each.flags & ~aclFlags.unsigned }))
   return requireFeature(
     model,

@@ -1,5 +1,5 @@
 // A public bucket adopts object ACLs while a coordinator has missed that, or requests are in flight.
-import { aclFlags, allowUser, setObjectAcls } from '@backpack/cluster-model'
+import { aclFlags, addBucket, allowUser, setObjectAcls } from '@backpack/cluster-model'
 import { Secret } from '@backpack/protocol'
 import { expect, test } from 'vitest'
 import type { Core } from '../../../src/core/index.js'
@@ -64,6 +64,21 @@ test('a coordinator that has missed the change serves the kept objects, and no p
     return response.status
   }
   expect(await Promise.all(urls.map(statusOf))).toEqual([200, 200, 403, 403])
+})
+
+test.each([
+  ['old', true],
+  ['new', false],
+])('a stranger copies %s through a coordinator that has missed the change: %s', async (name, isCopied) => {
+  const { tree, current, open: openCoordinator, bucket, adopt } = await publicBucket()
+  await addBucket(tree, { name: 'copies' })
+  const { link, port } = await openCoordinator()
+  link.set('late')
+  await adopt()
+  await bucket.put('new', Buffer.from('new'))
+  const headers = { 'x-amz-copy-source': `/photos/${name}` }
+  await (await fetch(`http://127.0.0.1:${port}/copies/a`, { method: 'PUT', headers })).text()
+  expect((await current.coordinator.bucket('copies').head('a')) !== undefined).toBe(isCopied)
 })
 
 test('uploads in flight succeed, and a multipart upload gets the ACL that it began with', async () => {

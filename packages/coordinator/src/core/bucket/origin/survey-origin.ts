@@ -1,5 +1,5 @@
 // Compares a whole origin with its bucket for a command: before the move, during it, and before the origin is removed.
-import type { BucketOrigin, NamedBucket } from '@backpack/cluster-model'
+import { type BucketOrigin, hasKeptOrigin, type NamedBucket } from '@backpack/cluster-model'
 import { codeOf, messageOf } from '@backpack/protocol'
 import { anySignal } from '@backpack/system'
 import type { OriginAddress, SourceEntry, SourceItem } from '@backpack/transfer'
@@ -8,7 +8,7 @@ import { buffer } from 'node:stream/consumers'
 import pMap, { pMapIterable } from 'p-map'
 import { bucketOf } from '../../consistency/current-bucket.js'
 import { isPublicObject, publicAcl } from '../../object-attributes.js'
-import { arrivesPublic } from '../../origin-reader.js'
+import { arrivesPublic, setsAcls } from '../../origin-reader.js'
 import { measurementsOf } from '../../placement/choose-shard.js'
 import { needleBytes, roomOf } from '../../placement/exclude-shard.js'
 import { damageCheck } from '../find-damage.js'
@@ -221,7 +221,9 @@ class Surveyor {
       setting.options?.acls === true
         ? await readMetadata(this.#comparison, item, (found) => found ?? item)
         : item
-    if (arrivesPublic(setting, described)) this.#survey.publicCount++
+    const bucket = bucketOf(scope)
+    const isKept = !setsAcls(setting) && hasKeptOrigin(bucket) && isPublicObject(bucket, { name: item.name })
+    if (isKept || arrivesPublic(setting, described)) this.#survey.publicCount++
     else this.#survey.privateCount++
   }
 
