@@ -1,4 +1,4 @@
-// minio-js makes one folder of a private bucket public, and private again.
+// minio-js makes one folder of a private bucket public, and private again. Then it makes the calls in which MinIO differs from S3.
 import { Client } from 'minio'
 import assert from 'node:assert/strict'
 import { config } from '../s3.mjs'
@@ -31,3 +31,16 @@ assert.equal((await fetch(urlOf('cat.jpg'))).status, 403)
 await minio.setBucketPolicy('photos', '')
 await assert.rejects(minio.getBucketPolicy('photos'), { code: 'NoSuchBucketPolicy' })
 assert.equal((await fetch(urlOf('public/cat.jpg'))).status, 403)
+
+for (const key of ['public', 'public/'])
+  await assert.rejects(minio.removeObject('photos', key, { forceDelete: true }), { code: 'NotImplemented' })
+await minio.removeObject('photos', 'cat.jpg', { forceDelete: true })
+const listed = await minio.extensions.listObjectsV2WithMetadata('photos', 'public/', true).toArray()
+assert.deepEqual(
+  listed.map(({ name, metadata }) => [name, metadata]),
+  [['public/cat.jpg', null]],
+)
+await assert.rejects(minio.statObject('photos', 'cat.jpg'), { code: 'NotFound' })
+await minio.setBucketTagging('photos', { team: 'web' })
+assert.deepEqual(await minio.getBucketTagging('photos'), [{ Key: 'team', Value: 'web' }])
+await minio.removeBucketTagging('photos')

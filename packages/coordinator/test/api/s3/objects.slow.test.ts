@@ -178,6 +178,16 @@ test('a copy keeps or replaces the metadata, and needs the right to read its sou
   expect(await copy('photos')).toBe('400 InvalidArgument')
 })
 
+test('a forced delete of a folder is refused', async () => {
+  const { ask, outcome } = await smallS3({ lists: true })
+  for (const key of ['7/', '7/a', '8/', '9', '90']) await ask(`PUT /photos/${key}`)
+  const force = (key: string) =>
+    outcome(`DELETE /photos/${key}`, { headers: { 'x-minio-force-delete': 'true' } })
+  for (const key of ['7', '7/']) expect(await force(key)).toBe('501 NotImplemented')
+  for (const key of ['8/', '9']) expect(await force(key)).toBe('204')
+  expect((await ask('GET /photos')).all('Key')).toEqual(['7/', '7/a', '90'])
+})
+
 test('several objects are deleted at once', async () => {
   const { ask } = await smallS3({ lists: true })
   for (const key of ['a%26', '%20b', 'c']) await ask(`PUT /photos/${key}`)

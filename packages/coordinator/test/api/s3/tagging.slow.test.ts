@@ -129,6 +129,8 @@ test('invalid tags are refused and change nothing', async () => {
 test('a bucket has up to 50 tags', async () => {
   const { outcome, tagsOf } = await sharedS3()
   expect(await tagsOf('/photos')).toBe('404 NoSuchTagSet')
+  const headers = { 'user-agent': 'MinIO (linux; x64) minio-js/8.0.7' }
+  expect(await outcome('PUT /photos?tagging', { ...tagging(...many(1)), headers })).toBe('200')
   expect(await outcome('PUT /photos?tagging', tagging(...many(50)))).toBe('204')
   expect(await outcome('PUT /photos?tagging', tagging(...many(51)))).toBe('400 InvalidTag')
   expect(await tagsOf('/photos')).toHaveLength(50)

@@ -18,8 +18,26 @@ const deletedAtOnce = 16
 type ObjectToDelete = ReturnType<typeof readObject>
 
 export async function deleteObject(call: Call): Promise<ApiResponse> {
+  if (call.request.headers.get('x-minio-force-delete') === 'true') await refuseFolder(call)
   await bucketOf(call).delete(call.target.key, writeConditionsOf(call.request.headers))
   return { status: 204, headers: {} }
+}
+
+/** MinIO's forced delete also removes everything below the key. If nothing is there, it is an ordinary delete. */
+async function refuseFolder(call: Call): Promise<void> {
+  const { key } = call.target
+  const isFolder = key.endsWith('/')
+  // A move refuses complete listings, which must not stop the deletes of single objects.
+  const { lines } = await bucketOf(call).listLines(
+    { prefix: isFolder ? key : `${key}/`, after: key, limit: 1 },
+    !isFolder,
+  )
+  if (lines.length > 0)
+    throw new ApiError(
+      'NotImplemented',
+      'A forced delete of a folder is not implemented: list its objects, and delete those',
+      { Header: 'x-minio-force-delete' },
+    )
 }
 
 export async function deleteObjects(call: Call): Promise<ApiResponse> {

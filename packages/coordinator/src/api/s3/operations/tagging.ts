@@ -47,7 +47,9 @@ export async function putBucketTagging(call: Call): Promise<ApiResponse> {
   const document = await documentOf(call, 'Tagging', { bytesMax: documentBytesMax })
   const tags = tagsInDocument(document, bucketTagsMax)
   await setSettings(call, { tags: tags && sortedTags(tags).map(([key, value]) => ({ key, value })) })
-  return { status: 204, headers: {} }
+  // minio-js takes any status but 200 for an error.
+  const isMinioJs = call.request.headers.get('user-agent')?.includes('minio-js/') === true
+  return { status: isMinioJs ? 200 : 204, headers: {} }
 }
 
 export async function deleteBucketTagging(call: Call): Promise<ApiResponse> {
