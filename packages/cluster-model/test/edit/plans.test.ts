@@ -328,3 +328,17 @@ test.each([
 ])('before init %s reports that the cluster is not initialised', (_name, plan) => {
   expect(plan).toThrow(expect.objectContaining({ code: 'MODEL_MISSING' }))
 })
+
+test('a new shard inherits the cache lifetime on which all others agree', () => {
+  const withAges = (...ages: (number | undefined)[]): ClusterModel => ({
+    ...model,
+    shards: new Map(ages.map((max_age, at) => [`${at + 1}`, { nodes: [`${at + 1}`], max_age }])),
+  })
+  const request = { id: '3', nodes: ['3'], capacityBytes: gb, ifExists: 'refuse' } as const
+  const grown = (before: ClusterModel) => writesOf(planAddShard(before, request))['/shards-map']
+  expect(grown(withAges(0, 0))).toHaveProperty('3.max_age', 0)
+  expect(grown(withAges(60, undefined))).not.toHaveProperty('3.max_age')
+  expect(planSetMaxAge(withAges(0, 0), { id: '1', maxAgeSeconds: 60 }).warnings).toEqual([
+    expect.stringContaining('another lifetime: 2'),
+  ])
+})

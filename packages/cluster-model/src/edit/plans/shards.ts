@@ -43,7 +43,7 @@ export function planAddShard(model: ClusterModel, request: AddShardRequest): Edi
   const made = describeMadeShard({ id, nodes, capacityBytes })
   if (present === undefined) {
     const size = { ...model.size, capacity: capacityBytes, current: 0 }
-    const entry = { nodes: [...nodes], ...(writable ? {} : { read_only: true }) }
+    const entry = { nodes: [...nodes], ...(writable ? {} : { read_only: true }), ...sharedMaxAge(shards) }
     const writes = [writeSize(id, size), ...closeShard(model, id), writeShard(shards, id, entry)]
     return { writes, done: [made], warnings: risks }
   }
@@ -61,6 +61,12 @@ export function planAddShard(model: ClusterModel, request: AddShardRequest): Edi
     done: [`Shard ${id} consists of nodes ${nodes.join(',')}`],
     warnings: [sizeUnchanged, ...(same ? [] : [moved]), ...dropped, ...risks],
   }
+}
+
+/** A new shard inherits the cache lifetime if all others agree, so that growth does not change how photos are cached. */
+function sharedMaxAge(shards: ShardsMap): Pick<ShardEntry, 'max_age'> {
+  const [max_age, ...others] = new Set([...shards.values()].map((shard) => shard.max_age))
+  return max_age === undefined || others.length > 0 ? {} : { max_age }
 }
 
 export interface ShardNodesRequest {
@@ -169,10 +175,14 @@ export function planSetMaxAge(model: ClusterModel, { id, maxAgeSeconds }: SetMax
   }
   const entry = { ...rest, ...(maxAgeSeconds !== undefined && { max_age: maxAgeSeconds }) }
   const time = maxAgeSeconds === undefined ? 'the default time' : `${maxAgeSeconds} s`
+  const others = [...shards].flatMap(([other, { max_age }]) =>
+    other === id || max_age === maxAgeSeconds ? [] : other,
+  )
+  const differs = `Other shards have another lifetime: ${listIds(others)}. A new shard inherits the lifetime only if all agree`
   return {
     writes: before === maxAgeSeconds ? [] : [writeShard(shards, id, entry)],
     done: [`Browsers and caches may cache photos of shard ${id} for ${time} now`],
-    warnings: [],
+    warnings: others.length === 0 ? [] : [differs],
   }
 }
 
