@@ -41,6 +41,7 @@ export {
 export {
   attributeHeaders,
   isAttributeHeader,
+  mayBeWithdrawal,
   taggedHeader,
   writtenAtMs,
 } from './headers/attribute-headers.js'

@@ -199,7 +199,12 @@ export class Store implements AsyncDisposable {
     const startedAtMs = performance.now()
     this.#state.requireWritable()
     const encoded = encodePut(name, options)
-    const body = await this.bodies.receive(source, options, this.#writers.tails.for(encoded))
+    const body = await this.bodies.receive(
+      source,
+      options,
+      this.#writers.tails.for(encoded),
+      encoded.isUrgent,
+    )
     try {
       checkChecksum(body.dataChecksum, options.checksum)
       this.#state.requireWritable()

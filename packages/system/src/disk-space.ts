@@ -17,6 +17,8 @@ export interface GuardedDisk {
   look(): Promise<{ freeBytes: number; totalBytes: number }>
   /** How much always stays free on a disk of this size. */
   reserveBytes(totalBytes: number): number
+  /** The part of the reserve that urgent writes may use. Default: none. */
+  urgentBytes?(totalBytes: number): number
   /** Makes the error for bytes that would use the reserve. */
   full(details: { availableBytes: number; neededBytes: number }): Error
 }
@@ -55,6 +57,7 @@ export class SpaceGuard {
   readonly #disk: GuardedDisk
   #availableBytes = Number.POSITIVE_INFINITY
   #totalBytes = 0
+  #urgentBytes = 0
   /** Bytes that were released, but that the disk still counts as used. */
   #removedBytes = 0
   #claimedBytes = 0
@@ -92,24 +95,26 @@ export class SpaceGuard {
     const { freeBytes, totalBytes } = await this.#disk.look()
     this.#totalBytes = totalBytes
     this.#availableBytes = freeBytes + this.#removedBytes - this.#disk.reserveBytes(totalBytes)
+    this.#urgentBytes = this.#disk.urgentBytes?.(totalBytes) ?? 0
     this.#checkedAtMs = Date.now()
   }
 
   /** A write has found the disk full. Nothing is available until the next measurement. */
   noteFull(): void {
     this.#availableBytes = Math.min(this.#availableBytes, 0)
+    this.#urgentBytes = 0
   }
 
-  /** Counts bytes that are about to be written. Throws the error from `full()` if they would use the reserve. */
-  claim(bytes: number): void {
-    this.check(bytes)
+  /** Counts bytes that are about to be written. Throws like check(). */
+  claim(bytes: number, isUrgent = false): void {
+    this.check(bytes, isUrgent)
     this.#availableBytes -= bytes
     this.#claimedBytes += bytes
   }
 
-  /** Throws the error from `full()` if this many bytes would use the reserve. */
-  check(bytes: number): void {
-    if (bytes <= this.#availableBytes) return
+  /** Throws the error from `full()` if this many bytes would use the reserve, or more of it than an urgent write may. */
+  check(bytes: number, isUrgent = false): void {
+    if (bytes <= this.#availableBytes + (isUrgent ? this.#urgentBytes : 0)) return
     throw this.#disk.full({ availableBytes: Math.floor(this.#availableBytes), neededBytes: bytes })
   }
 

@@ -34,3 +34,13 @@ export function writtenAtMs(
     /^(\d{1,14}) (\d{1,14})$/.exec(headers?.[attributeHeaders.taggedAtMs] ?? '') ?? []
   return Number(ofVersion) === versionMs ? Math.max(versionMs, Number(taggedAtMs)) : versionMs
 }
+
+/**
+ * Whether a needle with these headers may be the one that makes its object private: it is a rewrite, and has no public ACL. This also
+ * holds for new tags of a private object, which coordinators do not send to a full disk.
+ */
+export function mayBeWithdrawal(headers: Readonly<Record<string, string>> | undefined): boolean {
+  return (
+    headers?.[attributeHeaders.taggedAtMs] !== undefined && /^0*$/.test(headers[attributeHeaders.acl] ?? '')
+  )
+}

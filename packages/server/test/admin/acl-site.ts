@@ -5,6 +5,7 @@ import aws4 from 'aws4'
 import { join } from 'node:path'
 import sharp from 'sharp'
 import { expect } from 'vitest'
+import type { BackpackOptions } from '../../src/index.js'
 import { key, keyVariables, started, startedCommand } from '../start/started.js'
 
 type Headers = Record<string, string>
@@ -21,11 +22,14 @@ export async function aclSite(...args: Parameters<typeof siteWithKey>) {
   return site
 }
 
-/** Before the ACLs are on. With `options`, the server is a process of its own. */
-export async function siteWithKey(directory = join(temporaryDirectory(), 'data'), options?: string[]) {
-  const server = await (options
+/** Before the ACLs are on. With command-line `options`, the server is a process of its own. */
+export async function siteWithKey(
+  directory = join(temporaryDirectory(), 'data'),
+  options?: string[] | BackpackOptions,
+) {
+  const server = await (Array.isArray(options)
     ? startedCommand([directory, ...options], keyVariables).then(({ url, stop }) => ({ url, close: stop }))
-    : started({ directory, accessKey: key.accessKeyId, secretKey: key.secretAccessKey }))
+    : started({ ...options, directory, accessKey: key.accessKeyId, secretKey: key.secretAccessKey }))
   const env = { AWS_ACCESS_KEY_ID: key.accessKeyId, AWS_SECRET_ACCESS_KEY: key.secretAccessKey }
   const attempt = (...words: string[]) => runHosted('backpack', [...words, '--file', directory], { env })
   const run = async (...words: string[]) => {

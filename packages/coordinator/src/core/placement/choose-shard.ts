@@ -1,7 +1,7 @@
 // Chooses the shard for an upload in four steps: measure, exclude, score, draw.
 import type { ServerNode, Shard } from '@backpack/cluster-model'
 import { ClusterError } from '@backpack/protocol'
-import { type Exclusion, exclusionOf } from './exclude-shard.js'
+import { type Exclusion, exclusionOf, isAboutSpace } from './exclude-shard.js'
 import { type Choice, type ChoiceExplanation, explainChoice } from './explain-choice.js'
 import type { PlacementContext } from './placement-context.js'
 import { accessDenied, placementError } from './placement-errors.js'
@@ -20,6 +20,8 @@ export interface PlacementRequest {
   readonly tried: ReadonlySet<string>
   /** Whether the user may write to a shard. Default: always. */
   readonly mayUse?: ((shard: Shard) => boolean) | undefined
+  /** Whether it makes a public object private. If no shard has room, it goes to a full one, whose stores decide. */
+  readonly isWithdrawal?: boolean | undefined
   /** Gets the explanation of the choice, even if it ends in an error. */
   readonly onChoice?: ((explanation: ChoiceExplanation) => void) | undefined
 }
@@ -50,8 +52,21 @@ export function chooseShard(context: PlacementContext, request: PlacementRequest
     if (isShared && choice.among === 'whole') context.sharedDraw.note(pick.id, choice.candidates.length)
     return pick
   }
-  if (tried.size > 0) return undefined
+  const full = request.isWithdrawal === true ? fullShard(context, choice, request) : undefined
+  if (full !== undefined || tried.size > 0) return full
   throw placementError(choice, request)
+}
+
+/** A reachable shard that lacks only space, and if possible the preferred one. */
+function fullShard(
+  { isUp }: PlacementContext,
+  { scores }: Choice,
+  request: PlacementRequest,
+): Shard | undefined {
+  const full = scores
+    .flatMap((score) => (!isRated(score) && isAboutSpace(score.excluded) ? score.shard : []))
+    .filter(({ nodes }) => nodes.some(isUp))
+  return full.find(({ id }) => id === request.preferredShardId) ?? full[0]
 }
 
 /** Undefined if the request prefers none, or if that shard cannot take the upload. */

@@ -61,8 +61,8 @@ export type BucketWrite = {
     }
   /** A copy from the origin of the bucket. Its version is below that of every other write of its name. */
   | { readonly kind: 'fetched'; readonly version: string }
-  /** An object that is written again with other tags. Its name is locked before the body is read from a store. */
-  | { readonly kind: 'retag'; readonly guard: ConditionalWrite }
+  /** An object that is written again with other tags or another ACL. Its name is locked before the body is read from a store. */
+  | { readonly kind: 'retag'; readonly guard: ConditionalWrite; readonly isWithdrawal: boolean }
 )
 
 export interface PutReceipt {
@@ -88,9 +88,10 @@ export function placementOf(
   tried: ReadonlySet<string> = new Set(),
 ): PlacementRequest {
   const copies = copiesOf(context, write)
+  const isWithdrawal = write.kind === 'retag' && write.isWithdrawal
   return write.kind === 'plain'
     ? { shardId: write.shardId, copies, sizeBytes, tried, mayUse, onChoice: write.onChoice }
-    : { preferredShardId: preferredShardOf(write), copies, sizeBytes, tried, mayUse }
+    : { preferredShardId: preferredShardOf(write), copies, sizeBytes, tried, mayUse, isWithdrawal }
 }
 
 /** A conditional write looks its name up again under the lock, so its shard is known only then. */

@@ -152,7 +152,7 @@ export class BlobWriter {
     if (order === 'same') await this.#context.finder.damageSaved()
     const inMemory = Array.isArray(data)
     // The space of a body on the disk was claimed while it arrived.
-    if (inMemory) this.#context.space.claim(dataLength)
+    if (inMemory) this.#context.space.claim(dataLength, encoded.isUrgent)
     const writer =
       body.writer ?? (dataLength <= wholeChecksumBytesMax ? this.#context.small : this.#context.large)
     const location = await writer.append(draftOf({ encoded, body, version, present }))
@@ -177,7 +177,7 @@ export class BlobWriter {
     }
     try {
       checkPreconditions(undefined, options)
-      space.claim(body.dataLength)
+      space.claim(body.dataLength, encoded.isUrgent)
       small.add(draftOf({ encoded, body, version, present: undefined }), { stored, failed })
     } catch (error) {
       failed(error)

@@ -5,6 +5,8 @@ import {
   formatChecksum,
   isEtagListed,
   isModifiedSince,
+  mayBeWithdrawal,
+  namespaceInName,
 } from '@backpack/protocol'
 import { formatEtag } from './blob-info.js'
 import { StoreError } from '../../errors.js'
@@ -69,6 +71,8 @@ export interface EncodedPut {
   readonly metadata: Buffer
   /** Seconds since 1970; 0 if the blob does not expire. */
   readonly expirySeconds: number
+  /** Whether it may use a part of the disk's reserve. This follows from the name and the metadata, so it holds for every copy. */
+  readonly isUrgent?: boolean
 }
 
 /**
@@ -82,6 +86,7 @@ export function encodePut(name: string, options: PutOptions): EncodedPut {
     contentType: encodeContentType(contentType),
     metadata: encodeMetadata(headers),
     expirySeconds: expirySecondsOf(expiresAtMs),
+    isUrgent: mayBeWithdrawal(headers) && namespaceInName(name) !== undefined,
   }
 }
 

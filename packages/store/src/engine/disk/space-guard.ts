@@ -4,6 +4,8 @@ import { StoreError } from '../../errors.js'
 import type { DiskFiles } from './disk-files.js'
 
 const reserveRatio = 0.02
+/** Room for index logs and for what others write meanwhile. It fits in the reserve of a disk of any size, beside a whole volume. */
+const spare = { bytesMax: 64 * 1024 * 1024, diskRatio: 0.01 }
 
 interface Reserve {
   readonly reserveBytes?: number | undefined
@@ -13,6 +15,17 @@ interface Reserve {
 /** How much of a disk of this size a store keeps free. */
 export function reserveOf(totalBytes: number, { reserveBytes, volumeBytesMax }: Reserve): number {
   return reserveBytes ?? volumeBytesMax + reserveRatio * totalBytes
+}
+
+/** What a compaction needs on a disk of this size, besides the room for the needles that it moves. */
+export function spareBytesOf(totalBytes: number): number {
+  return Math.min(spare.bytesMax, Math.ceil(spare.diskRatio * totalBytes))
+}
+
+/** Making objects private may use half of what compaction does not need. The other half stays for deletes and indexes. */
+function withdrawalBytesOf(totalBytes: number, reserve: Reserve): number {
+  const compactionBytes = reserve.volumeBytesMax + spareBytesOf(totalBytes)
+  return Math.max(0, reserveOf(totalBytes, reserve) - compactionBytes) / 2
 }
 
 /** Warns at startup if the store cannot accept any blob, however empty its disk is. */
@@ -44,6 +57,7 @@ export function guardSpace(files: Pick<DiskFiles, 'space'>, path: string, reserv
   return new SpaceGuard({
     look: () => files.space(path),
     reserveBytes: (totalBytes) => reserveOf(totalBytes, reserve),
+    urgentBytes: (totalBytes) => withdrawalBytesOf(totalBytes, reserve),
     full: (details) =>
       new StoreError(
         'DISK_FULL',

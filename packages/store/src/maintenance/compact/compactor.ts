@@ -16,6 +16,7 @@ import type { Volume } from '../../engine/volume/volume.js'
 import type { VolumeSet } from '../../engine/volume/volume-set.js'
 import type { StoreChanges } from '../../changes/store-changes.js'
 import { chooseVolumes } from './choose-volumes.js'
+import { spareBytesOf } from '../../engine/disk/space-guard.js'
 import { type DeletedSpace, sumDeletedSpace } from './deleted-space.js'
 import { type VolumeUse, garbageOf, isWorthMoving } from './measure-volume.js'
 import { allSettled, batchesOf } from './move-batches.js'
@@ -34,8 +35,6 @@ import type { DiskTime } from '../../engine/disk/disk-time.js'
 export const urgentBytesPerSecond = 32 * 1024 * 1024
 /** A large index is slower than compaction, and refuses queries if it is far behind. So it catches up after this many moves. */
 const movesAheadOfIndexesMax = 4_096
-/** Room for index logs and for what others write meanwhile. It fits in the reserve of a disk of any size, beside a whole volume. */
-const spare = { bytesMax: 64 * 1024 * 1024, diskRatio: 0.01 }
 const yieldReportedMs = 24 * 3_600_000
 
 export interface CompactOptions {
@@ -214,8 +213,7 @@ export class Compactor {
     const movingBytes = liveBytes + keptBytes
     if (movingBytes === 0) return 0
     const { freeBytes, totalBytes } = await this.#context.space()
-    const spareBytes = Math.min(spare.bytesMax, Math.ceil(spare.diskRatio * totalBytes))
-    return Math.max(0, movingBytes + spareBytes - freeBytes)
+    return Math.max(0, movingBytes + spareBytesOf(totalBytes) - freeBytes)
   }
 
   /**

@@ -26,6 +26,19 @@ test('claimed bytes count as used until the next check, and what does not fit is
   expect(guard.availableBytes).toBe(1_000)
 })
 
+test('urgent writes get half of the reserve that compaction does not need', async () => {
+  const compactionBytes = 1_000 + 64 * 1024 ** 2
+  const reserveBytes = compactionBytes + 4_000
+  const space = () => Promise.resolve({ freeBytes: reserveBytes, totalBytes: 2 ** 40 })
+  const guard = guardSpace({ space }, '/', { reserveBytes, volumeBytesMax: 1_000 })
+  await guard.refresh()
+  expect(() => guard.check(1)).toThrow('full')
+  guard.claim(2_000, true)
+  expect(() => guard.check(1, true)).toThrow('full')
+  const tight = await lookedAt(500, { reserveBytes: 500, volumeBytesMax: 1_000 })
+  expect(() => tight.check(1, true)).toThrow('full')
+})
+
 test('free space is not checked twice within a second', async () => {
   vi.useFakeTimers({ toFake: ['Date'] })
   onTestFinished(() => {

@@ -4,9 +4,10 @@
 import { setBucketSettings } from '@backpack/cluster-model'
 import {
   attributeHeaders,
-  type ClusterError,
+  ClusterError,
   codeOf,
   formatVersion,
+  meaningOf,
   msOfVersion,
   sortedTags,
   taggedHeader,
@@ -103,6 +104,12 @@ async function rewrite(
       read?.body.destroy()
     }
   }
+  const photo = photoOf(objectName, shard.id, blob)
+  // The new version has the same date, so that is not pinned.
+  const attributes = attributesOfCopy(photo, { modifiedAtMs: undefined, ...changesToStore(scope, changes) })
+  const bucket = bucketOf(scope)
+  const isWithdrawal =
+    isPublicObject(bucket, photo) && !isPublicObject(bucket, { name: objectName, attributes })
   const receipt = await uploadToBucket(
     scope,
     {
@@ -110,16 +117,12 @@ async function rewrite(
       body: receive,
       contentType: blob.contentType,
       metadata: { headers, expiresAtMs: blob.expiresAtMs },
-      // The new version has the same date, so that is not pinned.
-      attributes: attributesOfCopy(photoOf(objectName, shard.id, blob), {
-        modifiedAtMs: undefined,
-        ...changesToStore(scope, changes),
-      }),
+      attributes,
       sizeBytes: blob.sizeBytes,
       client,
     },
-    { kind: 'retag', preferredShardId: shard.id, guard },
-  )
+    { kind: 'retag', preferredShardId: shard.id, guard, isWithdrawal },
+  ).catch((error: unknown) => Promise.reject(isWithdrawal ? stillPublic(error) : error))
   try {
     await guard.confirm()
   } finally {
@@ -162,6 +165,20 @@ function isDone(scope: BucketWriteScope, lookup: NameLookup, { name, changes }: 
     isPublic(present) === isPublic(wanted) &&
     isDeepStrictEqual(sortedTags(present.tags), sortedTags(wanted.tags)) &&
     lookup.responses.every(({ shard, result }) => shard !== live.shard || versionIn(result) === live.version)
+  )
+}
+
+/** Says what a lack of space means for a withdrawal. Other errors stay as they are, because the write may have taken effect. */
+function stillPublic(cause: unknown): unknown {
+  const isFull = meaningOf(cause).status === 507
+  if (!isFull && codeOf(cause) !== 'NOTHING_FITS') return cause
+  const reason = isFull
+    ? 'the disks have no room to rewrite it. Delete it, or try again when space is free'
+    : 'no shard accepts writes. Try again when one does'
+  return new ClusterError(
+    isFull ? 'OUT_OF_SPACE' : 'NOTHING_FITS',
+    `The object is still public, because ${reason}`,
+    { cause },
   )
 }
 

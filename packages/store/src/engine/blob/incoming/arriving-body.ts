@@ -14,6 +14,7 @@ interface ArrivingBodyContext {
   readonly bytesMax: number
   /** Uploads that fit individually may not fit together, so their bytes are counted as they arrive. */
   readonly space: SpaceGuard
+  readonly isUrgent: boolean
 }
 
 /** Where a body is written while it arrives. */
@@ -37,6 +38,7 @@ export class ArrivingBody {
   readonly destination: BodyDestination
   readonly #bytesMax: number
   readonly #space: SpaceGuard
+  readonly #isUrgent: boolean
   readonly #sums = new BodySums()
   #pending: Buffer[] = []
   #pendingBytes = 0
@@ -44,10 +46,11 @@ export class ArrivingBody {
   #claimedBytes = 0
   #finished = false
 
-  constructor(destination: BodyDestination, { bytesMax, space }: ArrivingBodyContext) {
+  constructor(destination: BodyDestination, { bytesMax, space, isUrgent }: ArrivingBodyContext) {
     this.destination = destination
     this.#bytesMax = bytesMax
     this.#space = space
+    this.#isUrgent = isUrgent
   }
 
   get sizeBytes(): number {
@@ -84,7 +87,7 @@ export class ArrivingBody {
     const position = this.#writtenBytes
     this.#writtenBytes += lengthBytes
     await this.#space.refresh()
-    this.#space.claim(lengthBytes)
+    this.#space.claim(lengthBytes, this.#isUrgent)
     this.#claimedBytes += lengthBytes
     try {
       await this.destination.write(pending, position)

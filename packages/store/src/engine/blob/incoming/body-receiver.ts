@@ -36,10 +36,11 @@ export class BodyReceiver {
     source: BodySource,
     { sizeBytes, signal, client }: PutOptions,
     takeTail: TakeTail,
+    isUrgent = false,
   ): Promise<ReceivedBody> {
     const space = this.#space
     await space.refresh()
-    space.check(sizeBytes ?? 0)
+    space.check(sizeBytes ?? 0, isUrgent)
     const { files, path, blobBytesMax, heldBytesMax } = this.#options
     return receiveBody(source, {
       files,
@@ -53,6 +54,7 @@ export class BodyReceiver {
       signal,
       client,
       space,
+      isUrgent,
     })
   }
 }

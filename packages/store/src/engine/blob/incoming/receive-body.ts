@@ -68,6 +68,8 @@ export interface ReceiveOptions {
   /** The client that sends the body and is charged for it. */
   readonly client: string | undefined
   readonly space: SpaceGuard
+  /** See EncodedPut. */
+  readonly isUrgent: boolean
 }
 
 /**
@@ -198,9 +200,9 @@ class Spill {
   }
 
   async #open(take?: () => ReturnType<TakeTail>): Promise<void> {
-    const { files, directory, id, blobBytesMax: bytesMax, space } = this.#options
+    const { files, directory, id, blobBytesMax: bytesMax, space, isUrgent } = this.#options
     const destination = (await take?.()) ?? (await IncomingFile.create(files, directory, id))
-    this.#body = new ArrivingBody(destination, { bytesMax, space })
+    this.#body = new ArrivingBody(destination, { bytesMax, space, isUrgent })
     for (const chunk of this.#held.splice(0)) await this.#body.add(chunk)
     this.#charge.shrinkTo(streamBytes)
   }
