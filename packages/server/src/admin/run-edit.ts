@@ -60,12 +60,17 @@ async function askingOwner(
     } catch (error) {
       const questions = questionsOf(error)
       if (questions === undefined) throw error
-      const answer = await confirm(`${questions.map(showName).join('.\n')}.\nContinue?`, options.signal)
-      if (answer === undefined) return edit(tree, options)
-      if (!answer) throw new CliError('Nothing was changed.')
+      if (!(await hasOwnerAccepted(questions, options.signal))) return edit(tree, options)
       accepted.push(...questions)
     }
   }
+}
+
+/** Asks on a terminal. False in a script, which must get a warning instead. Throws CliError for a no. */
+export async function hasOwnerAccepted(sentences: readonly string[], signal: AbortSignal): Promise<boolean> {
+  const answer = await confirm(`${sentences.map(showName).join('.\n')}.\nContinue?`, signal)
+  if (answer === false) throw new CliError('Nothing was changed.')
+  return answer === true
 }
 
 /** Waits until the running daemons use the edit, so that the user's next request sees it. Adds a warning for each that does not. */

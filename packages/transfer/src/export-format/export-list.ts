@@ -13,6 +13,8 @@ export const listPath = `${ownFolder}/${listName}`
 /** More than the longest name and all headers need. */
 const lineBytesMax = 64 * 1024
 const usualLineBytes = 1024
+/** The values of headers and tags are strings, so nothing else in a line looks like this. */
+const aclField = /"isPublic":(?:true|false)/
 const newline = 0x0a
 
 export interface ListOptions {
@@ -32,6 +34,7 @@ export class ExportList {
   /** Whether the file ends with half a line, because an export was interrupted. */
   #torn = false
   #empty = true
+  #hasAcls = false
 
   private constructor(root: string, { files = fs, index = new LineIndex() }: ListOptions) {
     this.#path = join(root, listPath)
@@ -56,6 +59,11 @@ export class ExportList {
   /** Whether the list has no valid line. */
   get empty(): boolean {
     return this.#empty
+  }
+
+  /** Whether it was exported from a bucket with object ACLs. A file without a line is then private, as 1.5.0 wrote it. */
+  get hasAcls(): boolean {
+    return this.#hasAcls
   }
 
   /** Returns the parsed last line for a path. */
@@ -98,7 +106,9 @@ export class ExportList {
       const bytes = rest.length === 0 ? chunk : Buffer.concat([rest, chunk])
       let from = 0
       for (let end = bytes.indexOf(newline); end !== -1; end = bytes.indexOf(newline, from)) {
-        const path = pathOfLine(bytes.toString('utf8', from, end))
+        const line = bytes.toString('utf8', from, end)
+        const path = pathOfLine(line)
+        this.#hasAcls ||= aclField.test(line)
         if (path !== undefined) await this.#addToIndex(path, this.#sizeBytes + from)
         from = end + 1
       }

@@ -118,7 +118,7 @@ export function needsLine({ name, contentType, headers, expiresAtMs, ...info }: 
     (etag !== undefined && md5In(etag) === undefined) ||
     modifiedAtMs !== info.modifiedAtMs ||
     checksum !== undefined ||
-    info.attributes?.isPublic === true ||
+    info.attributes?.isPublic !== undefined ||
     Object.keys(tags).length > 0
   return hasExplicitType || headers !== undefined || expiresAtMs !== undefined || hasAttributes
 }

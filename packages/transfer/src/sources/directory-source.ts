@@ -129,6 +129,26 @@ export class DirectorySource implements Source {
     }
   }
 
+  /** The ACL that an export has recorded for each item. Yields nothing unless the tree is the export of a bucket with object ACLs. */
+  async *acls(): AsyncGenerator<{ name: string; isPublic: boolean }, void, undefined> {
+    const list = await ExportList.open(this.#root)
+    try {
+      if (!list.hasAcls) return
+      for await (const found of this.#tree.walk()) {
+        const judged = await this.#judge(found, list)
+        if (judged.kind === 'accepted')
+          yield { name: judged.name, isPublic: judged.listed?.info?.attributes?.isPublic === true }
+      }
+    } finally {
+      await list.close()
+    }
+  }
+
+  async hasAcls(): Promise<boolean> {
+    for await (const _ of this.acls()) return true
+    return false
+  }
+
   /** The item that entries() yields with this name. Throws if it cannot tell whether there is one. */
   async find(name: string): Promise<SourceItem | undefined> {
     const accepted = await this.#lookUp(name)

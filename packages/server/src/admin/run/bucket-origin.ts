@@ -30,8 +30,9 @@ import { countOf } from '@backpack/system'
 import * as z from 'zod'
 import { clusterSecretOf, coreShape } from '../cluster-options.js'
 import { editShape, printReport, withConfirmation } from '../run-edit.js'
+import { askOfAcls } from '../transfer/acl-warnings.js'
 import { isUnsigned } from '../transfer/bucket-photos.js'
-import { checkOrigin, hasSourceOptions, originShape } from '../transfer/check-origin.js'
+import { checkOrigin, hasSourceOptions, originShape, warnOfOrigin } from '../transfer/check-origin.js'
 import {
   compareOrigin,
   type ComparisonReport,
@@ -106,6 +107,8 @@ async function set({ server, args, options }: Run, source: string): Promise<void
   const bucket = snapshot.buckets.get(name)
   const isFirst = bucket !== undefined && bucket.origin === undefined
   const notes = isFirst ? await warnOfObjects(server, bucket, clusterSecret !== undefined) : []
+  const ofAcls = bucket === undefined ? [] : await warnOfOrigin({ ...address, key }, { bucket, args }, signal)
+  notes.push(...(await askOfAcls(ofAcls, { json, yes: args.dryRun || args.yes }, signal)))
   const origin = {
     ...address,
     bytesPerSecond: args.rate ?? defaultOriginBytesPerSecond,

@@ -14,6 +14,7 @@ import {
 import { resolve } from 'node:path'
 import * as z from 'zod'
 import { clusterAddress } from '../cluster-options.js'
+import { announceAcls, warnOfExport } from '../transfer/acl-warnings.js'
 import { BucketReport } from '../transfer/bucket-report.js'
 import { explainSide, type OtherSide, otherSideOf } from '../transfer/other-side.js'
 import { connectionsFor, transferShape, withBucket } from '../transfer/with-bucket.js'
@@ -29,6 +30,7 @@ export async function runExport(given: unknown, signal: AbortSignal): Promise<nu
   const rename = (name: string) => (side.kind === 'directory' ? name : side.folder + name)
   const style = new BucketReport('export', args.bucket)
   return withBucket({ ...args, needsListing: true }, signal, async (photos) => {
+    await announceAcls(warnOfExport(photos.model(), side), args, signal)
     const source = new ListedSource(photos, { prefix: args.prefix, rename, signal })
     const target = await openTarget(side, args, signal)
     try {

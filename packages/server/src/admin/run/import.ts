@@ -18,6 +18,7 @@ import {
 import { stat } from 'node:fs/promises'
 import * as z from 'zod'
 import { clusterAddress } from '../cluster-options.js'
+import { announceAcls, warnOfArrival } from '../transfer/acl-warnings.js'
 import { BucketReport } from '../transfer/bucket-report.js'
 import { explainSide, type OtherSide, otherSideOf } from '../transfer/other-side.js'
 import { connectionsFor, transferShape, withBucket } from '../transfer/with-bucket.js'
@@ -39,9 +40,12 @@ export async function runImport(given: unknown, signal: AbortSignal): Promise<nu
   const style = new BucketReport('import', args.bucket)
   notePrefix(args.prefix)
   try {
-    return await withBucket({ ...args, acls: args.acls === true }, signal, (target) =>
-      copyWithReport(source, target, { ...options, style }),
-    )
+    return await withBucket({ ...args, acls: args.acls === true }, signal, async (target) => {
+      const hasKey = side.kind === 's3' && side.address.key !== undefined
+      const arrival = { bucket: target.model(), options: args, hasKey, signal }
+      await announceAcls(await warnOfArrival(source, arrival), args, signal)
+      return copyWithReport(source, target, { ...options, style })
+    })
   } catch (error) {
     throw explainSide(error, side)
   } finally {

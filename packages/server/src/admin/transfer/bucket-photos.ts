@@ -80,6 +80,10 @@ export class BucketPhotos implements PhotoService, BlobTarget {
     this.#guard = bucket.guardEvents()
   }
 
+  model(): NamedBucket {
+    return this.#bucket.model()
+  }
+
   async *list(prefix: string, signal: AbortSignal): AsyncGenerator<ListingEntry, void, undefined> {
     for await (const page of this.pages({ prefix }, signal))
       yield* page.photos.map((photo) => propertiesOf(photo))

@@ -1,10 +1,11 @@
 // Turns the arguments of `bucket origin` into the address of an origin, and tries that before a bucket depends on it.
-import type { ClusterSnapshot } from '@backpack/cluster-model'
+import { type ClusterSnapshot, hasKeptOrigin, type NamedBucket } from '@backpack/cluster-model'
 import { CliError, showName, usageError } from '@backpack/command-line'
 import { messageOf } from '@backpack/protocol'
 import { anySignal } from '@backpack/system'
 import {
   checkLocalPath,
+  DirectorySource,
   findWitness,
   notePrefix,
   type OriginAddress,
@@ -19,6 +20,7 @@ import { realpathSync } from 'node:fs'
 import { join, resolve, sep } from 'node:path'
 import type * as z from 'zod'
 import { localStoresIn } from '../../disks/local-stores.js'
+import { type AclWarning, warnOfArrival } from './acl-warnings.js'
 
 const responseMs = 20_000
 
@@ -50,6 +52,29 @@ export async function checkOrigin(
     )
   notePrefix(args.prefix)
   return address
+}
+
+/** `address` is the result of checkOrigin(). */
+export async function warnOfOrigin(
+  address: OriginAddress,
+  { bucket, args }: { readonly bucket: NamedBucket; readonly args: OriginArguments },
+  signal: AbortSignal,
+): Promise<AclWarning[]> {
+  const { source, endpoint, key, options = {} } = address
+  // The edit refuses these.
+  if (bucket.objectAcls === undefined && (options.acls ?? options.public) === true) return []
+  const isOther = bucket.origin?.source !== source || bucket.origin.endpoint !== endpoint
+  const text = `Every object of ${source} will become readable, because --public stays set. --no-public ends that`
+  if (isOther && options.public === true && args.public !== true) return [{ text, opens: true }]
+  const arrival = { bucket, options, hasKey: key !== undefined, isKept: hasKeptOrigin(bucket), signal }
+  if (endpoint === undefined)
+    return warnOfArrival(new DirectorySource(source, { excludeHidden: true, ...options }), arrival)
+  const origin = await openOrigin(address)
+  try {
+    return await warnOfArrival({ entries: () => origin.entries(signal) }, arrival)
+  } finally {
+    await origin.close()
+  }
 }
 
 /** Only those that differ from the defaults of an origin. An option that is not given stays as it is. */

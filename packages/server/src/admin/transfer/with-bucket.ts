@@ -1,5 +1,12 @@
 // An import or export is a coordinator of its own while it runs, so photos go straight to and from the stores.
-import { copyEntryOf, readCluster, readCopyRecord, programFor, shardCopiesOf } from '@backpack/cluster-model'
+import {
+  copyEntryOf,
+  objectAclsWords,
+  readCluster,
+  readCopyRecord,
+  programFor,
+  shardCopiesOf,
+} from '@backpack/cluster-model'
 import {
   CliError,
   durationArgument,
@@ -37,6 +44,7 @@ export const transferShape = {
   wait: durationArgument,
   spool: pathArgument.optional(),
   json: z.boolean(),
+  yes: z.boolean(),
   quiet: z.boolean(),
   ...otherSideShape,
   ...coreShape,
@@ -72,13 +80,16 @@ export async function withBucket<Result>(
       for (const node of shardCopiesOf(record, shard)?.behind ?? [])
         if (copyEntryOf(record, shard, node)?.state === 'outdated')
           printNote(`Warning: ${showName(describeLag(model, record, { shard, node }))}.`)
-    const hasAcls = model.buckets.get(args.bucket)?.objectAcls !== undefined
+    const bucket = core.bucket(args.bucket)
+    const hasAcls = bucket.model().objectAcls !== undefined
     if ((args.acls === true || args.public === true) && !hasAcls)
       throw new CliError(`Bucket ${args.bucket} has no object ACLs.`, {
-        advice: `Turn them on with: ${programFor(model)} bucket object-acls ${args.bucket}`,
+        advice: `Turn them on with: ${programFor(model)} ${objectAclsWords(bucket.model())}`,
       })
-    if (args.acls === false && args.public !== true && hasAcls && !args.quiet)
-      printNote('The imported objects will be private. `import --acls` takes their ACLs along.')
+    if (args.acls === false && args.public !== true && hasAcls)
+      printNote(
+        'Warning: The imported objects will be private, also where they replace public ones. `import --public` makes them all public, and `import --acls` takes the ACLs of S3 or an export along.',
+      )
     const options = {
       takesAcls: args.acls === true,
       publishes: args.public === true,
@@ -88,7 +99,6 @@ export async function withBucket<Result>(
       program: programFor(core.snapshot()),
       signal,
     }
-    const bucket = core.bucket(args.bucket)
     const isPartial = args.needsListing === true && isMoving(bucket.model())
     const photos = new BucketPhotos(bucket, options)
     try {

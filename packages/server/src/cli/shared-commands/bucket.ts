@@ -291,7 +291,7 @@ const originCommand: SharedCommand = {
     },
     ...clusterSecretOption,
     ...redisAccessOptions,
-    ...editOptions,
+    ...accessEditOptions,
   },
   optionGroups: {
     'The move': ['prefix', 'acls', 'public', 'rate', 'partial-listings'],

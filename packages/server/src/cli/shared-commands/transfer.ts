@@ -46,6 +46,7 @@ const transferOptions = {
   },
   ...clusterSecretOption,
   ...redisAccessOptions,
+  yes: { type: 'boolean', default: false, describe: 'Do not ask if private objects may become readable' },
   ...jsonOption,
   ...quietOption,
 } as const

@@ -5,7 +5,7 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { releaseFolder } from '../../../../../tools/setup/releases.mjs'
-import { aclSite, closed } from '../acl-site.js'
+import { aclSite, closed, open } from '../acl-site.js'
 
 function directoryOf(...names: string[]): string {
   const directory = temporaryDirectory()
@@ -39,4 +39,37 @@ test('--public publishes what an import or a move brings, and 1.5.0 refuses such
   expect([refused.code, refused.stderr]).toEqual([1, expect.stringContaining('origin-public')])
   await origin(old, '--acls')
   expect(await released()).toMatchObject({ code: 0 })
+})
+
+test('a transfer that ignores ACLs, or finds none, says so', async () => {
+  const { server, attempt, run, put } = await aclSite()
+  const warningsOf = async (...words: string[]) => {
+    const { code, stderr } = await attempt(...words)
+    expect(code, stderr).toBe(0)
+    return stderr
+  }
+  const endpoint = ['--s3-endpoint', server.url]
+  await put('shop/cat', open)
+  await put('own/passport.png', { 'content-type': 'image/png' })
+  const exported = join(temporaryDirectory(), 'export')
+  await run('export', 'photos', exported, '--prefix', 'own/')
+  await run('bucket', 'add', 'site')
+  await run('bucket', 'allow', 'site', '*', '--prefix', 'own/')
+  const exposed = /1 private object of the export \(own\/passport.png\) will become readable.*object-acls/
+  expect(await warningsOf('bucket', 'origin', 'site', exported, '--dry-run')).toMatch(exposed)
+  await run('export', 'photos', exported)
+  const imported = await warningsOf('import', exported, 'site', '--quiet', '--json')
+  expect(imported).toMatch(exposed)
+  expect(imported).toContain('1 public object of the export (shop/cat) will be private')
+  expect(await warningsOf('import', 's3://photos', 'site', ...endpoint)).toContain('will become readable')
+  expect(await warningsOf('export', 'photos', 's3://site', ...endpoint)).toContain('drops the ACLs')
+
+  expect(await warningsOf('import', exported, 'photos', '--acls')).not.toContain('Warning')
+  expect(await warningsOf('import', directoryOf('a'), 'photos', '--acls')).toContain('has no ACLs')
+  const dryRun = ['bucket', 'origin', 'photos', '--prefix', 'in/', '--dry-run']
+  expect(await warningsOf(...dryRun, exported, '--public')).toContain('will become readable')
+  expect(await warningsOf(...dryRun, 's3://photos/own', '--acls', ...endpoint)).toContain('may have no ACLs')
+  expect(await run(...dryRun, 's3://photos', '--acls', ...endpoint)).toContain(
+    '2 objects will be private, and 1 public',
+  )
 })

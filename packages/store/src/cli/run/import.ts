@@ -2,6 +2,7 @@ import {
   CliError,
   parseArguments,
   pathArgument,
+  printNote,
   readClusterSecret,
   readRedisAccess,
   redisAccessArguments,
@@ -65,6 +66,10 @@ export async function runImportCommand(given: unknown, signal: AbortSignal): Pro
   notePrefix(args.prefix)
   const source = await openSource(places, args)
   try {
+    if (source instanceof DirectorySource && (await source.hasAcls()))
+      printNote(
+        'Warning: A single store ignores the ACLs of this export, so it also serves the private objects.',
+      )
     const target = await openTarget(places, args)
     try {
       return await copyWithReport(source, target, { ...args, overrides: metadataOf(args), signal })
