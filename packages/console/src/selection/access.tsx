@@ -1,10 +1,12 @@
 // The dialogs that make objects public or private, in a bucket with object ACLs.
 import { ask } from '../components/dialog.js'
 import { Choices } from '../components/form.js'
+import { notify } from '../components/notices.js'
 import { formatName, formatNumber } from '../format.js'
+import { announceChange } from '../server/object-changes.js'
 import { longTimeoutMs, postJson } from '../server/requests.js'
 import type { AclBatch, AclObject, LeftPrivate } from '../server/responses.js'
-import { startTask, type Task } from './tasks.js'
+import { startTask, Task } from './tasks.js'
 
 export const accessTexts = {
   public: 'Anybody may read a public object, its variants and its metadata, including any GPS position.',
@@ -26,6 +28,14 @@ export async function sendAcls(bucket: string, objects: readonly AclObject[], ta
   const { count, unchanged, problems } = await postJson<AclBatch>('acl', body, sent)
   task.unchanged += unchanged
   task.advance(count, problems)
+}
+
+/** Throws if it fails, so that the dialog shows why. The viewer would cover the notice of a task. */
+export async function setOneAcl(bucket: string, key: string, access: 'public' | 'private'): Promise<void> {
+  const task = new Task(access === 'public' ? 'publish' : 'withdraw')
+  await sendAcls(bucket, [{ key }], task).finally(announceChange)
+  if (task.problems[0] !== undefined) throw new Error(task.problems[0].message)
+  notify(`${formatName(key)} is ${access}.`)
 }
 
 /** Names what a restoration has left private. An object that may have been withdrawn is not ticked. */

@@ -2,7 +2,7 @@
 import { ask } from '../components/dialog.js'
 import { Field } from '../components/form.js'
 import { countOf, formatName } from '../format.js'
-import { accessTexts } from './access.js'
+import { accessTexts, setOneAcl } from './access.js'
 import { deleteAll, moveAll, setAllAcls, type Target } from './operations.js'
 
 /** `onStart` is called when the user has confirmed. */
@@ -21,7 +21,9 @@ export function askToDelete(target: Target, onStart: () => void): void {
 
 export function askToMake(access: 'public' | 'private', target: Target, onStart?: () => void): void {
   async function onSubmit(): Promise<void> {
-    setAllAcls(target, access === 'public')
+    const [first, second] = target.entries
+    if (first?.object && !second) await setOneAcl(target.bucket, first.key, access)
+    else setAllAcls(target, access === 'public')
     onStart?.()
   }
   ask(`Make this ${access}?`, { action: `Make ${access}`, onSubmit }, [

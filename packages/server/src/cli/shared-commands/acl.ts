@@ -25,6 +25,7 @@ export const aclCommand: SharedCommand = {
     ...redisAccessOptions,
     ...jsonOption,
   },
+  optionGroups: { 'What to change': ['public', 'private', 'yes', 'names'] },
   examples: [
     ['$0 acl photos', 'List the public objects'],
     ['$0 acl photos/cat.jpg --private', 'Withdraw one photo'],
