@@ -12,7 +12,13 @@ async function publicBucket() {
   const held = await heldCluster({ 1: ['11'] })
   for (const [user, flags] of Object.entries({ app: aclFlags.write, '*': aclFlags.unsigned }))
     await allowUser(held.tree, { name: 'photos', user, token: new Secret(tokenOf(user)), flags })
-  const [current, other] = [await held.open(), await held.open()]
+  const openCoordinator = async () => {
+    const opened = await held.open()
+    // Its reads have a fence only once it has the statistics of the store.
+    await (opened.coordinator.core as Core).bucket('photos').announceSettings()
+    return opened
+  }
+  const [current, other] = [await openCoordinator(), await openCoordinator()]
   const bucket = (current.coordinator.core as Core).bucket('photos')
   await bucket.put('old', Buffer.from('old'))
   const adopt = async () => {
@@ -30,7 +36,7 @@ async function publicBucket() {
     const signed = await prepare(method, `/photos/${target}`, { user: 'app', headers, body })
     return other.ask(`${method} ${target}`, signed.headers, body || undefined)
   }
-  return { ...held, current, other, bucket, adopt, send }
+  return { ...held, openCoordinator, current, other, bucket, adopt, send }
 }
 
 test.each([
@@ -48,7 +54,7 @@ test.each([
 )
 
 test('a coordinator that has missed the change serves the kept objects, and no private one', async () => {
-  const { open: openCoordinator, bucket, adopt } = await publicBucket()
+  const { openCoordinator, bucket, adopt } = await publicBucket()
   const urls: string[] = []
   for (const name of ['old', 'new']) {
     const [s3, images] = [await openCoordinator(), await openCoordinator()]
@@ -70,7 +76,7 @@ test.each([
   ['old', true],
   ['new', false],
 ])('a stranger copies %s through a coordinator that has missed the change: %s', async (name, isCopied) => {
-  const { tree, current, open: openCoordinator, bucket, adopt } = await publicBucket()
+  const { tree, current, openCoordinator, bucket, adopt } = await publicBucket()
   await addBucket(tree, { name: 'copies' })
   const { link, port } = await openCoordinator()
   link.set('late')
