@@ -29,32 +29,34 @@ export function PublicAccess({ bucket }: { bucket: BucketView }): VNode {
   return (
     <section class="card" aria-label="Public access">
       <h2>Public access</h2>
-      <p>{bucket.publicText}.</p>
-      {offered.includes(modeOf(bucket)) && (
-        <Form action="Save" onSubmit={(form) => save(bucket, requestOf(bucket, mode, form))}>
-          <div onChange={({ target }) => setMode((target as HTMLInputElement).value as Mode)}>
-            <Choices label="Without a key, anyone can read" name="mode" chosen={mode} options={options} />
-          </div>
-          {mode === 'folders' && (
-            <Field
-              label="Public folders"
-              name="objects"
-              lines={folders}
-              hint="One per line, such as public/*"
-            />
-          )}
-          {mode === 'variants' && <VariantFields bucket={bucket} />}
-          {mode === 'kept' && (
-            <Field
-              label="Keep only these folders public"
-              name="prefix"
-              lines={[]}
-              hint="One per line, such as public/. Empty means all. Earlier uploads stay public even if they asked to be private."
-            />
-          )}
-          {!currentSession().hasKeys && <SetupCodeField />}
-        </Form>
-      )}
+      <div class="stack">
+        <p>{bucket.publicText}.</p>
+        {offered.includes(modeOf(bucket)) && (
+          <Form action="Save" onSubmit={(form) => save(bucket, requestOf(bucket, mode, form))}>
+            <div onChange={({ target }) => setMode((target as HTMLInputElement).value as Mode)}>
+              <Choices label="Without a key, anyone can read" name="mode" chosen={mode} options={options} />
+            </div>
+            {mode === 'folders' && (
+              <Field
+                label="Public folders"
+                name="objects"
+                lines={folders}
+                hint="One per line, such as public/*"
+              />
+            )}
+            {mode === 'variants' && <VariantFields bucket={bucket} />}
+            {mode === 'kept' && (
+              <Field
+                label="Keep only these folders public"
+                name="prefix"
+                lines={[]}
+                hint="One per line, such as public/. Empty means all. Earlier uploads stay public even if they asked to be private."
+              />
+            )}
+            {!currentSession().hasKeys && <SetupCodeField />}
+          </Form>
+        )}
+      </div>
     </section>
   )
 }

@@ -54,7 +54,7 @@ function planOff(model: ClusterModel, { name, force }: ObjectAclsRequest): EditP
   const { objectAcls, keptPublic: _, keptOriginMs: __, ...present } = requireBucket(model, name)
   if (objectAcls !== undefined && !force)
     refuse(
-      `Every object of bucket ${name} would become private, and stay so if you turn ACLs on again. To accept that, repeat this with --force`,
+      `Every object of bucket ${name} would become private, and stay so if you turn ACLs on again. To accept that, run \`${programOfModel(model)} bucket object-acls ${name} --off --force\``,
     )
   const requires = present.requires?.filter((each) => each !== feature && each !== keptFeature)
   return {
@@ -115,7 +115,7 @@ function withKeptPublic(
   if (readable.length === 0)
     refuse(
       isNew
-        ? `No object of bucket ${name} is public, so none can stay so. Leave out --keep-public`
+        ? `No object of bucket ${name} is public, so none can stay so. To turn ACLs on anyway, run \`${programOfModel(model)} bucket object-acls ${name}\``
         : `Bucket ${name} has object ACLs already, and its objects without an ACL are private. To publish one, give it the ACL public-read`,
     )
   const wanted = keptPrefixes.length === 0 ? ['*'] : keptPrefixes.map((prefix) => `${prefix}*`)
