@@ -122,7 +122,9 @@ async function rewrite(
       client,
     },
     { kind: 'retag', preferredShardId: shard.id, guard, isWithdrawal },
-  ).catch((error: unknown) => Promise.reject(isWithdrawal ? stillPublic(error) : error))
+  ).catch((error: unknown) => {
+    throw isWithdrawal ? stillPublic(error) : error
+  })
   try {
     await guard.confirm()
   } finally {
