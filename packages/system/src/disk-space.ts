@@ -84,7 +84,8 @@ export class SpaceGuard {
 
   /** Measures the disk if the last measurement is older than a second. Returns undefined if there is nothing to wait for. */
   refresh(): Promise<void> | undefined {
-    if (Date.now() - this.#checkedAtMs < refreshMs) return undefined
+    // The clock may have been set back.
+    if (Math.abs(Date.now() - this.#checkedAtMs) < refreshMs) return undefined
     this.#checking ??= this.#measure().finally(() => {
       this.#checking = undefined
     })

@@ -68,7 +68,7 @@ async function decodeMark({ image, opacity }: Mark, limits: Limits): Promise<Dec
   if (level.data.some((value, at) => at % channels === channels - 1 && Math.round(value * opacity) > 0))
     return { natural, levels, isReduced }
   const advice = isVector
-    ? 'an SVG cannot load other files, so embed its images, or use a PNG'
+    ? 'an SVG cannot load other files, and its text needs installed fonts. Embed its images, or use a PNG'
     : 'use an image that is less transparent'
   throw new ClusterError('IMAGE_FAILED', `The watermark draws nothing: ${advice}`, { isBlankMark: true })
 }

@@ -341,12 +341,16 @@ function describeProtected({ createdAtMs, lossAtMs = 0, contents }: Generation, 
   return `${lost} were deleted or overwritten after the backup of ${formatLocalTime(createdAtMs)}, so that generation is kept until ${until}. \`backpack rewind --from-backup\` brings them back`
 }
 
-function describeDamage({ target, pruner }: Run, { generation, files }: DamagedGeneration): string {
+function describeDamage({ target, pruner, segments }: Run, { generation, files }: DamagedGeneration): string {
   const subject = `The generation of ${formatLocalTime(generation.createdAtMs)}`
   const manifest = target.files.nameOf(generation.path)
   if (generation.contents === undefined)
     return `${subject} is damaged. No space is freed until you remove ${manifest}, or pass --force`
-  const damage = `${subject} has ${countOf(files.length, 'damaged or missing file')}: ${listFiles(files)}. \`restore --skip-damaged\` restores the rest`
+  const marks = generation.contents.marks?.map(({ sha256 }) => segments.nameOf(sha256)) ?? []
+  const effect = files.every((file) => marks.includes(file))
+    ? 'This affects only its watermarks, and no photo'
+    : '`restore --skip-damaged` restores the rest'
+  const damage = `${subject} has ${countOf(files.length, 'damaged or missing file')}: ${listFiles(files)}. ${effect}`
   // A held generation has the only copy of some objects.
   const mayGo = pruner.earlier.includes(generation) && !pruner.held.includes(generation)
   return mayGo ? `${damage}. To give up that generation, remove ${manifest}, and back up again` : damage

@@ -33,7 +33,7 @@ export async function saveMarks(
   for (const file of new Set(files)) {
     const bytes = await readMarkFile(file).catch((error: unknown) => {
       const problem = showName(`The watermark ${file} cannot be read (${messageOf(error)})`)
-      const advice = 'Put the file back: the server needs it to start'
+      const advice = 'Make the file readable at that path: a server needs it to start'
       const copy = earlier.find((each) => each.file === file && segments.has(each))
       if (copy === undefined) problems.push(`${problem}, so the backup lacks it. ${advice}`)
       else {

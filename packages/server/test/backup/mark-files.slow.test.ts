@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { s3Client } from '../start/s3-client.js'
 import { key, keyVariables, started } from '../start/started.js'
-import { damage, Machine } from './machine.js'
+import { damage, daysAgo, Machine } from './machine.js'
 import { credentials, newKey } from './off-site/minio.js'
 
 const drawing = (colour: string) =>
@@ -40,7 +40,7 @@ test('a required mark must exist, and a restored server draws it although its fi
   await server.stop()
   expect(await requireMark('prof')).toMatchObject(refusal)
 
-  await machine.backUp()
+  await machine.backUp(daysAgo(2))
   damage(machine.target, 'crimson')
   await machine.restore({ endsWith: 'problems' })
   expect((await machine.backUp({ args: ['--verify'] })).notes.join()).toContain('Repaired')
@@ -52,8 +52,8 @@ test('a required mark must exist, and a restored server draws it although its fi
   for (const file of [logo, config]) rmSync(file)
   expect((await offSite.backUp({ env })).notes.join()).toContain('keeps its earlier copy')
   damage(machine.target, 'crimson')
-  expect((await machine.backUp({ args: ['--verify'], endsWith: 'problems' })).problems.join()).toContain(
-    'the backup lacks it',
+  expect((await machine.backUp({ args: ['--verify'], endsWith: 'problems' })).problems.join()).toMatch(
+    /the backup lacks it.*affects only its watermarks/,
   )
 
   const [first, moved] = [join(root, 'restored'), join(root, 'moved')]

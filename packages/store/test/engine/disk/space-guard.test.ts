@@ -39,7 +39,7 @@ test('urgent writes get half of the reserve that compaction does not need', asyn
   expect(() => tight.check(1, true)).toThrow('full')
 })
 
-test('free space is not checked twice within a second', async () => {
+test('free space is not checked twice within a second, but again after the clock is set back', async () => {
   vi.useFakeTimers({ toFake: ['Date'] })
   onTestFinished(() => {
     vi.useRealTimers()
@@ -48,5 +48,8 @@ test('free space is not checked twice within a second', async () => {
   vi.setSystemTime(Date.now() + 999)
   expect(guard.refresh()).toBeUndefined()
   vi.setSystemTime(Date.now() + 1)
+  expect(guard.refresh()).toBeDefined()
+  await guard.refresh()
+  vi.setSystemTime(Date.now() - 3_600_000)
   expect(guard.refresh()).toBeDefined()
 })

@@ -1,7 +1,7 @@
 // Changes the tags or the ACL of an object, which are stored in its headers. The object is written again, conditionally, with a version just above
 // its own. So its date and age stay, and every upload or delete outranks it, even on nodes that have not seen that one yet.
 // See docs/design/formats/buckets.md.
-import { setBucketSettings } from '@backpack/cluster-model'
+import { setBucketSettings, type Task } from '@backpack/cluster-model'
 import {
   attributeHeaders,
   ClusterError,
@@ -9,6 +9,7 @@ import {
   formatVersion,
   meaningOf,
   msOfVersion,
+  pathOfName,
   sortedTags,
   taggedHeader,
 } from '@backpack/protocol'
@@ -56,10 +57,17 @@ export async function retagObject(scope: BucketWriteScope, retagging: Retagging)
     const guard = new ConditionalWrite(scope, { name, condition, chooseVersion: successorOf })
     await guard.lock()
     try {
+      const lookup = await guard.check()
+      const live = seen as LiveNeedle
       // Only the intents show that no other tags are on an unreachable node, or still in flight.
-      if (isDone(scope, await guard.check(), retagging) && guard.contestedShardId === undefined) return true
+      const isApplied = hasChanges(scope, live, retagging) && guard.contestedShardId === undefined
+      if (isApplied && isOnAllNodes(lookup, live)) return true
       await allowTags(scope)
-      await rewrite(scope, retagging, { live: seen as LiveNeedle, guard })
+      await rewrite(scope, retagging, { live, guard }).catch(async (error: unknown) => {
+        // A full copy may have missed the same change before. Repeating that change must not fail.
+        const mayBeDone = isApplied && meaningOf(error).status === 507
+        if (!mayBeDone || !(await leaveToQueue(scope, { name, lookup, live }))) throw error
+      })
       return true
     } catch (error) {
       // Stores refuse an expiry that has passed.
@@ -156,18 +164,34 @@ function changesToStore(scope: BucketWriteScope, changes: TagChanges): TagChange
   return 'acl' in changes ? { ...changes, acl: aclToStore(bucketOf(scope), changes.acl) } : changes
 }
 
-/** Whether the object has these changes on every node of its shard that has responded. */
-function isDone(scope: BucketWriteScope, lookup: NameLookup, { name, changes }: Retagging): boolean {
-  const live = liveIn(lookup)
-  if (live === undefined) return false
+function hasChanges(scope: BucketWriteScope, live: LiveNeedle, { name, changes }: Retagging): boolean {
   const { attributes: present = {} } = photoOf('', live.shard.id, live.blob)
   const wanted = { ...present, ...changesToStore(scope, changes) }
   const isPublic = (attributes: ObjectAttributes) => isPublicObject(bucketOf(scope), { name, attributes })
   return (
     isPublic(present) === isPublic(wanted) &&
-    isDeepStrictEqual(sortedTags(present.tags), sortedTags(wanted.tags)) &&
-    lookup.responses.every(({ shard, result }) => shard !== live.shard || versionIn(result) === live.version)
+    isDeepStrictEqual(sortedTags(present.tags), sortedTags(wanted.tags))
   )
+}
+
+/** Whether every node of its shard that has responded has the needle. */
+function isOnAllNodes({ responses }: NameLookup, live: LiveNeedle): boolean {
+  return responses.every(({ shard, result }) => shard !== live.shard || versionIn(result) === live.version)
+}
+
+/** Gives the nodes that lack the needle a task, and records them as outdated, as a write does. Returns false without a queue. */
+function leaveToQueue(
+  { context }: BucketWriteScope,
+  { name, lookup, live }: { readonly name: string; readonly lookup: NameLookup; readonly live: LiveNeedle },
+): Promise<boolean> {
+  const { shard, version } = live
+  const from = lookup.responses.flatMap((each) =>
+    each.shard === shard && versionIn(each.result) === version ? each.node.id : [],
+  )
+  const tasks = shard.nodes
+    .filter(({ id }) => !from.includes(id))
+    .map(({ id }): Task => ({ op: 'copy', shard: shard.id, path: pathOfName(name), version, from, to: id }))
+  return context.queue.pushMissed(tasks)
 }
 
 /** Says what a lack of space means for a withdrawal. Other errors stay as they are, because the write may have taken effect. */
