@@ -98,8 +98,8 @@ export class RunningCommand {
   }
 
   /** Resolves when one of the two streams matches. Rejects when the command ends before that. */
-  printed(pattern: RegExp): Promise<RegExpExecArray> {
-    return this.#output.printed(pattern)
+  printed(pattern: RegExp, waitMsMax?: number): Promise<RegExpExecArray> {
+    return this.#output.printed(pattern, waitMsMax)
   }
 
   kill(signal: NodeJS.Signals): void {

@@ -10,6 +10,9 @@ import { type CommandResult, type RunningCommand, startCommand } from './run-com
 import type { sharedServers } from './shared-servers.js'
 import { temporaryDirectory } from './temporary-directory.js'
 
+/** Only guards against hangs. The server may have workers and a million photos. */
+const startMsMax = 300_000
+
 export interface TestServerOptions {
   /** The root of a built checkout. Default: BACKPACK_MODEL_BUILD, or this checkout. */
   readonly build?: string
@@ -21,11 +24,13 @@ export interface TestServerOptions {
   readonly env?: Readonly<Record<string, string>>
   /** The path of a module that the server loads first. */
   readonly preload?: string
+  /** For servers that share a transcript. The caller then prints it. */
+  readonly transcript?: string[]
 }
 
 export class TestServer {
   readonly directory: string
-  readonly transcript: string[] = []
+  readonly transcript: string[]
   /** Changes with each start. */
   url = ''
   /** Set it before a start to upgrade or roll back. */
@@ -39,7 +44,8 @@ export class TestServer {
     this.#options = options
     this.directory = options.directory ?? join(temporaryDirectory(), 'data')
     this.build = options.build ?? process.env['BACKPACK_MODEL_BUILD'] ?? join(import.meta.dirname, '../../..')
-    onTestFailed(() => console.log(this.transcript.join('\n')))
+    this.transcript = options.transcript ?? []
+    if (options.transcript === undefined) onTestFailed(() => console.log(this.transcript.join('\n')))
   }
 
   get #program(): string {
@@ -47,16 +53,16 @@ export class TestServer {
   }
 
   /** Resolves after the start message, which waits a few seconds for readiness. Rejects with the output of a refused start. */
-  async start(): Promise<this> {
+  async start(...further: string[]): Promise<this> {
     const { disks = [], args = [], env, preload } = this.#options
     const words = ['start', this.directory, '--port=0', ...disks.map((disk) => `--disk=${disk}`)]
-    words.push(...args, ...this.#clusterArgs)
+    words.push(...args, ...further, ...this.#clusterArgs)
     this.transcript.push(`backpack ${words.join(' ')} &`)
     const flags = preload && {
       NODE_OPTIONS: `${process.env['NODE_OPTIONS'] ?? ''} --import ${pathToFileURL(preload).href}`,
     }
     this.process = startCommand(this.#program, words, { env: { ...env, ...flags } })
-    this.url = (await this.process.printed(/Serving \S+ at (\S+)[^]*Ctrl-C stops it/))[1]!
+    this.url = (await this.process.printed(/Serving \S+ at (\S+)[^]*Ctrl-C stops it/, startMsMax))[1]!
     return this
   }
 
@@ -171,6 +177,17 @@ export class TestServer {
     await this.run('migrate', this.directory, ...args, `--queue-key=${name}`)
     this.#clusterArgs = args
     return this
+  }
+
+  /** Returns a further machine for the cluster of this migrated server. It is not started. */
+  async newMember(): Promise<TestServer> {
+    const member = this.#successor()
+    member.#clusterArgs = [
+      ...this.#clusterArgs.filter((each) => !each.startsWith('--store-port=')),
+      `--store-port=${await freePorts(3)}`,
+      `--cluster-secret-file=${join(this.directory, 'cluster-secret')}`,
+    ]
+    return member
   }
 
   #successor(): TestServer {

@@ -1,0 +1,14 @@
+// @module-tag redis
+// @module-tag zookeeper
+import { faultCount } from '@backpack/test-cluster/fault-count'
+import { sharedServers } from '@backpack/test-cluster/shared-servers'
+import { test } from 'vitest'
+import { seedsToPlay } from '../owner/seeds.js'
+import { playAccess } from './play-access.js'
+
+const cluster = sharedServers({ redis: 2 })
+
+test.for(seedsToPlay(faultCount('seeds', { short: 2, full: 20 })))(
+  'with seed %i, two machines give strangers what is described, and nothing opens unannounced',
+  (seed) => playAccess(seed, { furtherSteps: 30, cluster }),
+)
