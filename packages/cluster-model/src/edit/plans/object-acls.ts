@@ -150,6 +150,7 @@ function warningsOfKeeping(before: BucketEntry, after: BucketEntry): string[] {
   const warnings = [
     'Earlier uploads whose ACL private was ignored stay public, including those that are still in progress',
     'From now on, an upload or overwrite is private unless it has the ACL public-read',
+    'If the bucket has had object ACLs before, the objects that were private then may become private again',
   ]
   if (accessOfStrangers(before).listings.length > 0) warnings.push('Listings need a key from now on')
   if (before.publicAccess !== undefined)
