@@ -1,10 +1,11 @@
 // One look at the bucket: what a stranger gets from every machine by every route, and what the owner is shown.
 import type { PublicRight } from '@backpack/cluster-model'
 import type { Session } from '@backpack/console'
-import { jsonOf } from '@backpack/test-cluster/http-request'
+import { type BufferedResponse, jsonOf } from '@backpack/test-cluster/http-request'
 import type { TestServer } from '@backpack/test-cluster/test-server'
 import sharp from 'sharp'
 import { expect } from 'vitest'
+import { eventually } from '../owner/violation.js'
 import { movedName, names, type Probe, probes, showProbe } from './probes.js'
 import { domain, key, labelOf, neighbour, type Request, sendTo, type Site } from './site.js'
 
@@ -44,7 +45,7 @@ export async function look(site: Site, movedKey: string): Promise<View> {
     if (visits.some((each) => each.open.has(probe) !== open.has(probe)))
       faults.push(`Routes: only one machine gives the ${showProbe(probe)}`)
 
-  const read = (path: string) => sendTo(machine.url, { path, credentials: key })
+  const read = (path: string) => verdictOf(machine.url, { path, credentials: key })
   const bucket = jsonOf<Session>(await read('/-/ui/session')).buckets.find(({ name }) => name === 'photos')!
   const { hasObjectAcls, publicVariants, publicText, isMoving } = bucket
   if (rights !== undefined && !publicText.endsWith(rights.map(({ text }) => text).join(' and ') || 'private'))
@@ -83,15 +84,15 @@ async function visit(site: Site, machine: TestServer, keyOf: (name: string) => s
     const { same, narrower = [], plain = [] } = routesOf(probe, keyOf(probe.name), site.storedPrefix)
     const report = (request: Request, status: number) =>
       faults.push(`Routes: ${status} for ${JSON.stringify(request)}, as the ${showProbe(probe)}`)
-    const { status, body } = await sendTo(machine.url, same[0]!)
+    const { status, body } = await verdictOf(machine.url, same[0]!)
     if (![200, 204, 403, 404].includes(status)) report(same[0]!, status)
     for (const request of same.slice(1)) {
-      const other = (await sendTo(machine.url, request)).status
+      const other = (await verdictOf(machine.url, request)).status
       if (status < 400 ? other >= 400 : other !== status) report(request, other)
     }
     if (status === 403) {
       for (const request of [...narrower, ...plain]) {
-        const other = (await sendTo(plain.includes(request) ? plainUrl : machine.url, request)).status
+        const other = (await verdictOf(plain.includes(request) ? plainUrl : machine.url, request)).status
         if (other < 400) report(request, other)
       }
       return
@@ -140,6 +141,19 @@ function routesOf(
     ],
     plain: [{ path: `/1:${storedPrefix}${name}` }],
   }
+}
+
+/** A busy server responds with 503, for example while an image process starts. That says nothing about access. */
+async function verdictOf(url: string, request: Request): Promise<BufferedResponse> {
+  let response!: BufferedResponse
+  await eventually(async () => {
+    response = await sendTo(url, request)
+    if (response.status !== 503) return undefined
+    const fault = `Routes: 503 for ${request.path}: ${String(response.body)}`
+    console.log(fault)
+    return fault
+  })
+  return response
 }
 
 async function isMarked(image: Buffer): Promise<boolean> {

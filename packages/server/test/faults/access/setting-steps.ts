@@ -178,11 +178,12 @@ export async function adoptAcls(owner: Owner, prefix = owner.random.pick(prefixe
   const outcome = await (random.chance(0.7)
     ? site.command('bucket', 'object-acls', 'photos', '--keep-public', ...prefixOption(prefix))
     : site.saveSetting('object-acls', { keepPublic: true, prefix: prefix || [] }))
+  const warnsOfEarlier = outcome.output.includes('had object ACLs before')
   const isKept = objectsBelow(prefix)
   await owner.check(outcome, {
     isSetting: true,
-    // What was private under earlier ACLs becomes private again.
-    keeps: (probe) => isKept(probe) && !memory.everPrivate.has(view.contents.get(probe.name)!),
+    keeps: (probe) =>
+      isKept(probe) && !(warnsOfEarlier && memory.everPrivate.has(view.contents.get(probe.name)!)),
     closes: (probe) => view.mode === 'grants' && !isKept(probe),
     mayBeRefused:
       view.rights?.some(({ kind, patterns }) => kind === 'read' && patterns.includes('*')) !== true,

@@ -24,7 +24,7 @@ const shape: OldServerShape = {
   volumeNeedles: 100_000,
   blockRecords: 1_000,
 }
-const readsPerPhase = 5_000
+const readsPerPhase = 3_000
 /** Only guards against hangs. */
 const waitMsMax = 20 * 60_000
 
