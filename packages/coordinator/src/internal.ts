@@ -39,7 +39,12 @@ export {
 export { describeKeys, type Grant } from './settings/describe-keys.js'
 export { examineSecret } from './settings/examine-secret.js'
 export { prefixesArgument } from './settings/public-prefixes.js'
-export { variantsSchema, variantsSettings, variantsWarnings } from './settings/public-variants.js'
+export {
+  marksNamedIn,
+  variantsSchema,
+  variantsSettings,
+  variantsWarnings,
+} from './settings/public-variants.js'
 export { refuseUnknownMark } from './settings/unknown-mark.js'
 export { variantArgument } from './settings/variant-argument.js'
 export type { WorkerSettings } from './workers/messages.js'

@@ -19,7 +19,12 @@ import { randomBytes } from 'node:crypto'
 import * as z from 'zod'
 import { may } from '../api/auth/bucket-rights.js'
 import { prefixesArgument } from '../settings/public-prefixes.js'
-import { variantsSchema, variantsSettings, variantsWarnings } from '../settings/public-variants.js'
+import {
+  marksNamedIn,
+  variantsSchema,
+  variantsSettings,
+  variantsWarnings,
+} from '../settings/public-variants.js'
 import { refuseUnknownMark } from '../settings/unknown-mark.js'
 import { type ConsoleCall, isVerifiedAdmin, requireOwnAccess } from './call.js'
 import { confirmed } from './confirmed.js'
@@ -57,7 +62,7 @@ export async function chooseVariants(call: ConsoleCall, bucket: NamedBucket): Pr
   requireOwnAccess(call, bucket.name, 'read')
   const { accepted, ...args } = parseArguments(choiceSchema.extend(variantsSchema.shape), call.body)
   const settings = variantsSettings(args)
-  if (typeof args.mark === 'string') refuseUnknownMark(args.mark, core.served.marks)
+  for (const mark of marksNamedIn(args)) refuseUnknownMark(mark, core.served.marks)
   const more = await variantsWarnings(core.snapshot(), bucket.name, args)
   const report = await choose(call, bucket, {
     kind: args.off ? undefined : 'variants',

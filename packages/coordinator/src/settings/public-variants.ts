@@ -71,6 +71,12 @@ export function variantsSettings(
   }
 }
 
+/** The required watermark, and the watermarks in listed variants such as `w=400&mark=logo`. */
+export function marksNamedIn({ variants, mark }: VariantsArguments): string[] {
+  const listed = variants.map((text) => text.includes('=') && parseVariantText(text).edits?.markName)
+  return [...new Set([mark, ...listed])].filter((name) => typeof name === 'string')
+}
+
 /** The snapshot is that from before the edit. Queries the stores. */
 export async function variantsWarnings(
   { setup, servers, buckets }: ClusterSnapshot,

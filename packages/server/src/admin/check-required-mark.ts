@@ -12,10 +12,9 @@ const responseSchema = z.object({ marks: z.array(z.string()) })
 /** Asks the running coordinators, or else goes by the last start. Throws CliError. Returns a warning if it cannot tell. */
 export async function checkRequiredMark(
   tree: ClusterTree,
-  mark: string | false | undefined,
+  mark: string,
   signal: AbortSignal,
 ): Promise<string[]> {
-  if (typeof mark !== 'string') return []
   const snapshot = await readCluster(tree)
   const { setup } = snapshot
   const confirms = async (url: string) => {

@@ -28,6 +28,7 @@ import {
   corsSchema,
   corsSettings,
   prefixesArgument,
+  marksNamedIn,
   variantsSchema,
   variantsSettings,
   variantsWarnings,
@@ -209,7 +210,8 @@ export async function runBucketVariants(given: unknown, signal: AbortSignal): Pr
   )
   return runEdits(args, signal, [
     async (tree, options) => {
-      const warnings = await checkRequiredMark(tree, args.mark, signal)
+      const checks = marksNamedIn(args).map((mark) => checkRequiredMark(tree, mark, signal))
+      const warnings = (await Promise.all(checks)).flat()
       warnings.push(...(await variantsWarnings(await readCluster(tree), name, args)))
       const report = await edit(tree, options)
       return { ...report, warnings: [...report.warnings, ...warnings] }
