@@ -42,6 +42,7 @@ export {
   attributeHeaders,
   isAttributeHeader,
   mayBeWithdrawal,
+  privateAcl,
   taggedHeader,
   writtenAtMs,
 } from './headers/attribute-headers.js'

@@ -1,7 +1,7 @@
 // What Backpack records about an object besides the user's metadata, and its form in the headers of a needle. Pure.
 // docs/design/formats/buckets.md describes the headers.
 import { type BucketSettings, matchesPattern } from '@backpack/cluster-model'
-import { attributeHeaders, type BlobHeaders, ClusterError } from '@backpack/protocol'
+import { attributeHeaders, type BlobHeaders, ClusterError, privateAcl } from '@backpack/protocol'
 import { hash } from 'node:crypto'
 
 export interface ObjectChecksum {
@@ -42,8 +42,6 @@ export const aclPattern = /^[0-9a-f]{16}$/
 
 /** Asks for a public object, for a caller that may not know yet that the bucket has ACLs. It is never stored. */
 export const publicAcl = 'public-read'
-/** Stored for a private object in a bucket with `keptPublic`. It has no id, so it also counts after the ACLs were off. */
-export const privateAcl = '0'.repeat(16)
 
 /** An unknown object is private. A listing lacks the ACL, so `photo` must come from a lookup or from the history. */
 export function isPublicObject(

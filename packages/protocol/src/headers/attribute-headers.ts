@@ -10,6 +10,12 @@ export const attributeHeaders = {
   acl: 'x-amz-meta-backpack-acl',
 } as const
 
+/**
+ * The ACL of a private object in a bucket with `keptPublic`. It is the same in all buckets, so it also counts after the ACLs were off.
+ * It is arbitrary like their ids, because up to 1.4.0 an application could store any value under this name.
+ */
+export const privateAcl = '7d41c9e2b0f6a853'
+
 const names: ReadonlySet<string> = new Set(Object.values(attributeHeaders))
 
 /** `name` is in lower case. */
@@ -41,6 +47,7 @@ export function writtenAtMs(
  */
 export function mayBeWithdrawal(headers: Readonly<Record<string, string>> | undefined): boolean {
   return (
-    headers?.[attributeHeaders.taggedAtMs] !== undefined && /^0*$/.test(headers[attributeHeaders.acl] ?? '')
+    headers?.[attributeHeaders.taggedAtMs] !== undefined &&
+    (headers[attributeHeaders.acl] ?? privateAcl) === privateAcl
   )
 }

@@ -194,11 +194,18 @@ export function ownFilesOf(contents: BackupContents | undefined): SegmentFile[] 
   return [...(contents?.indexes ?? []), ...(contents?.vanished?.indexes ?? []), ...(contents?.marks ?? [])]
 }
 
-export function bucketsOf({ model }: BackupContents): Pick<NamedBucket, 'name' | 'namespace' | 'origin'>[] {
+export function bucketsOf({
+  model,
+}: BackupContents): Pick<NamedBucket, 'name' | 'namespace' | 'origin' | 'objectAcls'>[] {
   const text = model[treePaths.bucketsMap]
   const entries =
     text === undefined ? [] : [...bucketsMapCodec.decode(treePaths.bucketsMap, Buffer.from(text))]
-  return entries.map(([name, { namespace = name, origin }]) => ({ name, namespace, origin }))
+  return entries.map(([name, { namespace = name, origin, objectAcls }]) => ({
+    name,
+    namespace,
+    origin,
+    objectAcls,
+  }))
 }
 
 export function totalsOf(contents: Pick<BackupContents, 'shards'>): {

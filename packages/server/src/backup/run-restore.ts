@@ -1,12 +1,8 @@
 // `backpack restore`. Until it has finished, the new directory has a `backup.json`, which makes `backpack start` refuse it.
 import { anySignal, countOf, formatBytes, formatLocalTime, shellWord, syncDirectory } from '@backpack/system'
 import {
-  bucketsMapCodec,
   describePublicBucket,
   isInFuture,
-  type PublicRight,
-  rightsOfEntry,
-  treePaths,
   type ShardStore,
   writeModelForStores,
 } from '@backpack/cluster-model'
@@ -62,6 +58,7 @@ import {
   writeImageSettings,
 } from '../options/inherit-options.js'
 import { noteLostEvents } from '../takeover/note-lost-events.js'
+import { publicBucketsOf } from '../takeover/public-buckets.js'
 
 const schema = z.object({
   backup: pathArgument,
@@ -255,7 +252,7 @@ async function restore(
       ...named,
       problems: [...problems, ...ofLosses, ...ofMarks],
       isSingleStore,
-      public: publicBucketsOf(contents),
+      public: publicBucketsOf(contents.model),
       startCommand: advice.startCommand,
       startNotes: [...drillNotes, ...advice.startNotes],
     }
@@ -263,17 +260,6 @@ async function restore(
     progress.stop()
     for (const claim of claims) await claim.release()
   }
-}
-
-/** A bucket may have been made private since the backup. */
-function publicBucketsOf({ model }: BackupContents): { bucket: string; rights: PublicRight[] }[] {
-  const entries = bucketsMapCodec.decode(
-    treePaths.bucketsMap,
-    Buffer.from(model[treePaths.bucketsMap] ?? '{}'),
-  )
-  return [...entries]
-    .map(([bucket, entry]) => ({ bucket, rights: rightsOfEntry(entry) }))
-    .filter(({ rights }) => rights.length > 0)
 }
 
 /** The origin may have been wiped since the backup, so photos may be missing. */

@@ -3,6 +3,7 @@
 import {
   closeAll,
   type Closer,
+  describePublicBucket,
   loadModel,
   type ModelNodes,
   type ShardStore,
@@ -16,6 +17,7 @@ import {
   printLine,
   printNote,
   Progress,
+  showName,
 } from '@backpack/command-line'
 import { detailOf, Secret, urlOf } from '@backpack/protocol'
 import {
@@ -50,6 +52,7 @@ import {
 } from '../options/start-options.js'
 import { writeFormerAddresses } from './successor.js'
 import { noteLostEvents } from './note-lost-events.js'
+import { publicBucketsOf, warnOfLaterAcls } from './public-buckets.js'
 
 const schema = z.object({
   directory: pathArgument,
@@ -108,6 +111,9 @@ export async function runTakeover(given: unknown, signal: AbortSignal): Promise<
       printNote(
         `Warning: ${place} is unmerged after a promotion, so it may have the only copy of some photos. The new server does not use it. To merge it, see "Reusing the other disks" in docs/server/recovery.md.`,
       )
+    const publicBuckets = publicBucketsOf(copy.nodes)
+    for (const { bucket, rights } of publicBuckets)
+      for (const warning of warnOfLaterAcls(bucket, rights)) printNote(`Warning: ${warning}.`)
     const needsForce = objection !== undefined
     if (json)
       return printJson({
@@ -118,10 +124,13 @@ export async function runTakeover(given: unknown, signal: AbortSignal): Promise<
         needsForce,
         unseenStores: survey.unseen,
         unmergedStores,
+        public: publicBuckets,
         changed: !dryRun,
         ...advice,
       })
     report(directory, copy, { stores, dryRun, needsForce })
+    for (const { bucket, rights } of publicBuckets)
+      printLine(showName(`${describePublicBucket(bucket, rights)}.`))
     for (const missed of missedWrites) printLine(describeMissedWrites(missed))
     printLine(`${costOfMissedWrites}.`)
     if (survey.unseen.length > 0)

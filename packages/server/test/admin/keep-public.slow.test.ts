@@ -1,6 +1,8 @@
-import { FileTree } from '@backpack/cluster-model'
+import { FileTree, treePaths } from '@backpack/cluster-model'
+import { isPublicObject } from '@backpack/coordinator/core'
 import { runHosted } from '@backpack/test-cluster/command-host'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
+import { readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test, vi } from 'vitest'
 import { snapshotSource } from '../../src/backup/backup-source.js'
@@ -27,7 +29,7 @@ test('a backup during the adoption does not combine the public grant with later 
 })
 
 test('a kept object stays public until it is withdrawn or overwritten, also after a rewind and a restore', async () => {
-  const { directory, run, send, put, putInParts, publicAmong } = await publicSite()
+  const { directory, attempt, run, send, put, putInParts, publicAmong } = await publicSite()
   const names = ['kept', 'tagged', 'deleted', 'undeleted', 'replaced', 'withdrawn', 'erased', 'overwritten']
   for (const name of names) await put(name, closed, Buffer.from(name))
   const backup = join(temporaryDirectory(), 'backup')
@@ -64,8 +66,11 @@ test('a kept object stays public until it is withdrawn or overwritten, also afte
   expect(await runHosted('backpack', ['restore', backup, restored])).toMatchObject({ code: 0 })
   expect(await (await siteWithKey(restored)).publicAmong(...all)).toEqual(expected)
 
+  const plan = () => attempt('rewind', 'photos', '--to', 'now', '--from-backup', backup)
+  expect((await plan()).stderr).not.toContain('ACLs')
   await run('bucket', 'object-acls', 'photos', '--off', '--force')
   await run('bucket', 'allow', 'photos', '*')
+  expect((await plan()).stderr).toContain('private objects can return as public')
   await run(...adopt)
   expect(await publicAmong(...all)).toEqual(expected)
 })
@@ -80,6 +85,8 @@ test('only what is public is kept, a repeat can only narrow that, and metadata i
   expect(await attempt(...adopt)).toMatchObject({ code: 1 })
   await run('bucket', 'allow', 'photos', '*', '--prefix', 'a/x/', '--prefix', 'b/')
   expect(await attempt(...adopt, '--prefix', 'c')).toMatchObject({ code: 1 })
+  const { stderr } = await attempt(...adopt, '--prefix', 'a/', '--prefix', 'b/z/', '--dry-run')
+  expect(stderr.match(/begins with ".*?"/g)).toEqual(['begins with "b/z/"'])
   await run(...adopt, '--prefix', 'a/', '--prefix', 'b/x/')
   await run(...adopt)
   await run('bucket', 'object-acls', 'photos')
@@ -91,4 +98,44 @@ test('only what is public is kept, a repeat can only narrow that, and metadata i
   await run('bucket', 'object-acls', 'photos')
   expect(await attempt(...adopt)).toMatchObject({ code: 1 })
   expect(await publicAmong(...names)).toEqual([])
+})
+
+test('metadata that 1.4.0 has stored under the name of the ACL neither hides nor publishes an object', () => {
+  const bucket = { cors: [], objectAcls: { id: '5c1f0e7a9b3d2468' }, keptPublic: ['kept'] }
+  for (const acl of ['', 'private', 'public-read', '0'.repeat(16), 'f'.repeat(16)])
+    expect(['kept', 'other'].filter((name) => isPublicObject(bucket, { name, attributes: { acl } }))).toEqual(
+      ['kept'],
+    )
+})
+
+test('a configuration from before the adoption comes with a warning, whose advice keeps objects private', async () => {
+  const disk = temporaryDirectory()
+  const options = { disks: [disk], publicRead: true }
+  const first = await siteWithKey(undefined, options)
+  await first.put('old')
+  await first.server.close()
+  const { directory } = first
+  const copy = readFileSync(join(disk, 'model.json'))
+  const saved = join(temporaryDirectory(), 'saved.json')
+  await runHosted('backpack-cluster', ['model', 'save', saved, '--file', directory])
+  await first.run(...adopt)
+  const second = await siteWithKey(directory, options)
+  await second.put('private')
+  await second.put('public', open)
+  await second.server.close()
+  rmSync(directory, { recursive: true })
+  writeFileSync(join(disk, 'model.json'), copy)
+
+  const warning = 'If bucket photos got object ACLs after'
+  const path = join(temporaryDirectory(), 'empty.json')
+  await using empty = await FileTree.open({ path })
+  await empty.create(treePaths.serversMap, Buffer.from('{}'))
+  const restore = ['model', 'restore', saved, '--file', path, '--dry-run']
+  expect((await runHosted('backpack-cluster', restore)).stderr).toContain(warning)
+  const { stdout, stderr } = await runHosted('backpack', ['takeover', disk])
+  expect(stdout).toContain('Bucket photos is public: anybody may read every object')
+  expect(stderr).toContain(warning)
+  expect(await runHosted('backpack', [...adopt, '--file', disk])).toMatchObject({ code: 0 })
+  const { publicAmong } = await siteWithKey(disk, { publicRead: true })
+  expect(await publicAmong('old', 'private', 'public')).toEqual(['old', 'public'])
 })

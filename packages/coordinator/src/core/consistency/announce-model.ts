@@ -39,7 +39,7 @@ export async function announceSettings(scope: ConsistencyScope): Promise<string[
     .filter((_, at) => results[at]?.status === 'rejected')
     .map(
       ({ localDirectory, url }) =>
-        `The store ${localDirectory ?? url} does not know of the change yet. A process that has missed it too can store private uploads there as public: repeat this when the store responds`,
+        `The store ${localDirectory ?? url} does not know of the change yet. A process that has missed it too can store private uploads there as public, and a takeover from it would publish private objects: repeat this when the store responds, and check the ACLs of the uploads until then`,
     )
 }
 

@@ -39,7 +39,7 @@ import * as z from 'zod'
 import { checkRequiredMark } from '../check-required-mark.js'
 import { clusterSecretOf, coreShape } from '../cluster-options.js'
 import { readToken } from '../read-input.js'
-import { editShape, runEdits } from '../run-edit.js'
+import { editShape, hasOwnerAccepted, runEdits } from '../run-edit.js'
 import { type Server, withServer } from '../with-server.js'
 import { describeUnused, surveyNamespaces } from '../../start/survey-namespaces.js'
 
@@ -172,9 +172,19 @@ export async function runBucketObjectAcls(given: unknown, signal: AbortSignal): 
     (await server.stoppedDirectory()) === undefined
       ? (await server.core()).bucket(name).announceSettings()
       : []
+  // A listing that fails must not prevent the owner from closing folders.
+  const doubts =
+    prefix.length === 0
+      ? []
+      : await withServer(args, (server) => findEmptyPrefixes(server, name, prefix), { signal }).catch(
+          () => [],
+        )
+  const isAccepted =
+    doubts.length > 0 && !args.dryRun && !args.json && (await hasOwnerAccepted(doubts, signal))
   return runEdits(args, signal, [
     async (tree, options) => {
-      const report = await edit(tree, options)
+      const edited = await edit(tree, options)
+      const report = { ...edited, warnings: [...(isAccepted ? [] : doubts), ...edited.warnings] }
       if (!keepPublic || options.dryRun === true) return report
       const warnings = await withServer(args, announce, { signal }).catch((error: unknown) => [
         `The change is saved, but the stores could not be told, so repeat the command: ${messageOf(error)}`,
@@ -182,6 +192,25 @@ export async function runBucketObjectAcls(given: unknown, signal: AbortSignal): 
       return { ...report, warnings: [...report.warnings, ...warnings] }
     },
   ])
+}
+
+/** A mistyped prefix makes the whole site private. A stopped server is not opened for this check. */
+async function findEmptyPrefixes(
+  server: Server,
+  name: string,
+  prefixes: readonly string[],
+): Promise<string[]> {
+  if ((await server.stoppedDirectory()) !== undefined) return []
+  const bucket = (await server.core()).bucket(name)
+  const doubts: string[] = []
+  for (const prefix of prefixes) {
+    const { photos, next } = await bucket.list({ prefix, limit: 1 })
+    if (photos.length === 0 && next === undefined)
+      doubts.push(
+        `No object of bucket ${name} begins with ${JSON.stringify(prefix)}. What the prefixes leave out becomes private, and a later run cannot widen them`,
+      )
+  }
+  return doubts
 }
 
 export async function runBucketEtags(given: unknown, signal: AbortSignal): Promise<void> {

@@ -13,6 +13,7 @@ import { clusterSecretOf, clusterShape } from '../cluster-options.js'
 import { placeOfFault, repeatedKeys } from '../json-problems.js'
 import { editShape, runEdits } from '../run-edit.js'
 import { describeUnused, surveyNamespaces } from '../../start/survey-namespaces.js'
+import { warnOfLaterAcls } from '../../takeover/public-buckets.js'
 import * as z from 'zod'
 import { withServer } from '../with-server.js'
 
@@ -36,7 +37,11 @@ export async function runModelRestore(given: unknown, signal: AbortSignal): Prom
   const clusterSecret = await clusterSecretOf(args)
   return runEdits(args, signal, [
     async (tree, options) => {
-      const report = await restoreModel(tree, path, { ...options, checkJson })
+      const restored = await restoreModel(tree, path, { ...options, checkJson })
+      const ofAcls = (restored.access ?? []).flatMap(({ bucket, opens }) =>
+        bucket === undefined ? [] : warnOfLaterAcls(bucket, opens),
+      )
+      const report = { ...restored, warnings: [...restored.warnings, ...ofAcls] }
       if (args.dryRun) return report
       // A bucket may have been created, or deleted and created again, since the file was saved.
       const snapshot = await readCluster(tree)

@@ -1,4 +1,4 @@
-import { processActor } from '@backpack/cluster-model'
+import { describeRights, type NamedBucket, processActor, publicRightsOf } from '@backpack/cluster-model'
 import {
   CliError,
   exitCodes,
@@ -10,6 +10,7 @@ import {
   printLine,
   printNote,
   Progress,
+  showName,
   usageError,
 } from '@backpack/command-line'
 import { codeOf, detailOf } from '@backpack/protocol'
@@ -137,6 +138,7 @@ async function planAndRewind(
   }
 
   for (const problem of from?.problems ?? []) printNote(`Warning: ${problem}.`)
+  if (from !== undefined && recovery === undefined) warnOfOtherAcls(core.bucket(name).model(), from)
   if (recovery !== undefined) say(describeRecovery(recovery, core.snapshot().buckets.has(found.name)))
   if (!yes || recovery !== undefined) {
     const bucket = recovery === undefined ? core.bucket(name) : core.removedBucket(recovery.removed)
@@ -242,6 +244,21 @@ function describeBackup(from: OpenSavedBucket, { name, namespace }: FoundBucket,
           `Its bucket ${name} is not this one. The objects get the keys and the public access of the present bucket.`,
         ]),
   ]
+}
+
+/** An ACL counts only under the setting that stored it. */
+function warnOfOtherAcls(bucket: NamedBucket, { aclIds }: OpenSavedBucket): void {
+  if (aclIds.every((id) => id === bucket.objectAcls?.id)) return
+  const rights = publicRightsOf(bucket).filter(({ kind }) =>
+    ['write', 'read', 'kept', 'variants'].includes(kind),
+  )
+  const result =
+    rights.length === 0
+      ? 'Its public objects can return as private'
+      : `Its private objects can return as public, because anybody may ${describeRights(rights)}`
+  printNote(
+    showName(`Warning: The backup has object ACLs that do not apply in bucket ${bucket.name}. ${result}.`),
+  )
 }
 
 function changesOf({ restored, reverted, deleted }: RewindReport): number {

@@ -37,6 +37,8 @@ export interface OpenSavedBucket extends SavedBucket {
   readonly namespace: string
   /** Of the last generation until the time. */
   readonly createdAtMs: number
+  /** Of the object ACLs that the bucket has in the generations that are read. */
+  readonly aclIds: readonly string[]
   readonly problems: readonly string[]
 }
 
@@ -61,7 +63,8 @@ export async function withSavedBucket<Result>(
   )
   const states = [before, ...later, ...held]
   const namespace = namespaceIn(states, wanted)
-  const origins = states.map((state) => bucketsOf(state).find((each) => each.namespace === namespace)?.origin)
+  const buckets = states.map((state) => bucketsOf(state).find((each) => each.namespace === namespace))
+  const origins = buckets.map((bucket) => bucket?.origin)
   if (origins[0] !== undefined && origins[0].copiedAtMs === undefined)
     problems.push(
       `The backup was made during a move, so it lacks the photos that were only in ${origins[0].source}`,
@@ -117,6 +120,7 @@ export async function withSavedBucket<Result>(
     return work({
       namespace,
       createdAtMs,
+      aclIds: buckets.flatMap((bucket) => bucket?.objectAcls?.id ?? []),
       problems,
       completeSinceMs: isExact ? toMs : Infinity,
       fetchedVersions: origins.flatMap((origin) => (origin ? fetchedVersionOf(origin) : [])),

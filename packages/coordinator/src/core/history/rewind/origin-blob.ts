@@ -1,11 +1,17 @@
 // An object in the origin of a bucket, as the earlier version of a name that was written before it was fetched.
-import { checksumOfBytes, crc32, guessContentType, noVersion, sortedTags } from '@backpack/protocol'
+import {
+  checksumOfBytes,
+  crc32,
+  guessContentType,
+  noVersion,
+  privateAcl,
+  sortedTags,
+} from '@backpack/protocol'
 import { isDeepStrictEqual } from 'node:util'
 import type { BucketWriteScope } from '../../bucket/objects/bucket-scope.js'
 import type { Photo } from '../../bucket/objects/bucket.js'
 import { metadataOfItem } from '../../bucket/origin/store-fetched.js'
 import { bucketOf } from '../../consistency/current-bucket.js'
-import { privateAcl } from '../../object-attributes.js'
 import type { Change, SourceBlob } from './rewind-source.js'
 
 /** Undefined if the origin lacks the name, or its object has expired. Throws ORIGIN_AWAY. */
