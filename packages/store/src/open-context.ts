@@ -144,7 +144,7 @@ async function openComponents(
       throw error
     }
   } catch (error) {
-    lock?.release()
+    await lock?.release()
     throw error
   }
 }

@@ -471,7 +471,7 @@ export class Store implements AsyncDisposable {
         await writeCleanStop(options, { volumes, fullScan: this.#writers.maintenance.fullScan })
     } finally {
       await this.disk.close()
-      this.#context.lock?.release()
+      await this.#context.lock?.release()
       this.#state.set('closed')
     }
   }

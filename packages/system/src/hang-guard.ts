@@ -82,10 +82,7 @@ export class HangGuard {
   }
 }
 
-/**
- * Resolves when the disk of the directory has responded to a write, even with an error. A running daemon calls it before it makes a
- * ProcessFile, because that would block the main thread while the disk hangs.
- */
+/** Resolves when the disk of the directory has responded to a write, even with an error. */
 export async function untilDiskResponds(directory: string): Promise<void> {
   const now = new Date()
   await utimes(directory, now, now).catch(() => undefined)

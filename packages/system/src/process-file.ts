@@ -1,12 +1,15 @@
 // A file `<prefix>-<pid>-<random>` that shows whether the process that made it is alive: also to other containers, in a copy of the
-// directory, and after a power cut.
+// directory, and after a power cut. All writes use the thread pool, because daemons also make such files while they serve, and the disk can
+// begin to hang at any moment.
 import { isShortage } from '@backpack/protocol'
 import { spawnSync } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
 import { hostname } from 'node:os'
-import { join } from 'node:path'
+import { join, resolve } from 'node:path'
+import { promisify } from 'node:util'
 import { isDiskFull } from './disk-space.js'
 import { privateFileMode } from './private-files.js'
+import { Sequence } from './sequence.js'
 import fs from 'node:fs'
 
 const heartbeatMs = 5_000
@@ -39,6 +42,11 @@ interface Owner {
   readonly flocked?: boolean
 }
 
+interface LockedFile {
+  readonly fd: number
+  readonly flocked: boolean
+}
+
 export interface ProcessFilePlace {
   readonly directory: string
   /** The prefix of the file names, without the dash. */
@@ -47,12 +55,14 @@ export interface ProcessFilePlace {
 
 /** The ids of this process's files that it released while their disk was gone. When the disk returns, they have no owner. */
 const leftBehind = new Set<string>()
+/** The attempts of this process to lock each directory. They take turns, so that one of them succeeds. */
+const attempts = new Map<string, Sequence>()
 
 export interface ProcessLockOptions extends ProcessFilePlace {
   /** Called with the pid of a living owner. Returns the error to throw. */
   readonly lockedError: (pid: number) => Error
   /** Called with `<pid>-<random>` of each dead owner, to remove what belongs to its file. */
-  readonly onDead?: (id: string) => void
+  readonly onDead?: (id: string) => Promise<void>
 }
 
 export class ProcessFile {
@@ -61,32 +71,43 @@ export class ProcessFile {
   readonly path: string
   readonly #fd: number
   readonly #isLocked: boolean
-  readonly #heartbeat: NodeJS.Timeout
+  readonly #writes = new Sequence()
+  #heartbeat: NodeJS.Timeout | undefined
   /** The content of the file, as long as the disk has no room for it. */
   #unwritten: string | undefined
-  #released = false
+  #releasing: Promise<void> | undefined
   #isTouching = false
   #onLost: (() => void) | undefined
 
-  /** The file is complete when it appears, and survives a power cut as a whole or not at all. On a full disk it is empty. */
-  constructor({ directory, prefix }: ProcessFilePlace) {
-    this.id = `${process.pid}-${randomBytes(4).toString('hex')}`
-    this.path = join(directory, `${prefix}-${this.id}`)
-    // If a killed process or a power cut left half of it, nobody could tell whether the owner is alive.
-    const draft = `${this.path}.tmp`
-    const { fd, flocked } = createLocked(draft)
+  private constructor({ id, path }: FoundProcessFile, { fd, flocked }: LockedFile) {
+    this.id = id
+    this.path = path
     this.#fd = fd
     this.#isLocked = flocked
+  }
+
+  /** The file is complete when it appears, and survives a power cut as a whole or not at all. On a full disk it is empty. */
+  static async create({ directory, prefix }: ProcessFilePlace): Promise<ProcessFile> {
+    const id = `${process.pid}-${randomBytes(4).toString('hex')}`
+    const path = join(directory, `${prefix}-${id}`)
+    // If a killed process or a power cut left half of it, nobody could tell whether the owner is alive.
+    const draft = `${path}.tmp`
+    const file = new ProcessFile({ id, path }, await createLocked(draft))
     try {
-      this.#unwritten = JSON.stringify({ ...describe(process.pid), file: inodeOf(draft), flocked })
-      this.#write()
-      fs.renameSync(draft, this.path)
+      file.#unwritten = JSON.stringify({
+        ...describe(process.pid),
+        file: inodeOf(draft),
+        flocked: file.#isLocked,
+      })
+      await file.#write()
+      await fs.promises.rename(draft, path)
     } catch (error) {
-      fs.closeSync(this.#fd)
-      fs.rmSync(draft, { force: true })
+      await promisify(fs.close)(file.#fd)
+      await fs.promises.rm(draft, { force: true })
       throw error
     }
-    this.#heartbeat = setInterval(() => this.#touch(), heartbeatMs).unref()
+    file.#heartbeat = setInterval(() => void file.#touch(), heartbeatMs).unref()
+    return file
   }
 
   /** Sets the function that is called if another process considered this one dead and removed its file. */
@@ -94,48 +115,48 @@ export class ProcessFile {
     this.#onLost = listener
   }
 
-  release(): void {
-    if (this.#released) return
-    this.#released = true
+  /** Idempotent, and never rejects. */
+  release(): Promise<void> {
     clearInterval(this.#heartbeat)
-    try {
-      fs.unlinkSync(this.path)
-    } catch {
-      leftBehind.add(this.id)
-    }
-    fs.closeSync(this.#fd)
+    // A write that is in flight still needs the descriptor.
+    this.#releasing ??= this.#writes.run(async () => {
+      await fs.promises.unlink(this.path).catch(() => leftBehind.add(this.id))
+      await promisify(fs.close)(this.#fd).catch(() => undefined)
+    })
+    return this.#releasing
   }
 
-  #write(): void {
-    if (this.#unwritten === undefined) return
+  async #write(): Promise<void> {
+    const text = this.#unwritten
+    if (text === undefined) return
     try {
-      const isWhole = fs.writeSync(this.#fd, this.#unwritten, 0) === Buffer.byteLength(this.#unwritten)
-      fs.fsyncSync(this.#fd)
-      if (isWhole) this.#unwritten = undefined
+      const writtenBytes = await new Promise<number>((done, fail) => {
+        fs.write(this.#fd, text, 0, (error, bytes) => (error ? fail(error) : done(bytes)))
+      })
+      await promisify(fs.fsync)(this.#fd)
+      if (writtenBytes === Buffer.byteLength(text)) this.#unwritten = undefined
     } catch (error) {
       // Only a lock of the system shows that an empty file has an owner.
       if (!isDiskFull(error) || !this.#isLocked) throw error
     } finally {
-      if (this.#unwritten !== undefined) fs.ftruncateSync(this.#fd, 0)
+      if (this.#unwritten !== undefined) await promisify(fs.ftruncate)(this.#fd, 0)
     }
   }
 
-  #touch(): void {
+  async #touch(): Promise<void> {
     // On a disk that hangs, each heartbeat would take another thread of the pool.
     if (this.#isTouching) return
     this.#isTouching = true
     const now = new Date()
-    fs.utimes(this.path, now, now, (error) => {
-      this.#isTouching = false
-      if (this.#released) return
-      if (error?.code === 'ENOENT') return this.#onLost?.()
-      try {
-        // This blocks the main thread, so the disk must have responded first.
-        this.#write()
-      } catch {
-        // The next heartbeat tries again.
-      }
-    })
+    const isLost = await promisify(fs.utimes)(this.path, now, now).then(
+      () => false,
+      (error: NodeJS.ErrnoException) => error.code === 'ENOENT',
+    )
+    if (this.#releasing !== undefined) return
+    if (isLost) this.#onLost?.()
+    // After a failure, the next heartbeat tries again.
+    else await this.#writes.run(() => this.#write()).catch(() => undefined)
+    this.#isTouching = false
   }
 }
 
@@ -234,15 +255,15 @@ export function isFlocked(path: string): boolean | undefined {
 }
 
 /** Creates a file, and locks it if the file system can. */
-function createLocked(path: string): { fd: number; flocked: boolean } {
+async function createLocked(path: string): Promise<LockedFile> {
   const { O_WRONLY, O_CREAT, O_EXCL } = fs.constants
   const locking = lockingOpens[process.platform]
   let fd: number
   try {
-    fd = fs.openSync(path, O_WRONLY | O_CREAT | O_EXCL | (locking?.hold ?? 0), privateFileMode)
+    fd = await promisify(fs.open)(path, O_WRONLY | O_CREAT | O_EXCL | (locking?.hold ?? 0), privateFileMode)
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== 'ENOTSUP') throw error
-    return { fd: fs.openSync(path, 'w', privateFileMode), flocked: false }
+    return { fd: await promisify(fs.open)(path, 'w', privateFileMode), flocked: false }
   }
   // Others rely on the lock only if the owner has seen that it works.
   return { fd, flocked: locking === undefined ? flock(fd, '-x') === 'taken' : isFlocked(path) === true }
@@ -318,13 +339,24 @@ export class ProcessLock {
   }
 
   /** Throws what `lockedError` returns. */
-  static take(options: ProcessLockOptions): ProcessLock {
-    const lock = new ProcessLock(new ProcessFile(options))
+  static async take(options: ProcessLockOptions): Promise<ProcessLock> {
+    const directory = resolve(options.directory)
+    const sequence = attempts.get(directory) ?? new Sequence()
+    attempts.set(directory, sequence)
+    const attempt = sequence.run(() => ProcessLock.#take(options))
+    const { idle } = sequence
+    await idle
+    if (sequence.idle === idle) attempts.delete(directory)
+    return attempt
+  }
+
+  static async #take(options: ProcessLockOptions): Promise<ProcessLock> {
+    const lock = new ProcessLock(await ProcessFile.create(options))
     try {
-      lock.#refuseOthers(options)
+      await lock.#refuseOthers(options)
       return lock
     } catch (error) {
-      lock.release()
+      await lock.release()
       throw error
     }
   }
@@ -351,19 +383,20 @@ export class ProcessLock {
     this.#file.onLost(listener)
   }
 
-  release(): void {
-    this.#file.release()
+  /** Idempotent, and never rejects. */
+  release(): Promise<void> {
+    return this.#file.release()
   }
 
-  #refuseOthers({ lockedError, onDead, ...place }: ProcessLockOptions): void {
+  async #refuseOthers({ lockedError, onDead, ...place }: ProcessLockOptions): Promise<void> {
     const names = fs.readdirSync(place.directory)
-    for (const path of findLeftDrafts(place, names)) fs.rmSync(path, { force: true })
+    for (const path of findLeftDrafts(place, names)) await fs.promises.rm(path, { force: true })
     for (const found of findProcessFiles(place, names)) {
       if (found.id === this.id) continue
       const pid = livingOwnerOf(found)
       if (pid !== undefined) throw lockedError(pid)
-      fs.rmSync(found.path, { force: true })
-      onDead?.(found.id)
+      await fs.promises.rm(found.path, { force: true })
+      await onDead?.(found.id)
     }
   }
 }

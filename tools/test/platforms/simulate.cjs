@@ -119,6 +119,15 @@ function simulateDarwinLocks() {
     fs.closeSync(fd)
     return fail('EAGAIN', 'open', path)
   })
+  replace(fs, 'open', (original, args) => {
+    const [path, flags, mode, done] = args
+    if (typeof flags !== 'number' || (flags & darwinFlags.exclusiveLock) === 0) return original(...args)
+    try {
+      return process.nextTick(done, null, fs.openSync(path, flags, mode))
+    } catch (error) {
+      return process.nextTick(done, error)
+    }
+  })
 }
 
 /**

@@ -138,7 +138,7 @@ export async function writeTreeFile(filePath: string, content: TreeContent): Pro
       await lock.release()
     }
   } finally {
-    processes.close()
+    await processes.close()
   }
 }
 

@@ -43,13 +43,13 @@ async function open(
   { spoolDirectory, limits, signal, showsProgress }: StoppedServerOptions,
 ): Promise<OpenServer> {
   actAsOwner(directory)
-  const lock = lockForCommand(directory)
+  const lock = await lockForCommand(directory)
   let server: OpenServer | undefined
   const close = async () => {
     try {
       await server?.close()
     } finally {
-      lock.release()
+      await lock.release()
     }
   }
   try {

@@ -36,7 +36,7 @@ export async function claimDirectory(
   await closeToOthers(directory)
   const lockedError = (pid: number) =>
     new TargetInUse(`Process ${pid} is writing to ${directory}`, { advice: 'Wait until it has finished.' })
-  const lock = ProcessLock.take({ directory, prefix: lockPrefix, lockedError })
+  const lock = await ProcessLock.take({ directory, prefix: lockPrefix, lockedError })
   const lost = new AbortController()
   const lose = () =>
     lost.abort(

@@ -39,7 +39,7 @@ export function commandIn(directory: string): number | undefined {
 }
 
 /** Take it before the queue is opened, and release it after the queue is closed. Throws QUEUE_LOCKED with the owner's pid. */
-export function lockForCommand(directory: string): ProcessLock {
+export function lockForCommand(directory: string): Promise<ProcessLock> {
   return ProcessLock.take({
     directory,
     prefix: dataFiles.commandLock,

@@ -105,7 +105,7 @@ export async function openMember(
       'Create one with `openssl rand -hex 32`, copy the file to every machine, and give it with --cluster-secret-file.',
     )
   const lock = async () => {
-    const taken = await ballast.retry(() => Promise.resolve(lockMember(directory)))
+    const taken = await ballast.retry(() => lockMember(directory))
     closers.push(() => taken.release())
   }
   if (recorded !== undefined) await lock()
@@ -138,7 +138,7 @@ export async function openMember(
   return { tree, clusterSecret: secret, redis: member.redisAccess, membership, setUp }
 }
 
-function lockMember(directory: string): ProcessLock {
+function lockMember(directory: string): Promise<ProcessLock> {
   return ProcessLock.take({
     directory,
     prefix: dataFiles.memberLock,

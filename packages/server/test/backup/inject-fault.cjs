@@ -17,7 +17,11 @@ function intercept(owner, name, mayRun) {
   Object.assign(owner, { [name]: replacement })
 }
 
-const step = () => --stepsLeft !== 0 || process.kill(process.pid, 'SIGKILL')
+/** Taking a lock is no step of the work. @param {unknown[]} args */
+const step = ([path]) =>
+  /(?:lock|writer)-\d+-[\w.]+$/.test(String(path)) ||
+  --stepsLeft !== 0 ||
+  process.kill(process.pid, 'SIGKILL')
 intercept(fs.promises, 'rename', step)
 intercept(fs.promises, 'rm', step)
 intercept(fs, 'fdatasync', step)

@@ -114,7 +114,7 @@ describe('beside an existing backup', () => {
 
   test('a backup is refused while another process writes to its target', async () => {
     const { machine, target } = await shared()
-    const lock = ProcessLock.take({
+    const lock = await ProcessLock.take({
       directory: target,
       prefix: 'backup-lock',
       lockedError: () => new Error('locked'),

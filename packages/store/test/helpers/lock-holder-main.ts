@@ -1,6 +1,6 @@
 // The process behind startLockHolder().
 import { DirectoryLock } from '../../src/engine/disk/directory-lock.js'
 
-DirectoryLock.take(process.argv[2]!)
+await DirectoryLock.take(process.argv[2]!)
 process.stdin.on('end', () => process.exit()).resume()
 process.stdout.write('held\n')

@@ -2,7 +2,7 @@ import type { ProcessLock } from '@backpack/system'
 import { afterAll, beforeAll } from 'vitest'
 import { DirectoryLock } from '../../src/engine/disk/directory-lock.js'
 
-const noLock: Pick<ProcessLock, 'onLost' | 'release'> = { onLost() {}, release() {} }
+const noLock: Pick<ProcessLock, 'onLost' | 'release'> = { onLost() {}, async release() {} }
 
 /**
  * Stores that this file opens in its own process take no lock. Taking one forks the test worker to run flock(1), which costs more than
@@ -11,7 +11,7 @@ const noLock: Pick<ProcessLock, 'onLost' | 'release'> = { onLost() {}, release()
 export function skipDirectoryLocks(): void {
   const original = { ...DirectoryLock }
   beforeAll(() => {
-    DirectoryLock.take = () => noLock as ProcessLock
+    DirectoryLock.take = () => Promise.resolve(noLock as ProcessLock)
   })
   afterAll(() => {
     Object.assign(DirectoryLock, original)

@@ -1,6 +1,6 @@
 // Refuses a second process on the directory of a local queue. Version 1.0.0 looks only for a file `lock-<pid>-<random>` that
 // describes its process in one line. So there is one beside the file of the lock.
-import fs from 'node:fs'
+import fs from 'node:fs/promises'
 import { join } from 'node:path'
 import { ClusterError } from '@backpack/protocol'
 import { isDiskFull, privateFileMode, ProcessLock, bootId, pidNamespace, startTicks } from '@backpack/system'
@@ -17,44 +17,44 @@ export class DirectoryLock {
   }
 
   /** Throws QUEUE_LOCKED with the owner's pid. */
-  static take(directory: string): DirectoryLock {
+  static async take(directory: string): Promise<DirectoryLock> {
     const formerPath = (id: string) => join(directory, `lock-${id}`)
     const lockedError = (pid: number) =>
       new ClusterError('QUEUE_LOCKED', `The queue in ${directory} is in use by process ${pid}`, {
         pid,
         directory,
       })
-    const own = ProcessLock.take({
+    const own = await ProcessLock.take({
       directory,
       prefix: 'writer',
       lockedError: lockedError,
-      onDead: (id) => fs.rmSync(formerPath(id), { force: true }),
+      onDead: (id) => fs.rm(formerPath(id), { force: true }),
     })
     const lock = new DirectoryLock(own, formerPath(own.id))
     try {
-      lock.#writeFormer()
-      const pid = formerOwner(directory, lock.#formerPath)
+      await lock.#writeFormer()
+      const pid = await formerOwner(directory, lock.#formerPath)
       if (pid !== undefined) throw lockedError(pid)
       return lock
     } catch (error) {
-      lock.release()
+      await lock.release()
       throw error
     }
   }
 
-  release(): void {
-    fs.rmSync(this.#formerPath, { force: true })
-    this.#lock.release()
+  async release(): Promise<void> {
+    await fs.rm(this.#formerPath, { force: true })
+    await this.#lock.release()
   }
 
   /** The file must be complete when it appears. A half-written one would look like the lock of a dead process. */
-  #writeFormer(): void {
+  async #writeFormer(): Promise<void> {
     const draft = `${this.#formerPath}.new`
     try {
-      fs.writeFileSync(draft, describeFormerly(process.pid) ?? '', { flag: 'wx', mode: privateFileMode })
-      fs.renameSync(draft, this.#formerPath)
+      await fs.writeFile(draft, describeFormerly(process.pid) ?? '', { flag: 'wx', mode: privateFileMode })
+      await fs.rename(draft, this.#formerPath)
     } catch (error) {
-      fs.rmSync(draft, { force: true })
+      await fs.rm(draft, { force: true })
       // Starting on a full disk matters more than keeping out version 1.0.0.
       if (!isDiskFull(error)) throw error
     }
@@ -62,20 +62,20 @@ export class DirectoryLock {
 }
 
 /** The pid of a live 1.0.0 process. Removes the files of dead ones. */
-function formerOwner(directory: string, own: string): number | undefined {
-  for (const name of fs.readdirSync(directory)) {
+async function formerOwner(directory: string, own: string): Promise<number | undefined> {
+  for (const name of await fs.readdir(directory)) {
     const pid = Number(formerFile.exec(name)?.[1])
     const path = join(directory, name)
     if (Number.isNaN(pid) || path === own) continue
-    if (isHeld(path, pid)) return pid
-    fs.rmSync(path, { force: true })
+    if (await isHeld(path, pid)) return pid
+    await fs.rm(path, { force: true })
   }
   return undefined
 }
 
-function isHeld(path: string, pid: number): boolean {
+async function isHeld(path: string, pid: number): Promise<boolean> {
   try {
-    return fs.readFileSync(path, 'utf8') === describeFormerly(pid)
+    return (await fs.readFile(path, 'utf8')) === describeFormerly(pid)
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return false
     throw error

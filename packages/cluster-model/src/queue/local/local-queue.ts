@@ -96,7 +96,7 @@ export class LocalQueue<Item extends Addressed = Task> implements ReplicationQue
     const resolved = resolveLimits(limits)
     await fs.mkdir(directory, { recursive: true, mode: privateDirectoryMode })
     await closeToOthers(directory)
-    const lock = DirectoryLock.take(directory)
+    const lock = await DirectoryLock.take(directory)
     try {
       const state = new LocalState(codec)
       const taskLog = await TaskLog.open({
@@ -111,7 +111,7 @@ export class LocalQueue<Item extends Addressed = Task> implements ReplicationQue
       })
       return new LocalQueue({ options, state, log: taskLog, lock, limits: resolved })
     } catch (error) {
-      lock.release()
+      await lock.release()
       throw error
     }
   }
@@ -260,8 +260,16 @@ export class LocalQueue<Item extends Addressed = Task> implements ReplicationQue
   }
 
   close(): Promise<void> {
-    this.#closing ??= this.#log.close().finally(() => this.#lock.release())
+    this.#closing ??= this.#close()
     return this.#closing
+  }
+
+  async #close(): Promise<void> {
+    try {
+      await this.#log.close()
+    } finally {
+      await this.#lock.release()
+    }
   }
 
   [Symbol.asyncDispose](): Promise<void> {

@@ -370,7 +370,7 @@ export class FileTree implements ClusterTree {
       try {
         await this.#releaseNodes()
       } finally {
-        this.#processes.close()
+        await this.#processes.close()
       }
     }
     await this.#changes.runEvenIfLate(release).catch((error: unknown) => {

@@ -2,14 +2,7 @@
 // `<file>.writer-<pid>-<random>`. Version 1.0.0 looks only at the names of locks and owners. So these names end with the same
 // random part, from which this release identifies their process.
 import { ClusterError } from '@backpack/protocol'
-import {
-  findLeftDrafts,
-  findProcessFiles,
-  isFlocked,
-  livingOwnerOf,
-  ProcessFile,
-  untilDiskResponds,
-} from '@backpack/system'
+import { findLeftDrafts, findProcessFiles, isFlocked, livingOwnerOf, ProcessFile } from '@backpack/system'
 import { basename, dirname } from 'node:path'
 import { createEmpty, identitiesIn, namesBeside, removeFile } from './side-files.js'
 import { livenessOf, newIdentity, pidOf } from './process-identity.js'
@@ -39,10 +32,12 @@ export class TreeProcesses {
     this.path = path
   }
 
-  /** A new name for a lock or an owner of this process. Throws TREE_AWAY when nothing can be written beside the tree's file. */
+  /**
+   * A new name for a lock or an owner of this process. Allows only one call at a time. Throws TREE_AWAY when nothing can be written beside
+   * the tree's file.
+   */
   async newIdentity(): Promise<string> {
-    if (this.#own === undefined) await untilDiskResponds(dirname(this.path))
-    this.#own ??= this.#makeOwn()
+    this.#own ??= await this.#makeOwn()
     return newIdentity(this.#own.id.slice(this.#own.id.indexOf('-') + 1))
   }
 
@@ -70,9 +65,10 @@ export class TreeProcesses {
   }
 
   /** Call this when no lock and no owner of this process is left. */
-  close(): void {
-    this.#own?.release()
+  async close(): Promise<void> {
+    const own = this.#own
     this.#own = undefined
+    await own?.release()
   }
 
   get #writers() {
@@ -83,11 +79,11 @@ export class TreeProcesses {
     return `${this.path}.writer-${id}`
   }
 
-  #makeOwn(): ProcessFile {
+  async #makeOwn(): Promise<ProcessFile> {
     try {
-      const own = new ProcessFile(this.#writers)
+      const own = await ProcessFile.create(this.#writers)
       // Whoever removed it has removed the locks and owners as well.
-      own.onLost(() => this.close())
+      own.onLost(() => void this.close())
       return own
     } catch (cause) {
       const message = `${this.path} cannot be written: ${(cause as Error).message}`

@@ -21,7 +21,7 @@ beforeEach(() => {
   backend = temporaryDirectory()
   opened = []
   // A real lock spawns flock(1), and these tests open a queue hundreds of times. local-queue-process.slow.test.ts covers the lock.
-  vi.spyOn(DirectoryLock, 'take').mockReturnValue({ release() {} } as DirectoryLock)
+  vi.spyOn(DirectoryLock, 'take').mockResolvedValue({ async release() {} } as DirectoryLock)
 })
 
 afterEach(async () => {

@@ -37,7 +37,7 @@ export async function restoreKeys(path: string, restore: RestoreOptions): Promis
   const { files, log } = options
   const identity = await readIdentity(path, { files, writable: false, log })
   actAsOwner(path)
-  const lock = DirectoryLock.take(path)
+  const lock = await DirectoryLock.take(path)
   try {
     const { storeId } = identity
     const directory = volumesDirectory(path)
@@ -58,7 +58,7 @@ export async function restoreKeys(path: string, restore: RestoreOptions): Promis
       await volumes.close()
     }
   } finally {
-    lock.release()
+    await lock.release()
   }
 }
 

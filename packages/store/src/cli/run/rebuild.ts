@@ -28,7 +28,7 @@ export async function runRebuild(given: unknown, signal: AbortSignal): Promise<n
   const { directory, json, quiet } = parseArguments(schema, given)
   await readIdentity(directory, { files: nodeDiskFiles, writable: false, log: noteLog })
   actAsOwner(directory)
-  const lock = DirectoryLock.take(directory)
+  const lock = await DirectoryLock.take(directory)
   try {
     const folder = volumesDirectory(directory)
     const names = await volumesIn(folder)
@@ -58,7 +58,7 @@ export async function runRebuild(given: unknown, signal: AbortSignal): Promise<n
     else report(rebuilt, total)
     return exitCodes.done
   } finally {
-    lock.release()
+    await lock.release()
   }
 }
 

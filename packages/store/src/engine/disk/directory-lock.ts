@@ -7,7 +7,7 @@ const prefix = 'lock'
 
 export const DirectoryLock = {
   /** Throws DIRECTORY_LOCKED with the owner's pid. */
-  take(directory: string): ProcessLock {
+  take(directory: string): Promise<ProcessLock> {
     const lockedError = (pid: number) =>
       new StoreError(
         'DIRECTORY_LOCKED',

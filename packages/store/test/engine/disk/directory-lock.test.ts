@@ -13,12 +13,12 @@ interface Owner {
 }
 
 /** A directory with one lock file as 1.0.0 writes it, made from our own by changing its content. */
-function withLock(change: (own: Owner) => Owner | string, ageMs = 0): string {
+async function withLock(change: (own: Owner) => Owner | string, ageMs = 0): Promise<string> {
   const path = temporaryDirectory()
-  const lock = DirectoryLock.take(path)
+  const lock = await DirectoryLock.take(path)
   const { pid, place, startTicks } = JSON.parse(readFileSync(lockIn(path), 'utf8')) as Owner
   const own = { pid, place, startTicks }
-  lock.release()
+  await lock.release()
   const changed = change(own)
   const file = join(path, `lock-${own.pid}-00000000`)
   writeFileSync(file, typeof changed === 'string' ? changed : JSON.stringify(changed))
@@ -38,54 +38,54 @@ function moveToContainer(path: string): void {
   writeFileSync(lockIn(path), JSON.stringify({ ...owner, place: `container ${boot} pid:[1]` }))
 }
 
-function take(path: string): void {
-  const lock = DirectoryLock.take(path)
+async function take(path: string): Promise<void> {
+  const lock = await DirectoryLock.take(path)
   onTestFinished(() => lock.release())
 }
 
-test('the lock of a live process is valid', () => {
-  const path = withLock((own) => own)
-  expect(() => take(path)).toThrow(expect.objectContaining({ code: 'DIRECTORY_LOCKED' }))
+test('the lock of a live process is valid', async () => {
+  const path = await withLock((own) => own)
+  await expect(take(path)).rejects.toThrow(expect.objectContaining({ code: 'DIRECTORY_LOCKED' }))
   expect(DirectoryLock.ownerOf(path)).toBe(process.pid)
 })
 
-test('the lock of a process whose pid was reused is stale', () => {
-  const path = withLock((own) => ({ ...own, startTicks: '1' }))
-  take(path)
+test('the lock of a process whose pid was reused is stale', async () => {
+  const path = await withLock((own) => ({ ...own, startTicks: '1' }))
+  await take(path)
   expect(readdirSync(path)).toHaveLength(1)
 })
 
-test('the lock of a dead process is stale', () => {
-  take(withLock((own) => ({ ...own, pid: 2 ** 22 + 1 })))
+test('the lock of a dead process is stale', async () => {
+  await take(await withLock((own) => ({ ...own, pid: 2 ** 22 + 1 })))
 })
 
-test('a lock that is half-written counts as held', () => {
-  const path = withLock(() => '{"pid":')
-  expect(() => take(path)).toThrow(
+test('a lock that is half-written counts as held', async () => {
+  const path = await withLock(() => '{"pid":')
+  await expect(take(path)).rejects.toThrow(
     expect.objectContaining({ details: { pid: process.pid, directory: path } }),
   )
 })
 
-test('a lock from another host is valid while it is touched, and no longer', () => {
+test('a lock from another host is valid while it is touched, and no longer', async () => {
   const elsewhere = (own: Owner) => ({ ...own, place: 'another-host boot pid:[1]' })
-  const fresh = withLock(elsewhere, 20_000)
-  expect(() => take(fresh)).toThrow(expect.objectContaining({ code: 'DIRECTORY_LOCKED' }))
-  take(withLock(elsewhere, 60_000))
+  const fresh = await withLock(elsewhere, 20_000)
+  await expect(take(fresh)).rejects.toThrow(expect.objectContaining({ code: 'DIRECTORY_LOCKED' }))
+  await take(await withLock(elsewhere, 60_000))
 })
 
-test('a copy of a directory that is in use is unlocked, and the original is not', () => {
+test('a copy of a directory that is in use is unlocked, and the original is not', async () => {
   const path = temporaryDirectory()
-  take(path)
+  await take(path)
   const copy = join(temporaryDirectory(), 'copy')
   cpSync(path, copy, { recursive: true })
-  take(copy)
+  await take(copy)
   expect(readdirSync(copy)).toHaveLength(1)
-  expect(() => take(path)).toThrow(expect.objectContaining({ code: 'DIRECTORY_LOCKED' }))
+  await expect(take(path)).rejects.toThrow(expect.objectContaining({ code: 'DIRECTORY_LOCKED' }))
 })
 
-test('a lock that a power cut left empty is stale', () => {
-  take(withLock(() => ''))
-  take(withLock(() => '\0'.repeat(100)))
+test('a lock that a power cut left empty is stale', async () => {
+  await take(await withLock(() => ''))
+  await take(await withLock(() => '\0'.repeat(100)))
 })
 
 test('the lock of another container is valid as long as its process lives, and not a moment longer', async () => {
@@ -93,9 +93,16 @@ test('the lock of another container is valid as long as its process lives, and n
   const holder = await startLockHolder(path)
   moveToContainer(path)
   utimesSync(lockIn(path), 0, 0)
-  expect(() => take(path)).toThrow(expect.objectContaining({ code: 'DIRECTORY_LOCKED' }))
+  await expect(take(path)).rejects.toThrow(expect.objectContaining({ code: 'DIRECTORY_LOCKED' }))
   await holder.end()
   const now = new Date()
   utimesSync(lockIn(path), now, now)
-  take(path)
+  await take(path)
+})
+
+test('of several attempts of one process at the same time, the first succeeds', async () => {
+  const path = temporaryDirectory()
+  const results = await Promise.allSettled([take(path), take(path), take(path)])
+  expect(results.map(({ status }) => status)).toEqual(['fulfilled', 'rejected', 'rejected'])
+  expect(readdirSync(path)).toHaveLength(1)
 })
