@@ -39,6 +39,7 @@ test('no machine gives a stale answer, loses a write or revives a photo under ov
     console.log(`${done} faults, healed in ${Math.round(machines.observe() - toMs)} ms`, succeeded)
   }
   console.log(nemesis.counts)
+  await nemesis.repeatFailedBackups()
   await machines.verify()
   for (const kind of ['reads', 'writes'] as const)
     expect(succeeded[kind], kind).toBeGreaterThanOrEqual(count * leastPerFault[kind])

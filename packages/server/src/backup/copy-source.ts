@@ -126,12 +126,18 @@ export function checkSameServer(
       `The target has the backup of the machine ${other.machine}`,
       'Give each machine a target of its own.',
     )
-  if (serverId !== undefined && serverId === previous?.serverId && keepsHistory(previous.keep)) return
+  const isSameServer = serverId !== undefined && serverId === previous?.serverId
+  if (isSameServer && keepsHistory(previous.keep)) return
   for (const { id, nodeUuids } of previous?.shards ?? []) {
     const nodes = shards.find((shard) => shard.id === id)?.nodes ?? []
     const hasStore = nodes.some(({ uuid }) => uuid !== undefined && nodeUuids.includes(uuid))
     // One disk of a server lacks the buckets and keys, and must not replace the server's backup.
     if (hasStore && (isSingleStore !== true || previous?.isSingleStore === true)) continue
+    if (isSameServer && !hasStore)
+      refuse(
+        `All disks of shard ${id} were replaced since the last backup, and the target keeps only one generation`,
+        'If the server has lost its photos, restore this backup. Otherwise back up to a new target, and run `backpack backup DIRECTORY TARGET --forget` for this one.',
+      )
     refuse(
       `The target has the backup of another server: ${directory} ${hasStore ? 'is only one of its stores' : `has none of the stores of its shard ${id}`}`,
       'If the server has lost its photos, restore this backup. A new or restored server needs a new target.',

@@ -213,6 +213,19 @@ export class MachineNemesis {
     await machine.kill('backpack')
   }
 
+  /** Call it after the faults. A backup that has failed during one keeps its alarm until the owner has followed the printed remedy. */
+  async repeatFailedBackups(): Promise<void> {
+    for (const name of dataMachines) {
+      const run = (command: string) => this.#machines.cluster.run(name, `backpack ${command} 2>&1 || true`)
+      if (!(await run(`status --check --file ${dataDirectory}`)).includes(`of ${name} failed`)) continue
+      const output = await run(`backup ${dataDirectory} /mnt/saved`)
+      console.log(output)
+      if (!output.includes('back up to a new target')) continue
+      console.log(await run(`backup ${dataDirectory} /mnt/saved-anew`))
+      console.log(await run(`backup ${dataDirectory} /mnt/saved --forget`))
+    }
+  }
+
   /** The faults go on meanwhile, so the command may fail. */
   #startCommand(): void {
     const name = this.#random.pick(dataMachines)
