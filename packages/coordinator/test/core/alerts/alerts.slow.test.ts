@@ -44,11 +44,10 @@ test('two coordinators send each alert once, and the second sends the end of wha
   await cluster.node('11').stop()
   await receiver.untilLine(/CRITICAL: All nodes of shard 1/)
   await cluster.node('12').restart()
-  await receiver.untilLine(/RESOLVED: Node 12/)
-  expect(receiver.alerts.flatMap(({ text }) => text.match(/\w+(?=: Node 12 )/g) ?? [])).toEqual([
-    'WARNING',
-    'RESOLVED',
-  ])
+  await receiver.untilLine(/RESOLVED: Node 12 .* is unreachable/)
+  // With rounds this short, a store that is starting may also be reported as not ready.
+  const texts = receiver.alerts.map(({ text }) => text).join('\n')
+  expect(texts.match(/\w+(?=: Node 12 \S+ is unreachable)/g), texts).toEqual(['WARNING', 'RESOLVED'])
 })
 
 test('an alarm that returns does not stay resolved because a coordinator has sent for itself', async () => {
