@@ -1,7 +1,7 @@
 // Sets up the cluster of docs/machines/cluster.md by running the blocks of that page. This file stands in for what the machines lack:
 // the installation of packages, scp, systemd and service users.
 import { cpSync, existsSync, readFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { join, relative } from 'node:path'
 import { findProgram, workspaceFolder } from '../cluster/workspace-programs.js'
 import type { Machine } from './machine.js'
 import { addresses, type MachineName, type Network } from './network.js'
@@ -13,6 +13,8 @@ export const proxyAddress = '127.0.0.1:12000'
 export const alertPort = 8080
 
 const enabledUnits = '/etc/systemd/system/enabled'
+/** Stands in for the link /opt/backpack, and leads to a checkout. */
+const installation = '/var/backpack'
 
 /** What Debian's packages and the installation commands of deployment.md leave behind. All services but the proxy run as root. */
 const installed = `
@@ -36,10 +38,10 @@ export class GuideCluster {
   }
 
   /** Starts all services at the same time, and does not wait for them. It sets up neither backups nor the heartbeat. */
-  static async start(network: Network): Promise<GuideCluster> {
+  static async start(network: Network, workspace?: string): Promise<GuideCluster> {
     const cluster = new GuideCluster(network)
     for (const name of clusterMachines) {
-      await GuideCluster.install(network, name)
+      await GuideCluster.install(network, name, workspace)
       for (const heading of ['Names', 'The firewall', 'ZooKeeper']) await cluster.follow(heading, name)
     }
     await cluster.follow('Secrets', 'one')
@@ -53,9 +55,15 @@ export class GuideCluster {
   }
 
   /** Prepares a machine for follow(). */
-  static async install(network: Network, name: MachineName): Promise<GuideCluster> {
+  static async install(
+    network: Network,
+    name: MachineName,
+    workspace = workspaceFolder(),
+  ): Promise<GuideCluster> {
     await network.machine(name).run(installed)
-    return new GuideCluster(network)
+    const cluster = new GuideCluster(network)
+    await cluster.switchLink(name, workspace)
+    return cluster
   }
 
   /** Starts only the proxy. For other products, its health check can accept any response but a server error. */
@@ -74,6 +82,11 @@ export class GuideCluster {
     return { accessKey: secret('access-key'), secretKey: secret('secret-key') }
   }
 
+  /** Commands and later starts use the build of this checkout. */
+  async switchLink(name: MachineName, workspace: string): Promise<void> {
+    await this.#network.machine(name).run(`ln -sfT '${workspace}' ${installation}`)
+  }
+
   /** Runs the block below a heading of the page. */
   follow(heading: string, name: MachineName): Promise<string> {
     const page = readFileSync(join(workspaceFolder(), 'docs/machines/cluster.md'), 'utf8')
@@ -89,7 +102,7 @@ export class GuideCluster {
       alias apt-get=: scp=:
       sudo() { shift 2; "$@"; }
       systemctl() { shift; printf '%s\\n' "$@" | grep -v '^--' >> ${enabledUnits}; }
-      backpack() { '${process.execPath}' '${findProgram('backpack').path}' "$@"; }
+      backpack() { '${process.execPath}' '${installedProgram()}' "$@"; }
       ${script}`)
   }
 
@@ -112,10 +125,14 @@ export async function startUnit(machine: Machine, name: string): Promise<void> {
   const command = valuesOf('ExecStart')
     .join()
     .replace('/opt/zookeeper/lib/*', '/usr/share/java/zookeeper.jar:/usr/share/java/slf4j-simple.jar')
-    .replace('/opt/backpack/node_modules/.bin/backpack', `'${findProgram('backpack').path}'`)
+    .replace('/opt/backpack/node_modules/.bin/backpack', `'${installedProgram()}'`)
   for (const before of valuesOf('ExecStartPre')) await machine.run(before)
   if (valuesOf('Type').includes('oneshot')) await machine.run(command)
   else machine.start(name, ['sh', '-c', `exec ${command}`], env)
+}
+
+function installedProgram(): string {
+  return join(installation, relative(workspaceFolder(), findProgram('backpack').path))
 }
 
 function read(machine: Machine, path: string): string {

@@ -1,6 +1,7 @@
 // @module-tag curl
 // @module-tag flock
 // @module-tag haproxy
+// @module-tag last-release
 // @module-tag namespaces
 // @module-tag openssl
 // @module-tag redis
@@ -8,7 +9,11 @@
 // What the owner does with the running cluster of docs/machines/cluster.md.
 import { once } from 'node:events'
 import { createServer } from 'node:http'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { Agent } from 'undici'
 import { expect, onTestFinished, test } from 'vitest'
+import { lastRelease, releaseFolder } from '../../../tools/setup/releases.mjs'
+import { workspaceFolder } from '../../src/cluster/workspace-programs.js'
 import { until } from '../../src/helpers/until.js'
 import {
   alertPort,
@@ -17,8 +22,9 @@ import {
   proxyAddress,
   startUnit,
 } from '../../src/machines/guide-cluster.js'
-import { Network } from '../../src/machines/network.js'
+import { type MachineName, Network } from '../../src/machines/network.js'
 import { describeOutcomes, probeKinds, Probes, recoveryMs } from '../../src/machines/probes.js'
+import { Load, type LoadClient } from '../upgrades/s3-load.js'
 
 /** Each attempt starts a process, so they are far apart. */
 const patiently = { interval: 2_000, timeout: 180_000 }
@@ -28,24 +34,26 @@ interface Site {
   readonly network: Network
   readonly cluster: GuideCluster
   readonly probes: Probes
+  /** Leads to the proxy. */
+  readonly socketPath: string
   /** The paths that the receiver of alerts and heartbeats has got. */
   readonly received: readonly string[]
 }
 
-async function startSite(): Promise<Site> {
+async function startSite(workspace?: string): Promise<Site> {
   const network = await Network.create()
   onTestFinished(() => network.close())
   const received: string[] = []
   const receiver = createServer(({ url = '' }, response) => response.end(() => received.push(url)))
   await once(receiver.listen(await network.socketFrom(alertPort)), 'listening')
   onTestFinished(() => void receiver.close().closeAllConnections())
-  const cluster = await GuideCluster.start(network)
+  const cluster = await GuideCluster.start(network, workspace)
   const socketPath = await network.socketTo(proxyAddress)
   const probes = new Probes({ socketPath, key: cluster.key, bucket: 'photos', kinds: probeKinds })
   onTestFinished(() => probes.close())
   await untilHealed(cluster)
   await expect.poll(() => probes.send('PUT', 'first'), patiently).toBe('200')
-  return { network, cluster, probes, received }
+  return { network, cluster, probes, socketPath, received }
 }
 
 async function untilHealed(cluster: GuideCluster): Promise<void> {
@@ -56,9 +64,30 @@ async function untilHealed(cluster: GuideCluster): Promise<void> {
   await expect.poll(() => cluster.follow('Checking the cluster', 'one'), patiently).toBe('')
 }
 
+/** What the guide's check reports, apart from what the guide permits during an upgrade. */
+async function obstaclesToRestart(cluster: GuideCluster, name: MachineName): Promise<string[]> {
+  const output = await cluster.run(name, `backpack status --check ${file} 2>&1 || true`)
+  console.log(`The check on ${name}: ${output || 'silent'}`)
+  return output.split('\n').filter((line) => /^\S/.test(line) && !line.includes('several versions'))
+}
+
 async function untilMoreUploads({ acknowledged }: Probes): Promise<void> {
   const before = acknowledged.length
   await until(() => acknowledged.length > before + 20, 'uploads succeed')
+}
+
+/** Sends each request once, without a key. A server error or a broken connection fails the test. */
+function clientWithoutRetries(socketPath: string): LoadClient {
+  const agent = new Agent({ connect: { socketPath } })
+  onTestFinished(() => agent.destroy())
+  const ask: LoadClient['ask'] = async (_through, line, sent) => {
+    const [method = '', path = ''] = line.split(' ')
+    const response = await agent.request({ origin: `http://${proxyAddress}`, method, path, ...sent })
+    const text = await response.body.text()
+    if (response.statusCode >= 500) throw new Error(`${line} gets ${response.statusCode}: ${text}`)
+    return { status: response.statusCode, etag: String(response.headers['etag']), text, tries: 1 }
+  }
+  return { ask, once: ask }
 }
 
 test('the restarts that begin the backups and the heartbeat cut no request', async () => {
@@ -109,6 +138,53 @@ test('the restarts that begin the backups and the heartbeat cut no request', asy
     await expect
       .poll(() => cluster.run(name, 'backpack restore /mnt/backup/photos --list'), patiently)
       .toMatch(/\d{4}-\d\d-\d\d/)
+})
+
+test(`a rolling upgrade from ${lastRelease} fails no request, although the clients repeat none`, async () => {
+  const { network, cluster, probes, socketPath } = await startSite(releaseFolder(lastRelease))
+  const client = clientWithoutRetries(socketPath)
+  const load = new Load(client)
+  const list = async () => (await client.ask(1, 'GET /old?list-type=2')).status
+  await cluster.run('one', `backpack bucket add old ${file}`)
+  await cluster.run('one', `backpack bucket allow old '*' --write ${file}`)
+  for (const name of dataMachines)
+    await cluster.run(name, 'backpack backup /var/lib/backpack /mnt/backup/photos')
+  await expect.poll(list).toBe(200)
+
+  // Each client waits for its response. A fixed rate would overload a busy host, even without a restart.
+  let isLoading = true
+  onTestFinished(() => void (isLoading = false))
+  const repeat = async (send: (at: number) => Promise<unknown>) => {
+    const outcomes: string[] = []
+    for (; isLoading; await sleep(200)) outcomes.push(await send(outcomes.length).then(String, String))
+    return outcomes
+  }
+  const clients = Promise.all([
+    repeat((at) => probes.send('PUT', `photo-${at}`)),
+    repeat(() => probes.send('GET', 'first')),
+    repeat(list),
+  ])
+  await load.during(async (moreRounds) => {
+    for (const name of dataMachines) {
+      await moreRounds()
+      await cluster.switchLink(name, workspaceFolder())
+      await expect.poll(() => obstaclesToRestart(cluster, name), patiently).toEqual([])
+      expect(await network.machine(name).terminate('backpack')).toBe(0)
+      await startUnit(network.machine(name), 'backpack')
+    }
+    await untilHealed(cluster)
+    await moreRounds()
+  })
+  isLoading = false
+
+  const [uploads, reads, listings] = await clients
+  console.log(
+    `${uploads.length} uploads, ${reads.length} reads, ${listings.length} listings, ${load.rounds} rounds`,
+  )
+  for (const [kind, outcomes] of Object.entries({ uploads, reads, listings }))
+    expect.soft([...new Set(outcomes)], kind).toEqual(['200'])
+  for (const at of uploads.keys()) expect(await probes.send('GET', `photo-${at}`)).toBe('200')
+  await load.verify(1)
 })
 
 test('a machine dies while it stops, the third one is lost too, and a new third one restores the service', async () => {

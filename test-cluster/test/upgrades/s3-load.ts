@@ -46,14 +46,16 @@ export class Client {
   }
 }
 
+export type LoadClient = Pick<Client, 'once' | 'ask'>
+
 /** Writes of every kind to the bucket `old`. No key is written again after its round. */
 export class Load {
   /** What each key must hold. Undefined: it was deleted. */
   readonly expected = new Map<string, string | undefined>()
   rounds = 0
-  readonly #client: Client
+  readonly #client: LoadClient
 
-  constructor(client: Client) {
+  constructor(client: LoadClient) {
     this.#client = client
   }
 
