@@ -101,9 +101,10 @@ test('requests wait their turn at busy disks for longer than a node may be silen
 test('a disk that is four times as slow as its sibling gets far fewer reads', async () => {
   const { writer, fill, diskOf } = await diskCluster([2], limits)
   const names = await fill(50)
-  diskOf('11').readMs = 20
-  diskOf('12').readMs = 5
-  let left = 400
+  // Reads avoid a queue, which forms only if the disks limit the rate. A request takes up to 10 ms of CPU time in this process.
+  diskOf('11').readMs = 120
+  diskOf('12').readMs = 30
+  let left = 200
   const client = async () => {
     while (left-- > 0) expect((await writer.request(names[left % names.length] as string)).status).toBe(200)
   }
