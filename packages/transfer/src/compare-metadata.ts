@@ -70,18 +70,24 @@ export function compareMetadata(
   const wouldExtendExpiry =
     present.expiresAtMs !== undefined && wanted.expiry !== undefined && 'afterMs' in wanted.expiry
   const keepsExpiry = wouldExtendExpiry || (wanted.expiry === undefined && !isExpiryRemoved)
-  const aclNote =
-    checks.ACL &&
-    `its ACL has changed, so it is ${wanted.attributes?.isPublic === true ? 'public' : 'private'} now`
   const given = Object.entries(wanted.attributes ?? {}).filter(([, value]) => value !== undefined)
   const metadata = {
     contentType: (isVague ? present.contentType : undefined) ?? wanted.contentType,
     headers: { ...retained, ...wanted.headers },
     expiry: keepsExpiry ? expiryOf(present) : wanted.expiry,
     attributes: wanted.attributes && { ...present.attributes, ...Object.fromEntries(given) },
-    note: [wanted.note, aclNote].filter(Boolean).join('; ') || undefined,
+    note: wanted.note,
   }
   return { differs: differs.join(', '), metadata }
+}
+
+/** Undefined unless storing `wanted` is known to change who can read the name. */
+export function describeAclChange(
+  wanted: ObjectMetadata,
+  present: TargetBlob | undefined,
+): string | undefined {
+  if (present?.attributes?.isPublic === undefined || !differsIn('isPublic', wanted, present)) return undefined
+  return `its ACL has changed, so it is ${present.attributes.isPublic ? 'private' : 'public'} now`
 }
 
 /** Some services generate `Expires` for each response. A stored one cannot change without the date. */

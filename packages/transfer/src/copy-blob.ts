@@ -1,7 +1,7 @@
 // Copies one blob. If it is already stored, it is left alone. If it is small, it is read only once.
 import { createHash } from 'node:crypto'
 import { crc32, versionOfTime } from '@backpack/protocol'
-import { type Comparison, compareMetadata, metadataFor } from './compare-metadata.js'
+import { type Comparison, compareMetadata, describeAclChange, metadataFor } from './compare-metadata.js'
 import { md5In } from './photo-metadata.js'
 import { smallBytesMax, type SourceItem, StaleItem } from './sources/source.js'
 import { type BlobTarget, type CopiedBlob, deletedMeanwhile, type TargetBlob } from './targets/target.js'
@@ -127,7 +127,8 @@ async function storeBlob(
     const stored = await (present === undefined ? putWithItsTime(item, put) : put(undefined))
     if (stored.checksum !== checksum)
       throw new TransferError('BLOB_DAMAGED', 'The stored blob does not have the checksum of its source')
-    const reason = [item.note, metadata.note, stored.note].filter(Boolean).join('; ') || undefined
+    const notes = [item.note, metadata.note, describeAclChange(metadata, present), stored.note]
+    const reason = notes.filter(Boolean).join('; ') || undefined
     return { outcome: 'imported', checksum, shardId: stored.shardId, reason }
   } catch (error) {
     if (keep && hasCode(error, 'PRECONDITION_FAILED')) {

@@ -1,8 +1,11 @@
 // Asks before a selection is deleted, moved, renamed, published or withdrawn.
 import { ask } from '../components/dialog.js'
-import { Field } from '../components/form.js'
+import { Field, ReportLines } from '../components/form.js'
 import { countOf, formatName } from '../format.js'
+import { getJson } from '../server/requests.js'
+import type { Session } from '../server/responses.js'
 import { accessTexts, setOneAcl } from './access.js'
+import { describeMovedAccess } from './moved-access.js'
 import { deleteAll, moveAll, setAllAcls, type Target } from './operations.js'
 
 /** `onStart` is called when the user has confirmed. */
@@ -43,8 +46,7 @@ export function askToMove(target: Target, onStart: () => void): void {
     if (to === folder) throw new Error('They are in this folder already')
     if (entries.some(({ key, object }) => !object && to.startsWith(key)))
       throw new Error('A folder cannot move into itself')
-    moveAll(target, folder, to)
-    onStart()
+    await startMove(target, { from: folder, to }, onStart)
   }
   const hint =
     'Such as 2026/may. Empty for the top of the bucket. An object whose new name exists stays where it is.'
@@ -63,14 +65,35 @@ export function askToRename(target: Target, onStart: () => void): void {
   async function onSubmit(form: FormData): Promise<void> {
     const name = form.get('name') as string
     if (name.includes('/')) throw new Error('A name has no slash. Use Move to change the folder')
-    if (name !== present) moveAll(target, key, folder + name + slash)
-    onStart()
+    if (name === present) onStart()
+    else await startMove(target, { from: key, to: folder + name + slash }, onStart)
   }
   ask(
     'Rename',
     { action: 'Rename', onSubmit },
     <Field label="New name" name="name" defaultValue={present} required />,
   )
+}
+
+/** Asks first if the move changes what strangers can read, and again if that has changed during the question. */
+async function startMove(
+  target: Target,
+  move: { from: string; to: string },
+  onStart: () => void,
+  accepted: readonly string[] = [],
+): Promise<void> {
+  const bucket = (await getJson<Session>('session')).buckets.find(({ name }) => name === target.bucket)
+  const selected = target.entries.map(({ key, object }) => ({ key, isPrefix: !object }))
+  const warnings = bucket ? describeMovedAccess(bucket, selected, move) : []
+  if (warnings.every((each) => accepted.includes(each))) {
+    moveAll(target, move.from, move.to)
+    return onStart()
+  }
+  const onSubmit = () => startMove(target, move, onStart, warnings)
+  ask('Change public access?', { action: 'Continue', kind: 'destructive', onSubmit }, [
+    <strong>{describe(target)}</strong>,
+    <ReportLines report={{ done: [], warnings }} />,
+  ])
 }
 
 function describe({ bucket, entries }: Target): string {

@@ -84,3 +84,22 @@ test('the console publishes and withdraws, keeps the ACL of a replacement, and n
   await expect.poll(statuses).toEqual([403, 403, 200])
   expect(complaints).toEqual([])
 })
+
+test('the console asks before a move into a folder that has become public', async () => {
+  const directory = temporaryDirectory()
+  const { page, server, open, ask, signIn, press } = await openConsole({ directory, ...admin })
+  await ask('PUT', '/photos/passport')
+  await open('#bucket=photos')
+  await signIn()
+  await page.getByRole('checkbox', { name: 'passport' }).click()
+  await press('Move')
+  await page.getByLabel('To folder').fill('shop')
+  await runHosted('backpack', ['bucket', 'allow', 'photos', '*', '--prefix', 'shop/', '--file', directory])
+  await press('Move')
+  await page.getByText('Opens: anybody may read what moves to "shop/passport"').waitFor()
+  const isPublic = async () => (await fetch(`${server.url}/photos/shop/passport`, { method: 'HEAD' })).ok
+  expect(await isPublic()).toBe(false)
+  await press('Continue')
+  await answerNotice(page, 'Moved 1 object.')
+  expect(await isPublic()).toBe(true)
+})

@@ -108,7 +108,8 @@ async function set({ server, args, options }: Run, source: string): Promise<void
   const isFirst = bucket !== undefined && bucket.origin === undefined
   const notes = isFirst ? await warnOfObjects(server, bucket, clusterSecret !== undefined) : []
   const ofAcls = bucket === undefined ? [] : await warnOfOrigin({ ...address, key }, { bucket, args }, signal)
-  notes.push(...(await askOfAcls(ofAcls, { json, yes: args.dryRun || args.yes }, signal)))
+  const asking = { json, yes: args.dryRun || args.yes, target: bucket && { tree, bucket } }
+  notes.push(...(await askOfAcls(ofAcls, asking, signal)))
   const origin = {
     ...address,
     bytesPerSecond: args.rate ?? defaultOriginBytesPerSecond,

@@ -1,4 +1,4 @@
-import { CliError, parseArguments, pathArgument } from '@backpack/command-line'
+import { CliError, parseArguments, pathArgument, printNote } from '@backpack/command-line'
 import {
   copyWithReport,
   DirectorySource,
@@ -40,10 +40,13 @@ export async function runImport(given: unknown, signal: AbortSignal): Promise<nu
   const style = new BucketReport('import', args.bucket)
   notePrefix(args.prefix)
   try {
-    return await withBucket({ ...args, acls: args.acls === true }, signal, async (target) => {
+    return await withBucket({ ...args, acls: args.acls === true }, signal, async (target, { tree }) => {
       const hasKey = side.kind === 's3' && side.address.key !== undefined
-      const arrival = { bucket: target.model(), options: args, hasKey, signal }
-      await announceAcls(await warnOfArrival(source, arrival), args, signal)
+      const bucket = target.model()
+      const arrival = { bucket, options: args, hasKey, signal }
+      await announceAcls(await warnOfArrival(source, arrival), { ...args, target: { tree, bucket } }, signal)
+      if (args.public === true)
+        printNote(`Anybody may read what this import stores in bucket ${bucket.name}.`)
       return copyWithReport(source, target, { ...options, style })
     })
   } catch (error) {

@@ -1,13 +1,15 @@
 // Tells the owner before an import, a move or an export ignores ACLs, or finds none.
 import {
+  type ClusterTree,
   describeRights,
   matchesPattern,
   type NamedBucket,
   objectAclsWords,
   type PublicRight,
   publicRightsOf,
+  readCluster,
 } from '@backpack/cluster-model'
-import { printNote, showName } from '@backpack/command-line'
+import { CliError, printNote, showName } from '@backpack/command-line'
 import { messageOf } from '@backpack/protocol'
 import { anySignal, countOf } from '@backpack/system'
 import { DirectorySource, type Source, type SourceOptions } from '@backpack/transfer'
@@ -39,6 +41,8 @@ interface Arrival {
 interface Asking {
   readonly json: boolean
   readonly yes?: boolean | undefined
+  /** The target as the warnings saw it. A yes counts only if its access and its origin are still the same. */
+  readonly target?: { readonly tree: ClusterTree; readonly bucket: NamedBucket } | undefined
 }
 
 /** For an import or a move. Changes nothing. */
@@ -75,12 +79,24 @@ export function warnOfExport({ objectAcls }: NamedBucket, { kind }: OtherSide): 
 /** Asks on a terminal if private objects may become readable. Returns the texts that the owner has yet to see. Throws CliError for a no. */
 export async function askOfAcls(
   warnings: readonly AclWarning[],
-  { json, yes }: Asking,
+  { json, yes, target }: Asking,
   signal: AbortSignal,
 ): Promise<string[]> {
   const texts = warnings.map(({ text }) => showName(text))
   if (json || yes === true || !warnings.some(({ opens }) => opens)) return texts
-  return (await hasOwnerAccepted(texts, signal)) ? [] : texts
+  if (!(await hasOwnerAccepted(texts, signal))) return texts
+  if (target !== undefined) await requireUnchanged(target.tree, target.bucket)
+  return []
+}
+
+async function requireUnchanged(tree: ClusterTree, before: NamedBucket): Promise<void> {
+  const now = (await readCluster(tree)).buckets.get(before.name)
+  const stateOf = (bucket: NamedBucket) =>
+    JSON.stringify([publicRightsOf(bucket), bucket.origin?.changedAtMs])
+  if (now === undefined || stateOf(now) !== stateOf(before))
+    throw new CliError(`Somebody changed bucket ${before.name} while this command waited for your answer.`, {
+      advice: 'This command has changed nothing. Run it again.',
+    })
 }
 
 /** Like askOfAcls(), for a command whose report has no warnings. */
@@ -148,6 +164,8 @@ function closure(objects: string, { bucket }: Arrival): AclWarning {
 }
 
 function remedyFor(bucket: NamedBucket): string {
+  if (bucket.publicVariants !== undefined)
+    return 'A bucket with separate variants cannot have object ACLs. To keep those of the source, use another bucket'
   return bucket.objectAcls === undefined
     ? `To keep the ACLs of the source, first run \`${objectAclsWords(bucket)}\`, and then repeat this with --acls`
     : 'To keep the ACLs of the source, repeat this with --acls and without --public'

@@ -1,11 +1,14 @@
 // @module-tag release-1-5-0
+import { openTree, readCluster } from '@backpack/cluster-model'
 import { runCommand } from '@backpack/test-cluster/run-command'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { expect, test } from 'vitest'
+import { PassThrough } from 'node:stream'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { releaseFolder } from '../../../../../tools/setup/releases.mjs'
-import { aclSite, closed, open } from '../acl-site.js'
+import { askOfAcls } from '../../../src/admin/transfer/acl-warnings.js'
+import { aclSite, closed, open, siteWithKey } from '../acl-site.js'
 
 function directoryOf(...names: string[]): string {
   const directory = temporaryDirectory()
@@ -19,6 +22,11 @@ test('--public publishes what an import or a move brings, and 1.5.0 refuses such
   await run('import', old, 'photos', '--prefix', 'in/', '--public', '--verify')
   expect(await run('import', old, 'photos', '--prefix', 'in/', '--public')).toContain('3 already present')
   expect(await attempt('import', old, 'photos', '--public', '--acls')).toMatchObject({ code: 2 })
+  for (const name of ['in/a', 'in/b']) await send('PUT', `${name}?acl`, closed)
+  writeFileSync(join(old, 'a'), 'z'.repeat(10_000))
+  const { stderr } = await attempt('import', old, 'photos', '--prefix', 'in/', '--public')
+  expect(stderr).toContain('Anybody may read what this import stores')
+  expect(stderr.match(/so it is public now/g), stderr).toHaveLength(2)
 
   const origin = (...words: string[]) => run('bucket', 'origin', 'photos', ...words)
   expect(await origin(old, '--acls', '--dry-run')).toContain('3 objects will be private, and 0 public')
@@ -39,6 +47,26 @@ test('--public publishes what an import or a move brings, and 1.5.0 refuses such
   expect([refused.code, refused.stderr]).toEqual([1, expect.stringContaining('origin-public')])
   await origin(old, '--acls')
   expect(await released()).toMatchObject({ code: 0 })
+})
+
+test('a yes does not count if the access of the bucket has changed since the question', async () => {
+  const { directory, run } = await siteWithKey()
+  const tree = await openTree({ file: join(directory, 'cluster.json') })
+  onTestFinished(() => tree.close())
+  const bucketNow = async () => (await readCluster(tree)).buckets.get('photos')!
+  const asking = { json: false, target: { tree, bucket: await bucketNow() } }
+  async function answerYes() {
+    const terminal = () => Object.assign(new PassThrough(), { isTTY: true })
+    const input = terminal()
+    input.write('y\n')
+    using _input = vi.spyOn(process, 'stdin', 'get').mockReturnValue(input as never)
+    using _output = vi.spyOn(process, 'stderr', 'get').mockReturnValue(terminal() as never)
+    return await askOfAcls([{ text: 'It opens', opens: true }], asking, new AbortController().signal)
+  }
+  expect(await answerYes()).toEqual([])
+  await run('bucket', 'allow', 'photos', '*', '--prefix', 'own/')
+  await expect.poll(async () => (await bucketNow()).publicAccess).toBeDefined()
+  await expect(answerYes()).rejects.toThrow('Somebody changed bucket photos')
 })
 
 test('a transfer that ignores ACLs, or finds none, says so', async () => {
@@ -63,6 +91,9 @@ test('a transfer that ignores ACLs, or finds none, says so', async () => {
   expect(imported).toContain('1 public object of the export (shop/cat) will be private')
   expect(await warningsOf('import', 's3://photos', 'site', ...endpoint)).toContain('will become readable')
   expect(await warningsOf('export', 'photos', 's3://site', ...endpoint)).toContain('drops the ACLs')
+  await run('bucket', 'deny', 'site', '*')
+  await run('bucket', 'variants', 'site', '--widths', '400')
+  expect(await warningsOf('import', exported, 'site')).toMatch(/will become readable.*use another bucket/)
 
   expect(await warningsOf('import', exported, 'photos', '--acls')).not.toContain('Warning')
   expect(await warningsOf('import', directoryOf('a'), 'photos', '--acls')).toContain('has no ACLs')
