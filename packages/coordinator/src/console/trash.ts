@@ -141,6 +141,7 @@ export function restoreDeleted(call: ConsoleCall): Promise<Restored> {
       return undefined
     }
     choose.isTrashOnly = untilMs === undefined
+    if (selection.prefixes.length === 0) choose.objectsMax = selection.keys.length
     const onPlan = ({ restored }: { restored: number }) => {
       total = restored
       stopAtMs =
@@ -168,6 +169,7 @@ export function restoreVersion(call: ConsoleCall): Promise<LeftPrivate[]> {
       isFound ||= version !== undefined
       return version && { version, mayReplace: object.versions[0].version === current }
     }
+    choose.objectsMax = 1
     const { onObject, problems } = outcomesOf(call)
     const { leftPrivate, onLeftPrivate } = collectLeftPrivate()
     const toMs = Math.max(0, replacedAtMs - 1)

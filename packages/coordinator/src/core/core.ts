@@ -68,7 +68,7 @@ import {
   layoutOfPhoto,
   type PhotoLayout,
 } from './bucket/objects/read-photo.js'
-import { allowTags, retagObject, type TagChanges } from './bucket/objects/retag-object.js'
+import { allowTags, retagObject, type RetagOptions, type TagChanges } from './bucket/objects/retag-object.js'
 import type { RewindCallbacks, RewindOptions, RewindReport } from './bucket/objects/rewind-types.js'
 import type { History, HistoryOptions, ObjectVersion } from './history/versions/history.js'
 import { readHistory } from './history/versions/read-history.js'
@@ -153,7 +153,7 @@ export interface CoreBucket extends Omit<Bucket<BucketBody, InternalOptions>, 'g
   layout(name: string): Promise<PhotoLayout | undefined>
   deletedVersions(name: string): Promise<DeletedVersionsReport>
   /** Replaces the tags or the ACL of a photo, and keeps its date, expiry and ETag for S3. Returns whether there is such a photo. Throws like a conditional put(). */
-  retag(name: string, changes: TagChanges, options?: Pick<BodyOptions, 'client'>): Promise<boolean>
+  retag(name: string, changes: TagChanges, options?: RetagOptions): Promise<boolean>
   /**
    * Makes the stores reject every coordinator that has missed an earlier edit. Call it after the bucket has got `keptPublic`. Returns a
    * warning for each store that does not respond. Throws TREE_AWAY and MODEL_OUTDATED.
@@ -338,8 +338,8 @@ class BucketPhotos implements CoreBucket {
     return whileOpen(scope, isGated ? () => allowTags(scope).then(write) : write)
   }
 
-  retag(name: string, changes: TagChanges, { client }: Pick<BodyOptions, 'client'> = {}) {
-    const retag = () => retagObject(this.#scope, { name, changes, client })
+  retag(name: string, changes: TagChanges, options?: RetagOptions) {
+    const retag = () => retagObject(this.#scope, { ...options, name, changes })
     return afterFetch(this.#scope, name, () => whileOpen(this.#scope, retag))
   }
 

@@ -151,6 +151,8 @@ export const coordinatorLimits = {
   nameIndexMs: 5_000,
   /** The memory for the pages of all nodes while the history of a bucket is read. Each node gets at least 1/32 of it. */
   historyBytesMax: 128 * mebibyte,
+  /** How many changed names are searched for renames, for each public object that is restored by name. */
+  renameSearchNamesMax: 10_000,
   /** A bucket that is being deleted accepts uploads again after this time. */
   bucketClosedMs: 15_000,
   /** Through S3, every part of a multipart upload but the last needs this size. */

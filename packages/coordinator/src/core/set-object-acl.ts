@@ -32,6 +32,8 @@ export async function setObjectAcl(
   // An object that seems private may be public on a node that a failed attempt has missed. retag() checks that.
   const writes = !dryRun && (isChanged || !isPublic)
   const acl = isPublic ? model.objectAcls.id : undefined
-  if (writes && !(await bucket.retag(name, { acl }, { client }))) return undefined
+  // A private upload may replace the object meanwhile.
+  const ifChecksum = isPublic ? photo.checksum : undefined
+  if (writes && !(await bucket.retag(name, { acl }, { client, ifChecksum }))) return undefined
   return { checksum: photo.checksum, isChanged }
 }

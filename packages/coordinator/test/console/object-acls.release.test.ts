@@ -1,6 +1,7 @@
 // @module-tag chromium
 import { runHosted } from '@backpack/test-cluster/command-host'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
+import { until } from '@backpack/test-cluster/until'
 import { expect, test } from 'vitest'
 import { admin, answerNotice, checkPage, openConsole, photo, tile } from './console-page.js'
 
@@ -102,4 +103,42 @@ test('the console asks before a move into a folder that has become public', asyn
   await press('Continue')
   await answerNotice(page, 'Moved 1 object.')
   expect(await isPublic()).toBe(true)
+})
+
+test('a rewind and the trash offer to publish what they leave private', async () => {
+  const directory = temporaryDirectory()
+  const { page, server, open, ask, signIn, press, complaints } = await openConsole({ directory, ...admin })
+  await runHosted('backpack', ['bucket', 'object-acls', 'photos', '--file', directory])
+  const names = ['deleted', 'renamed', 'replaced', 'withdrawn']
+  const visit = async (name: string) =>
+    (await fetch(`${server.url}/photos/shop/${name}`, { method: 'HEAD' })).status
+  const statuses = () => Promise.all(names.map(visit))
+  for (const name of names)
+    await ask('PUT', `/photos/shop/${name}`, { body: name, headers: { 'x-amz-acl': 'public-read' } })
+  // The field has whole seconds.
+  const toMs = Math.ceil(Date.now() / 1_000) * 1_000
+  await until(() => Date.now() > toMs, 'that second has begun')
+  await ask('PUT', '/photos/archive', { body: 'renamed' })
+  await ask('PUT', '/photos/shop/replaced', { body: 'other' })
+  await ask('PUT', '/photos/shop/withdrawn', { body: 'withdrawn' })
+  for (const name of ['deleted', 'renamed']) await ask('DELETE', `/photos/shop/${name}`)
+  await open('#bucket=photos&folder=shop/')
+  await signIn()
+  await page.getByRole('link', { name: 'Trash' }).click()
+  await tile(page, 'renamed').click()
+  await press('Restore')
+  await page.getByRole('dialog').getByRole('checkbox', { name: 'shop/renamed', checked: false }).check()
+  expect(await statuses()).toEqual([403, 403, 403, 403])
+  await press('Make public')
+  await expect.poll(statuses).toEqual([403, 200, 403, 403])
+
+  await press('Rewind this folder')
+  await page.getByLabel('Time').fill(new Date(toMs).toISOString().slice(0, 19).replace(/:00$/, ''))
+  await press('Show the plan')
+  await press('Rewind')
+  await page.getByRole('checkbox', { name: 'shop/withdrawn', checked: false }).waitFor()
+  expect(await statuses()).toEqual([200, 200, 403, 403])
+  await press('Make public')
+  await expect.poll(statuses).toEqual([200, 200, 200, 403])
+  expect(complaints).toEqual([])
 })

@@ -35,6 +35,8 @@ export async function* describeLeftPrivate(
       if (own.length > namesMax) yield '  … (--json names them all)'
       continue
     }
+    // No line would mention the file.
+    if (reason === 'was-private' && own.length <= namesMax) continue
     try {
       directory ??= await mkdtemp(join(tmpdir(), 'backpack-private-'))
       const file = join(directory, `${reason}.ndjson`)
@@ -47,4 +49,6 @@ export async function* describeLeftPrivate(
       yield `The list could not be saved: ${messageOf(error)}. Publish an object with \`acl BUCKET/NAME --public\`.`
     }
   }
+  if (directory !== undefined)
+    yield `Keep ${directory} until you have decided, and then delete it. A reboot may remove it.`
 }

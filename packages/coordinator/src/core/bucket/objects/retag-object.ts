@@ -34,10 +34,15 @@ import { uploadToBucket } from './upload-to-bucket.js'
 /** A field that is present replaces the stored one, and undefined removes the tags. `acl` is as for aclToStore(). */
 export type TagChanges = Pick<ObjectAttributes, 'tags' | 'acl'>
 
-interface Retagging {
+export interface RetagOptions {
+  readonly client?: string | undefined
+  /** Only content with this CRC-32 is changed. Other content throws PRECONDITION_FAILED. */
+  readonly ifChecksum?: string | undefined
+}
+
+interface Retagging extends RetagOptions {
   readonly name: string
   readonly changes: TagChanges
-  readonly client: string | undefined
 }
 
 /** How often the tags are applied while uploads keep replacing the object. */
@@ -93,7 +98,7 @@ export async function allowTags(scope: BucketWriteScope): Promise<void> {
 
 async function rewrite(
   scope: BucketWriteScope,
-  { name: objectName, changes, client }: Retagging,
+  { name: objectName, changes, client, ifChecksum }: Retagging,
   { live, guard }: { readonly live: LiveNeedle; readonly guard: ConditionalWrite },
 ): Promise<void> {
   const { context } = scope
@@ -113,6 +118,8 @@ async function rewrite(
     }
   }
   const photo = photoOf(objectName, shard.id, blob)
+  if (ifChecksum !== undefined && ifChecksum !== photo.checksum)
+    throw new ClusterError('PRECONDITION_FAILED', 'Its content has changed, so it was left as it is')
   // The new version has the same date, so that is not pinned.
   const attributes = attributesOfCopy(photo, { modifiedAtMs: undefined, ...changesToStore(scope, changes) })
   const bucket = bucketOf(scope)

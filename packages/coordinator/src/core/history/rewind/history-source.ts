@@ -23,6 +23,8 @@ export interface ChooseVersion {
   isTrashOnly?: boolean
   /** Set if it picks only objects that cannot be read. They are written even if they seem to have the chosen content. */
   isLostOnly?: boolean
+  /** Set if it picks at most so many objects. That limits the search for their renames. */
+  objectsMax?: number
 }
 
 export function historySource(

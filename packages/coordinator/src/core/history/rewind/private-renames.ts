@@ -18,11 +18,17 @@ export class PrivateRenames {
   readonly #signal: AbortSignal | undefined
   /** When each content last arrived under a name where it is private, or was so at the end. */
   readonly #arrivalsMs = new Map<string, number>()
+  readonly #namesMax: number
   #sinceMs = Infinity
+  /** How much further back than needed the next reading goes. It grows, so that there are few readings. */
+  #extraMs = 1
+  /** All arrivals after this time are known. It stays above #sinceMs once a reading has reached a limit. */
+  #knownSinceMs = Infinity
 
-  constructor(scope: BucketWriteScope, signal: AbortSignal | undefined) {
+  constructor(scope: BucketWriteScope, signal: AbortSignal | undefined, objectsMax = Infinity) {
     this.#scope = scope
     this.#signal = signal
+    this.#namesMax = objectsMax * scope.context.limits.renameSearchNamesMax
   }
 
   /** Sets `privateIfPublic` for such an object. Throws like readHistory(). */
@@ -34,23 +40,27 @@ export class PrivateRenames {
     const [last, next] = [versions[at], versions[at - 1]]
     if (last === undefined || next?.isDeletion !== true || earlier.photo.sizeBytes === 0) return change
     const fromMs = Math.max(msOfVersion(last.version), next.writtenAtMs - renameMsMax)
-    // Each reading covers at least twice the period, so that there are few of them.
-    if (fromMs <= this.#sinceMs) await this.#read(fromMs - Math.max(1, Date.now() - fromMs))
+    if (fromMs <= this.#sinceMs && this.#knownSinceMs === this.#sinceMs)
+      await this.#read(fromMs - this.#extraMs)
     if ((this.#arrivalsMs.get(content) ?? 0) >= fromMs) return { ...change, privateIfPublic: 'withdrawn' }
-    return this.#arrivalsMs.size < contentsMax ? change : { ...change, privateIfPublic: 'unknown' }
+    return fromMs > this.#knownSinceMs ? change : { ...change, privateIfPublic: 'unknown' }
   }
 
   async #read(sinceMs: number): Promise<void> {
     const bucket = bucketOf(this.#scope)
     this.#sinceMs = sinceMs
+    this.#extraMs = Math.max(renameMsMax, 4 * this.#extraMs)
+    let names = 0
     for await (const { versions } of await readHistory(this.#scope, { sinceMs, signal: this.#signal })) {
-      if (this.#arrivalsMs.size >= contentsMax) return
+      if (++names > this.#namesMax || this.#arrivalsMs.size >= contentsMax) return
       const photos = versions.flatMap(({ photo }) => (photo ? [[contentOf(photo), photo] as const] : []))
       const [oldest, newest] = [new Map(photos), new Map(photos.toReversed())]
+      // A wipe reports many contents that arrived earlier. They must not use up the memory.
       for (const [content, { modifiedAtMs }] of oldest)
-        if (!isPublicObject(bucket, newest.get(content)))
+        if (modifiedAtMs > sinceMs && !isPublicObject(bucket, newest.get(content)))
           this.#arrivalsMs.set(content, Math.max(modifiedAtMs, this.#arrivalsMs.get(content) ?? 0))
     }
+    this.#knownSinceMs = sinceMs
   }
 }
 

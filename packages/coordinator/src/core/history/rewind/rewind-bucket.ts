@@ -117,7 +117,8 @@ async function begin(
     timeMs > Math.max(versions.timeMs, msOfVersion(startVersion)) + limits.versionLeadMsMax
   const bucket = bucketOf(scope)
   const lacksOrigin = typeof from !== 'function' && bucket.origin === undefined && isDuringMove(bucket, toMs)
-  return { ...shared, startVersion, isAhead, source, renames: new PrivateRenames(scope, signal), lacksOrigin }
+  const renames = new PrivateRenames(scope, signal, typeof from === 'function' ? from.objectsMax : undefined)
+  return { ...shared, startVersion, isAhead, source, renames, lacksOrigin }
 }
 
 async function plan(scope: BucketWriteScope, rewind: Rewind): Promise<RewindReport> {

@@ -24,6 +24,7 @@ export async function undeletePublic(
     isFound ||= Boolean(version)
     return version ? { version, mayReplace: true } : undefined
   }
+  choose.objectsMax = 1
   const options = { prefix: name, toMs: msOfVersion(wanted) - 1 }
   const { skipped, unavailable } = await rewindBucket(scope, options, choose)
   if (!isFound || unavailable > 0) throw gone(`Bucket ${scope.bucketName} has no such photo to restore`)
