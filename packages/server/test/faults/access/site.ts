@@ -146,7 +146,8 @@ export class Site {
     for (const machine of this.machines) await machine.stop('SIGKILL')
     const server = this.#newServer()
     const { code, stdout, stderr } = await server.command('restore', target, server.directory)
-    expect(code, stderr).toBe(0)
+    // The exit code is 3 if the backup was made during a move.
+    expect([0, 3], stderr).toContain(code)
     await this.#serve(await server.start(...options), options)
     return { isDone: true, output: stdout + stderr }
   }
