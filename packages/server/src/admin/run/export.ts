@@ -30,7 +30,7 @@ export async function runExport(given: unknown, signal: AbortSignal): Promise<nu
   const rename = (name: string) => (side.kind === 'directory' ? name : side.folder + name)
   const style = new BucketReport('export', args.bucket)
   return withBucket({ ...args, needsListing: true }, signal, async (photos) => {
-    await announceAcls(warnOfExport(photos.model(), side), args, signal)
+    await announceAcls(warnOfExport(photos.model(), side), { json: args.json, yes: args.yes }, signal)
     const source = new ListedSource(photos, { prefix: args.prefix, rename, signal })
     const target = await openTarget(side, args, signal)
     try {

@@ -29,7 +29,7 @@ import { isAvailable, surveyDisks } from '../disks/survey-disks.js'
 import { printReport } from '../run-edit.js'
 import { withServer } from '../with-server.js'
 
-const schema = z.object({ yes: z.boolean(), ...diskShape })
+const schema = z.object({ ...diskShape, yes: z.boolean() })
 
 interface Plan {
   readonly promotions: readonly Promotion[]

@@ -36,8 +36,8 @@ const schema = z
     default: z.boolean(),
     keepDeleted: keepingArgument.optional(),
     eraseAfter: durationArgument.optional(),
-    yes: z.boolean().default(false),
     ...editShape,
+    yes: z.boolean().default(false),
   })
   .refine(
     (given) => !given.default || given.keepDeleted === undefined,
