@@ -9,6 +9,9 @@ interface VersionLead {
   readonly latestMs: number
 }
 
+/** A smaller lead can come from the ordinary differences between clocks. */
+const setbackMsMin = 5_000
+
 export class VersionTimes {
   /** No version has a later time, unless it is absurd. */
   readonly latestMs: number
@@ -26,6 +29,11 @@ export class VersionTimes {
   versionMsAt(clockMs: number): number {
     const isLeading = clockMs >= this.#sinceMs && clockMs < this.#untilMs
     return isLeading ? Math.ceil((clockMs + this.#untilMs) / 2) : clockMs
+  }
+
+  /** The time to which the clock was set back, if that affects `clockMs`. The clock may then have shown `clockMs` twice. */
+  setbackBefore(clockMs: number): number | undefined {
+    return this.versionMsAt(clockMs) - clockMs < setbackMsMin ? undefined : this.#sinceMs
   }
 
   /** The first time of the clock at which versions had this time. */

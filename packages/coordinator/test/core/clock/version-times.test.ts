@@ -28,3 +28,10 @@ test('the time that is shown for a version leads back to that version, and is no
     expect(times.versionMsAt(times.clockMsOf(versionMs))).toBe(versionMs)
   }
 })
+
+test('only a time that a setback of the clock affects is reported', () => {
+  const lead = { versionMs: 1_600_000, atMs: 1_000_000 }
+  const setBack = new VersionTimes({ lead, leadMsMax: 3_600_000, latestMs: 0 })
+  const found = [999_999, 1_300_000, 2_200_000].map((clockMs) => setBack.setbackBefore(clockMs))
+  expect(found).toEqual([undefined, 1_000_000, undefined])
+})

@@ -137,6 +137,11 @@ async function planAndRewind(
     if (!plan.hasSpace) throw noSpace(plan)
   }
 
+  const setbackMs = args.isNow ? undefined : times.setbackBefore(toMs)
+  if (setbackMs !== undefined)
+    printNote(
+      `Warning: The clock was set back to ${formatLocalTime(setbackMs)}, so some changes after the chosen time may count as earlier. If the plan lacks them, choose a time before that one.`,
+    )
   for (const problem of from?.problems ?? []) printNote(`Warning: ${problem}.`)
   if (from !== undefined && recovery === undefined) warnOfOtherAcls(core.bucket(name).model(), from)
   if (recovery !== undefined) say(describeRecovery(recovery, core.snapshot().buckets.has(found.name)))
