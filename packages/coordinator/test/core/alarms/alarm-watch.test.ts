@@ -104,7 +104,9 @@ test('listeners are notified once of an alarm that persists, and when it clears'
   const cluster = await wellCluster()
   const heard: string[] = []
   const stop = cluster.coordinator.onAlarms(({ begun, ended }) => {
-    const ofNode = (alarms: readonly Alarm[]) => alarms.filter(({ node }) => node === '12')
+    // With rounds this short, a store that is stopping may also be reported as not ready.
+    const ofNode = (alarms: readonly Alarm[]) =>
+      alarms.filter(({ node, code }) => node === '12' && code !== 'NODE_NOT_READY')
     heard.push(...ofNode(begun).map(({ code }) => `+${code}`), ...ofNode(ended).map(({ code }) => `-${code}`))
   })
   await cluster.node('12').stop()

@@ -45,7 +45,7 @@ test('two coordinators send each alert once, and the second sends the end of wha
   await receiver.untilLine(/CRITICAL: All nodes of shard 1/)
   await cluster.node('12').restart()
   await receiver.untilLine(/RESOLVED: Node 12 .* is unreachable/)
-  // With rounds this short, a store that is starting may also be reported as not ready.
+  // With rounds this short, a store that is stopping may also be reported as not ready.
   const texts = receiver.alerts.map(({ text }) => text).join('\n')
   expect(texts.match(/\w+(?=: Node 12 \S+ is unreachable)/g), texts).toEqual(['WARNING', 'RESOLVED'])
 })
@@ -57,9 +57,9 @@ test('an alarm that returns does not stay resolved because a coordinator has sen
   cluster.coordinator.notify({ alertUrl: receiver.alertUrl })
   // After this outage, the sender holds back the end of the next one.
   await node.stop()
-  await receiver.untilLine(/WARNING: Node 12/)
+  await receiver.untilLine(/WARNING: Node 12 .* is unreachable/)
   await node.restart()
-  await receiver.untilLine(/RESOLVED: Node 12/)
+  await receiver.untilLine(/RESOLVED: Node 12 .* is unreachable/)
 
   const tree = await FileTree.open({ path: cluster.treeFile })
   onTestFinished(() => tree.close())
