@@ -279,9 +279,11 @@ test.each([
       flag: 'r+',
     })
     expect(await read('cat')).toBe(503)
-    expect((await run('bucket', 'origin', 'photos', '--off')).stderr).toContain(
-      'cat: Its copy in the bucket is damaged',
-    )
+    const refusal = async () => (await run('bucket', 'origin', 'photos', '--off')).stderr
+    expect(await refusal()).toContain('cat: Its copy in the bucket is damaged')
+    // With a new change time, the listing no longer shows that the file is the same.
+    utimesSync(join(old, 'cat'), 1e9, 1e9)
+    expect(await refusal()).toContain('cat: Its copy in the bucket is damaged')
     for (const option of ['--replace-conflicts', '--off'])
       expect(await run('bucket', 'origin', 'photos', option)).toMatchObject({ code: 0 })
     expect(await read('cat')).toBe('the only good cat')

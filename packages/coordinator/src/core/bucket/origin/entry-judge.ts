@@ -113,14 +113,23 @@ export class EntryJudge {
       const checksum = await readItem(this.#comparison, item, (found) => checksumOfBytes(found.open()))
       if (checksum === photo.checksum) return this.#judgeCopy(item, write, photo)
     }
-    return { ...this.#conflictOf(write, item), storedEtag: photo?.etag }
+    // A copy with a damaged header cannot be compared.
+    const isFetched = photo?.version === fetchedVersionOf(this.#comparison.setting)
+    const damage = isFetched ? await this.#judgeDamage(photo) : undefined
+    return damage ?? { ...this.#conflictOf(write, item), storedEtag: photo?.etag }
+  }
+
+  /** Undefined unless the photo is known to be damaged. */
+  async #judgeDamage({ name, etag }: ListedPhoto): Promise<Judgement | undefined> {
+    if ((await this.#comparison.isDamaged?.(name, undefined)) !== true) return undefined
+    return { ...leftBehind('conflict', 'Its copy in the bucket is damaged'), storedEtag: etag }
   }
 
   /** For a photo with the bytes of the item. Undefined if their metadata must be compared. */
   async #judgeAsListed(item: SourceItem, photo: ListedPhoto): Promise<Judgement | undefined> {
-    const { setting, isDamaged, isBackground = false } = this.#comparison
-    if ((await isDamaged?.(photo.name, undefined)) === true)
-      return { ...leftBehind('conflict', 'Its copy in the bucket is damaged'), storedEtag: photo.etag }
+    const { setting, isBackground = false } = this.#comparison
+    const damage = await this.#judgeDamage(photo)
+    if (damage !== undefined) return damage
     // A fetch has stored the metadata, but perhaps before the owner asked for ACLs. The commands find later changes in the origin.
     const isComplete = photo.version === fetchedVersionOf(setting) && !setsAcls(setting)
     return isComplete && (isBackground || !hasMetadata(item)) ? { state: 'copied' } : undefined
