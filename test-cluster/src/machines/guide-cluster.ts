@@ -124,11 +124,16 @@ export async function startUnit(machine: Machine, name: string): Promise<void> {
   const env = Object.fromEntries([...found].map(([, key = '', quoted, plain = '']) => [key, quoted ?? plain]))
   const command = valuesOf('ExecStart')
     .join()
-    .replace('/opt/zookeeper/lib/*', '/usr/share/java/zookeeper.jar:/usr/share/java/slf4j-simple.jar')
+    .replace('/opt/zookeeper/lib/*', zooKeeperClassPath())
     .replace('/opt/backpack/node_modules/.bin/backpack', `'${installedProgram()}'`)
   for (const before of valuesOf('ExecStartPre')) await machine.run(before)
   if (valuesOf('Type').includes('oneshot')) await machine.run(command)
   else machine.start(name, ['sh', '-c', `exec ${command}`], env)
+}
+
+function zooKeeperClassPath(): string {
+  const folder = process.env['BACKPACK_TEST_ZOOKEEPER_LIB']
+  return folder ? `${folder}/*` : '/usr/share/java/zookeeper.jar:/usr/share/java/slf4j-simple.jar'
 }
 
 function installedProgram(): string {
