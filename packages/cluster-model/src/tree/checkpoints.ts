@@ -10,7 +10,7 @@ import { join } from 'node:path'
 import * as z from 'zod'
 import { treePaths } from '../znode-paths.js'
 import type { ClusterTree, OwnMachine, TreeNode } from './cluster-tree.js'
-import { writeNode } from './write-node.js'
+import { retryOnConflict, writeNode } from './write-node.js'
 
 const fileName = 'cluster-checkpoint.json'
 
@@ -64,7 +64,15 @@ export async function raiseCheckpoint(
  * Returns the host of a member that has seen a later state than the tree has. If that is this one, the tree is marked, so that the members
  * which know no better refuse it too. Read `last` before the tree is opened: a ZooKeeper server may lag behind a checkpoint that is saved later.
  */
-export async function detectOlderTree(
+export function detectOlderTree(
+  tree: Pick<ClusterTree, 'get' | 'set'>,
+  machine: OwnMachine,
+  last: Checkpoint | undefined,
+): Promise<string | undefined> {
+  return retryOnConflict(() => compareAndMark(tree, machine, last))
+}
+
+async function compareAndMark(
   tree: Pick<ClusterTree, 'get' | 'set'>,
   machine: OwnMachine,
   last: Checkpoint | undefined,
@@ -77,6 +85,8 @@ export async function detectOlderTree(
   if (folderNode === undefined || folder?.tree !== last.tree)
     return (own ?? record) === undefined ? folder?.olderThan : machine.host
   if (folder.olderThan === undefined) {
+    // The mark stops the whole cluster. A read can be outdated even after a sync, but a conditional write needs a quorum.
+    if (own !== undefined) await tree.set(pathOf(machine), own.data, own.version)
     const marked = encode({ ...folder, olderThan: machine.host })
     // If this fails, another member was faster, or the next start repeats it.
     await tree.set(treePaths.checkpoints, marked, folderNode.version).catch(() => undefined)
