@@ -76,6 +76,7 @@ test('a source that is written between the copy and the delete stays, even with 
   const photos = coordinator.bucket('photos')
   const bucket = {
     name: 'photos',
+    model: () => ({ name: 'photos', access: 'open' }),
     open: (key: string) => photos.get(key),
     delete: (key: string, conditions: object) => photos.delete(key, conditions),
     async put(key: string, body: AsyncIterable<Buffer>) {
