@@ -62,7 +62,7 @@ export async function chooseVariants(call: ConsoleCall, bucket: NamedBucket): Pr
   requireOwnAccess(call, bucket.name, 'read')
   const { accepted, ...args } = parseArguments(choiceSchema.extend(variantsSchema.shape), call.body)
   const settings = variantsSettings(args)
-  for (const mark of marksNamedIn(args)) refuseUnknownMark(mark, core.served.marks)
+  for (const mark of marksNamedIn(args, bucket)) refuseUnknownMark(mark, core.served.marks)
   const more = await variantsWarnings(core.snapshot(), bucket.name, args)
   const report = await choose(call, bucket, {
     kind: args.off ? undefined : 'variants',

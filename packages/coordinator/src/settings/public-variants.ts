@@ -71,10 +71,15 @@ export function variantsSettings(
   }
 }
 
-/** The required watermark, and the watermarks in listed variants such as `w=400&mark=logo`. */
-export function marksNamedIn({ variants, mark }: VariantsArguments): string[] {
+/** The watermarks that the edit begins to use. A required one takes the place of those in listed variants such as `w=400&mark=logo`. */
+export function marksNamedIn(
+  { variants, mark }: VariantsArguments,
+  present: BucketSettings | undefined,
+): string[] {
+  if (typeof mark === 'string') return [mark]
+  if (mark === undefined && present?.requiredMark !== undefined) return []
   const listed = variants.map((text) => text.includes('=') && parseVariantText(text).edits?.markName)
-  return [...new Set([mark, ...listed])].filter((name) => typeof name === 'string')
+  return [...new Set(listed)].filter((name) => typeof name === 'string')
 }
 
 /** The snapshot is that from before the edit. Queries the stores. */

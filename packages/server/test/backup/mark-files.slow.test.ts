@@ -32,7 +32,9 @@ test('a required mark must exist, and a restored server draws it although its fi
     stderr: expect.not.stringContaining('fail with') as unknown,
   })
   expect(await requireMark('prof')).toMatchObject(refusal)
-  expect(await server.attempt('bucket', 'variants', 'photos', 'w=80&mark=prof')).toMatchObject(refusal)
+  expect(await server.attempt('bucket', 'variants', 'photos', 'w=80&mark=prof', '--no-mark')).toMatchObject(
+    refusal,
+  )
   const variantOf = async ({ url }: TestServer) => {
     await expect.poll(async () => (await fetch(`${url}/photos/a?w=80`, { method: 'HEAD' })).status).toBe(200)
     return Buffer.from(await (await fetch(`${url}/photos/a?w=80`)).arrayBuffer())

@@ -239,9 +239,11 @@ export async function runBucketVariants(given: unknown, signal: AbortSignal): Pr
   )
   return runEdits(args, signal, [
     async (tree, options) => {
-      const checks = marksNamedIn(args).map((mark) => checkRequiredMark(tree, mark, signal))
+      const snapshot = await readCluster(tree)
+      const marks = marksNamedIn(args, snapshot.buckets.get(name))
+      const checks = marks.map((mark) => checkRequiredMark(tree, mark, signal))
       const warnings = (await Promise.all(checks)).flat()
-      warnings.push(...(await variantsWarnings(await readCluster(tree), name, args)))
+      warnings.push(...(await variantsWarnings(snapshot, name, args)))
       const report = await edit(tree, options)
       return { ...report, warnings: [...report.warnings, ...warnings] }
     },
