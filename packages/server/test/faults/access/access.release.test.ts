@@ -3,7 +3,10 @@ import { test } from 'vitest'
 import { seedsToPlay } from '../owner/seeds.js'
 import { playAccess } from './play-access.js'
 
-test.for(seedsToPlay(faultCount('seeds', { short: 4, full: 40 })))(
+/** It renames a photo to a name that has had the same bytes before, withdraws it there, and rewinds. */
+const repeatedContentSeed = 299_132
+
+test.for(seedsToPlay(faultCount('seeds', { short: 4, full: 40 }), [repeatedContentSeed]))(
   'with seed %i, strangers read what is described, and nothing opens unannounced',
   (seed) => playAccess(seed, { furtherSteps: 60, workers: seed % 2 === 0 ? 2 : 1 }),
 )

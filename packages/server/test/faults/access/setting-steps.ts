@@ -32,7 +32,7 @@ export async function deny(owner: Owner): Promise<void> {
   await owner.check(outcome, {
     isSetting: true,
     closes: everything,
-    mayBeRefused: owner.view.mode === 'acls',
+    mayBeRefused: owner.view.mode === 'acls' || owner.view.open.size === 0,
   })
 }
 

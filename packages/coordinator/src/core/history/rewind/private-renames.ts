@@ -54,9 +54,15 @@ export class PrivateRenames {
     for await (const { versions } of await readHistory(this.#scope, { sinceMs, signal: this.#signal })) {
       if (++names > this.#namesMax || this.#arrivalsMs.size >= contentsMax) return
       const photos = versions.flatMap(({ photo }) => (photo ? [[contentOf(photo), photo] as const] : []))
-      const [oldest, newest] = [new Map(photos), new Map(photos.toReversed())]
+      const newest = new Map(photos.toReversed())
+      // The same content can arrive several times, with a deletion or other content in between.
+      const arrivals = versions.flatMap(({ photo }, at) => {
+        const before = versions[at + 1]?.photo
+        if (photo === undefined || (before && contentOf(before) === contentOf(photo))) return []
+        return [[contentOf(photo), photo] as const]
+      })
       // A wipe reports many contents that arrived earlier. They must not use up the memory.
-      for (const [content, { modifiedAtMs }] of oldest)
+      for (const [content, { modifiedAtMs }] of arrivals)
         if (modifiedAtMs > sinceMs && !isPublicObject(bucket, newest.get(content)))
           this.#arrivalsMs.set(content, Math.max(modifiedAtMs, this.#arrivalsMs.get(content) ?? 0))
     }
