@@ -375,3 +375,56 @@ export interface RewindProposal {
   /** The last moment before a mass deletion in the bucket, if there is an alarm for one. */
   readonly toMs?: number | undefined
 }
+
+/** Bytes are those of the bodies. */
+export interface TrafficCounts {
+  readonly requests: number
+  readonly clientErrors: number
+  readonly serverErrors: number
+  readonly bytesIn: number
+  readonly bytesOut: number
+  readonly variantHits: number
+  readonly variantMisses: number
+}
+
+export interface TrafficDay extends TrafficCounts {
+  /** In UTC, such as `2026-12-31`. */
+  readonly day: string
+  /** The last count of that day. */
+  readonly storedBytes?: number | undefined
+  readonly objects?: number | undefined
+}
+
+/** The sums of a period. */
+export interface TrafficOfBucket extends TrafficCounts {
+  readonly name: string
+  readonly isRemoved: boolean
+  /** The last count up to the end of the period. */
+  readonly storedBytes?: number | undefined
+  readonly objects?: number | undefined
+  /** Negative if the bucket has shrunk. */
+  readonly growthBytes?: number | undefined
+}
+
+/** The response to `GET traffic`. The parameter `bucket` selects the figures of `days`, and `from` and `to` the period of `buckets`. */
+export interface TrafficReport {
+  readonly atMs: number
+  /** Of the last 90 days, oldest first. A day without figures is left out. The total includes requests outside of buckets. */
+  readonly days: readonly TrafficDay[]
+  /** In order of name. */
+  readonly buckets: readonly TrafficOfBucket[]
+  /** The days whose figures are missing or too low, because a file could not be read. */
+  readonly damagedDays: readonly string[]
+  /** False for separate daemons and temporary servers: the figures are those of this process, since its start. */
+  readonly isStored: boolean
+  /** Both lists are empty unless this is a member of a cluster. An `outdated` machine runs 1.5.0 or earlier. */
+  readonly machines: {
+    readonly counted: readonly string[]
+    readonly missing: readonly { readonly host: string; readonly reason: 'unreachable' | 'outdated' }[]
+  }
+  readonly space: {
+    readonly samples: readonly { readonly atMs: number; readonly usedBytes: number }[]
+    readonly capacityBytes: number
+    readonly fullAtMs?: number | undefined
+  }
+}
