@@ -317,6 +317,30 @@ groups:
         annotations:
           summary: "The writable shards have less than 5 % of their capacity left"
           description: *remedy
+      - alert: BackpackFullSoon
+        expr: max(backpack_coordinator_alarms{code="FULL_SOON"}) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "At their recent growth, the writable shards will be full in about three weeks or less"
+          description: *remedy
+      - alert: BackpackOpenFilesLow
+        expr: max(backpack_coordinator_alarms{code="OPEN_FILES_LOW"}) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "A process is close to its limit on open files, at which new clients get 503"
+          description: *remedy
+      - alert: BackpackMemoryLow
+        expr: max(backpack_coordinator_alarms{code="MEMORY_LOW"}) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The memory of a container, of a machine or of the heap of a process is nearly used up"
+          description: *remedy
       - alert: BackpackClockDiffers
         expr: max by (shard, node) (backpack_coordinator_alarms{code="CLOCK_DIFFERS"}) > 0
         for: 5m

@@ -68,6 +68,8 @@ export const treePaths = {
   daemons: '/daemons',
   /** One child per separate coordinator or replicator that runs or has crashed: its crashes in a row. */
   crashes: '/crashes',
+  /** The daily samples of the used space. Only separate daemons keep them here. */
+  growth: '/growth',
   /** One ephemeral child per daemon that follows the model, and one per request to confirm that it has seen an edit. */
   modelReaders: '/model-readers',
   /** Ephemeral: held while the model is edited. */

@@ -244,6 +244,13 @@ export const znodeTable = {
     ifUnreadable: 'repeat',
     unknownEnds: 'The count begins again with one crash',
   },
+  growth: {
+    kind: 'working',
+    ...survives.restart,
+    ifAbsent: 'There is no forecast',
+    ifUnreadable: 'repeat',
+    unknownEnds: 'The leader takes new samples',
+  },
   lifecycleProgress: {
     kind: 'working',
     ...survives.migration,

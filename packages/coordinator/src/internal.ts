@@ -8,7 +8,8 @@ export { readMarkFile } from './api/images/marks.js'
 export { listOf, photoAt, undelete } from './api/plain/serve-undelete.js'
 export { type LinkRequest, signLink } from './client/sign-link.js'
 export { Coordinator } from './coordinator.js'
-export { type Forecast, forecastFor, growthFile, sampleGrowth } from './disks/growth.js'
+export type { Forecast } from './disks/forecast.js'
+export { forecastFor, growthFile, readGrowth } from './disks/growth.js'
 export {
   copiesIn,
   describeCopies,

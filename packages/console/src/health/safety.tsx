@@ -55,7 +55,16 @@ export function SafetyCards({ safety }: { safety: Safety }): VNode {
       </Card>
       <Card title="Space" answer={describeForecast(safety)} advice={space.advice}>
         {space.forecast && space.forecast.bytesPerDay > 0 && (
-          <p>Growing by {formatBytes(space.forecast.bytesPerDay)} a day.</p>
+          <p>
+            Growing by {formatBytes(space.forecast.bytesPerDay)} a day.
+            {space.forecast.isProvisional &&
+              ' This may be a single import, so the forecast raises no alarm in its first week.'}
+          </p>
+        )}
+        {space.forecast?.importedBytes !== undefined && (
+          <p>
+            The forecast leaves out {formatBytes(space.forecast.importedBytes)} that came within a few days.
+          </p>
         )}
         {space.forecast === null && <p>A forecast follows after the first day.</p>}
         <ul aria-label="Disks">{space.disks.map(diskItem)}</ul>

@@ -261,7 +261,15 @@ export interface Safety {
   readonly space: {
     readonly disks: readonly DiskView[]
     /** Null during the first day. A cluster has none. */
-    readonly forecast?: { readonly bytesPerDay: number; readonly fullAtMs: number | null } | null | undefined
+    readonly forecast?:
+      | {
+          readonly bytesPerDay: number
+          readonly fullAtMs: number | null
+          readonly isProvisional?: boolean
+          readonly importedBytes?: number
+        }
+      | null
+      | undefined
     readonly advice: readonly Advice[]
   }
 }

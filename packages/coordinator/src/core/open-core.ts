@@ -4,6 +4,7 @@ import { BodyReader, Departures } from '@backpack/http-server'
 import { type DiskWatch, HttpNodeClient, StoreFences, StoreRequests } from '@backpack/store-client'
 import { Jobs } from '@backpack/system'
 import { AlarmWatch } from './alarms/alarm-watch.js'
+import { GrowthWatch } from './alarms/growth-watch.js'
 import { BucketReopener } from './consistency/closed-buckets.js'
 import { LifecycleJob } from './bucket/lifecycle/lifecycle-job.js'
 import { findChangedUploads } from './history/versions/find-changed-uploads.js'
@@ -163,7 +164,11 @@ export async function openCore(options: ResolvedOptions, closers: Closer[]): Pro
   const queueLink = new QueueLink(queue, { limits, log, leases, currentCopies, taskSink: options.taskSink })
   const events = new EventLink(queue, { watch, limits, log, eventSink: options.eventSink })
   closers.push(() => events.close())
+  const growth =
+    options.mayLead && !options.isCommand ? new GrowthWatch({ tree, watch, leadership, jobs }) : undefined
+  closers.push(async () => growth?.close())
   const alarms: AlarmWatch = new AlarmWatch({
+    growth,
     currentCopies,
     incompleteNodes,
     incompleteShards,

@@ -1,98 +1,89 @@
-// Records how much a server holds, once a day, and forecasts from that when its space runs out.
-import type { ClusterWatch } from '@backpack/cluster-model'
-import { isDiskFull, type Jobs, parseJson, type PeriodicJob, replacePrivateFile } from '@backpack/system'
+// The daily samples of how much the shards hold. They are in the data directory. Separate daemons have none, and use the tree.
+import { type ClusterSnapshot, type ClusterTree, treePaths, writeNode } from '@backpack/cluster-model'
+import { isShortage } from '@backpack/protocol'
+import { parseJson, replacePrivateFile } from '@backpack/system'
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import * as z from 'zod'
+import { dayMs, type Forecast, forecastOf, type GrowthSample, type Space } from './forecast.js'
 
-/** In the data directory. */
 export const growthFile = 'growth.json'
-const dayMs = 86_400_000
-const periodMs = 28 * dayMs
-const checkEveryMs = 600_000
+const daysKept = 90
 
-const fileSchema = z.object({
+export interface GrowthRecord {
+  readonly samples: readonly GrowthSample[]
+  /** Whether the alarm FULL_SOON has begun. */
+  readonly isFullSoon?: boolean | undefined
+}
+
+const recordSchema = z.object({
   format: z.literal(1),
   samples: z.array(z.object({ atMs: z.number(), usedBytes: z.number() })),
+  isFullSoon: z.boolean().optional(),
 })
 
-export type GrowthSample = z.output<typeof fileSchema>['samples'][number]
-
-export interface Forecast {
-  /** How long the growth was observed. */
-  readonly observedDays: number
-  /** Negative if the server shrinks. */
-  readonly bytesPerDay: number
-  /** Null if the server does not grow. */
-  readonly fullAtMs: number | null
+export interface GrowthSource {
+  readonly tree: ClusterTree
+  readonly snapshot: Pick<ClusterSnapshot, 'dataDirectory' | 'shards'>
 }
 
-/** Undefined until a sample is a day old. `samples` are in order of time. Pure. */
-export function forecastOf(
-  samples: readonly GrowthSample[],
-  { atMs, usedBytes, capacityBytes }: GrowthSample & { readonly capacityBytes: number },
-): Forecast | undefined {
-  // A server that was off for longer than the period has only older samples.
-  const earlier = samples.filter((sample) => sample.atMs <= atMs - dayMs)
-  const first = earlier.find((sample) => sample.atMs >= atMs - periodMs) ?? earlier.at(-1)
-  if (first === undefined) return undefined
-  const observedDays = (atMs - first.atMs) / dayMs
-  const bytesPerDay = Math.round((usedBytes - first.usedBytes) / observedDays)
-  const days = Math.max(0, capacityBytes - usedBytes) / bytesPerDay
-  const fullAtMs = bytesPerDay > 0 ? Math.round(atMs + days * dayMs) : null
-  return { observedDays: Math.floor(observedDays), bytesPerDay, fullAtMs }
+/** A missing or damaged record has no samples. Throws the errors of the tree, and shortages such as EMFILE. */
+export async function readGrowth({ tree, snapshot: { dataDirectory } }: GrowthSource): Promise<GrowthRecord> {
+  const data =
+    dataDirectory === undefined
+      ? (await tree.get(treePaths.growth))?.data
+      : await readFile(join(dataDirectory, growthFile)).catch((error: unknown) => {
+          if (isShortage(error)) throw error
+          return undefined
+        })
+  return recordSchema.safeParse(parseJson(data?.toString() ?? '')).data ?? { samples: [] }
 }
 
-interface ShardSize {
-  readonly writable: boolean
-  readonly capacityBytes?: number | null | undefined
-  readonly currentBytes: number
+export async function writeGrowth(
+  { tree, snapshot: { dataDirectory } }: GrowthSource,
+  record: GrowthRecord,
+): Promise<void> {
+  const text = `${JSON.stringify({ format: 1, ...record })}\n`
+  if (dataDirectory === undefined) await writeNode(tree, treePaths.growth, Buffer.from(text))
+  else await replacePrivateFile(join(dataDirectory, growthFile), text)
 }
 
-/** Like forecastOf(), with the samples of a data directory. */
-export async function forecastFor(
-  directory: string,
-  atMs: number,
-  shards: readonly ShardSize[],
-): Promise<Forecast | undefined> {
+/** Returns the same array if a sample is less than a day old. Pure. */
+export function withSample(samples: readonly GrowthSample[], sample: GrowthSample): readonly GrowthSample[] {
+  const earlier = samples.filter(({ atMs }) => atMs <= sample.atMs)
+  if (earlier.some(({ atMs }) => atMs > sample.atMs - dayMs)) return samples
+  // A clock that is behind all samples has a day to be corrected, before they count as the wrong ones.
+  return earlier.length === 0 ? [sample, ...samples.slice(-daysKept)] : [...earlier.slice(-daysKept), sample]
+}
+
+/** Only the shards that take uploads have room. Pure. */
+export function spaceOfShards({ shards }: Pick<ClusterSnapshot, 'shards'>, atMs: number): Space {
   let usedBytes = 0
-  let capacityBytes = 0
-  for (const { writable, currentBytes, ...shard } of shards) {
+  let roomBytes = 0
+  for (const { readOnly, isWaiting, currentBytes, capacityBytes = 0 } of shards.values()) {
     usedBytes += currentBytes
-    capacityBytes += writable ? Math.max(currentBytes, shard.capacityBytes ?? 0) : currentBytes
+    if (!readOnly && !isWaiting) roomBytes += Math.max(0, capacityBytes - currentBytes)
   }
-  return forecastOf(await readGrowth(directory), { atMs, usedBytes, capacityBytes })
+  return { atMs, usedBytes, capacityBytes: usedBytes + roomBytes }
 }
 
-/** A missing or damaged file has no samples. */
-export async function readGrowth(directory: string): Promise<GrowthSample[]> {
-  const text = await readFile(join(directory, growthFile), 'utf8').catch(() => '')
-  return fileSchema.safeParse(parseJson(text)).data?.samples ?? []
+/** Throws like readGrowth(). */
+export async function forecastFor(source: GrowthSource, atMs: number): Promise<Forecast | undefined> {
+  return forecastOf((await readGrowth(source)).samples, spaceOfShards(source.snapshot, atMs))
 }
 
-/** Does nothing if the last sample is less than a day old. */
-export async function recordGrowth(directory: string, sample: GrowthSample): Promise<void> {
-  const recent = (await readGrowth(directory)).filter(
-    ({ atMs }) => atMs <= sample.atMs && atMs >= sample.atMs - periodMs,
-  )
-  if (recent.some(({ atMs }) => atMs > sample.atMs - dayMs)) return
-  const file = { format: 1, samples: [...recent, sample] }
-  await replacePrivateFile(join(directory, growthFile), `${JSON.stringify(file)}\n`)
-}
-
-export function sampleGrowth(directory: string, watch: ClusterWatch, jobs: Jobs): PeriodicJob {
-  return jobs.start({
-    name: 'growth-samples',
-    failure: 'the forecast of free space is outdated',
-    waitMs: () => checkEveryMs,
-    async run() {
-      const usedBytes = [...watch.snapshot.shards.values()].reduce(
-        (sum, shard) => sum + shard.currentBytes,
-        0,
-      )
-      await recordGrowth(directory, { atMs: Date.now(), usedBytes }).catch((error: unknown) => {
-        if (!isDiskFull(error)) throw error
-      })
-    },
-  })
+/** For a chart. The last sample is the present. Throws like readGrowth(). */
+export async function describeSpace(
+  source: GrowthSource,
+  atMs: number,
+): Promise<{ samples: GrowthSample[]; capacityBytes: number; fullAtMs?: number }> {
+  const { samples } = await readGrowth(source)
+  const now = spaceOfShards(source.snapshot, atMs)
+  const { fullAtMs = null } = forecastOf(samples, now) ?? {}
+  const shown = samples.filter((sample) => sample.atMs < atMs && sample.atMs >= atMs - daysKept * dayMs)
+  return {
+    samples: [...shown, { atMs, usedBytes: now.usedBytes }],
+    capacityBytes: now.capacityBytes,
+    ...(fullAtMs !== null && { fullAtMs }),
+  }
 }

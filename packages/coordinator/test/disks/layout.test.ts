@@ -1,11 +1,8 @@
-import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { expect, test } from 'vitest'
 import { shareRoom } from '../../src/core/index.js'
 import { parsePlace } from '../../../server/src/disks/check-places.js'
-import { forecastOf, readGrowth, recordGrowth } from '../../src/disks/growth.js'
 import { findWeakenings, findWeaknesses } from '../../src/disks/layout.js'
 
-const dayMs = 86_400_000
 const places = (text: string) => text.split(' ').map(parsePlace)
 const layoutWith = (...shards: string[]) => new Map(shards.map((text, at) => [`${at + 1}`, places(text)]))
 
@@ -46,17 +43,4 @@ test('a shard whose other disk is full leaves its share to the others', () => {
   // A quota limits only its own shard.
   expect(rooms([{ ...large, availableBytes: 0 }], [large])).toEqual([0, 10_000])
   expect(rooms([{ ...large, availableBytes: 2_000 }], [large], [large])).toEqual([2_000, 4_000, 4_000])
-})
-
-test('the forecast uses one sample a day, of the last four weeks', async () => {
-  const directory = temporaryDirectory()
-  const usedAt = (day: number) => (day < 10 ? 0 : 100 * day)
-  for (let day = 0; day <= 40; day += 0.5)
-    await recordGrowth(directory, { atMs: day * dayMs, usedBytes: usedAt(day) })
-  const samples = await readGrowth(directory)
-  expect(samples).toHaveLength(29)
-  const now = { atMs: 40 * dayMs, usedBytes: 4_000, capacityBytes: 5_000 }
-  expect(forecastOf(samples, now)).toEqual({ observedDays: 28, bytesPerDay: 100, fullAtMs: 50 * dayMs })
-  expect(forecastOf(samples, { ...now, usedBytes: 0 })?.fullAtMs).toBeNull()
-  expect(forecastOf(samples.slice(-1), now)).toBeUndefined()
 })

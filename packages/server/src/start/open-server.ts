@@ -10,13 +10,7 @@ import {
 import { ClusterError, type Retention } from '@backpack/protocol'
 import { Ballast, isDiskFull, Jobs, within } from '@backpack/system'
 import { Replicator } from '@backpack/replicator/internal'
-import {
-  Coordinator,
-  type Place,
-  placeOf,
-  sampleGrowth,
-  type WorkerSettings,
-} from '@backpack/coordinator/internal'
+import { Coordinator, type Place, placeOf, type WorkerSettings } from '@backpack/coordinator/internal'
 import type { Core } from '@backpack/coordinator/core'
 import { join, resolve } from 'node:path'
 import { scheduleBackups } from '../backup/schedule.js'
@@ -147,9 +141,6 @@ export async function openServer(options: ServerOptions): Promise<OpenServer> {
       ? []
       : await scheduleBackups(options.backups ?? [], { tree, jobs, onNote: options.onNote })
     closers.push(async () => void (await Promise.all(backups.map((job) => job.close()))))
-
-    const sampling = isCommand || isTemporary ? undefined : sampleGrowth(directory, watch, jobs)
-    closers.push(async () => sampling?.close())
 
     const { status } = coordinator.core as Core
     let closing: Promise<void> | undefined

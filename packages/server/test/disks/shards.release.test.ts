@@ -9,7 +9,6 @@ import { runHosted } from '@backpack/test-cluster/command-host'
 import { mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { recordGrowth } from '../../../coordinator/src/disks/growth.js'
 import { s3Client } from '../start/s3-client.js'
 import { editModel } from '../takeover/servers.js'
 
@@ -109,7 +108,8 @@ test('start --grow adds each shard once, also after its disks were replaced whil
     ['1', a, true],
     ['2', large, true],
   ])
-  await recordGrowth(directory, { atMs: Date.now() - 7.5 * 86_400_000, usedBytes: 0 })
+  const samples = [{ atMs: Date.now() - 7.5 * 86_400_000, usedBytes: 0 }]
+  writeFileSync(join(directory, 'growth.json'), JSON.stringify({ format: 1, samples }))
   await expect.poll(() => succeed('status'), patiently).toMatch(/a day in the last 7 days: full in/)
 })
 

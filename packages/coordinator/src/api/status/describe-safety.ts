@@ -68,9 +68,10 @@ async function describeShards(
   for (const found of directory === undefined ? [] : findWeaknesses(layout))
     advice.push({ says: found.says, command: onServer(found.command, directory) })
   const atMs = Date.now()
-  const sizes = shards.map((shard) => ({ ...shard, writable: !shard.readOnly }))
-  const forecast = directory === undefined ? undefined : await forecastFor(directory, atMs, sizes)
-  const isSoonFull = (forecast?.fullAtMs ?? Number.POSITIVE_INFINITY) < atMs + growAheadMs
+  // An unreachable tree has an alarm.
+  const forecast = await forecastFor({ tree: core.tree, snapshot }, atMs).catch(() => undefined)
+  const isSoonFull =
+    forecast?.isProvisional !== true && (forecast?.fullAtMs ?? Number.POSITIVE_INFINITY) < atMs + growAheadMs
   const grow = {
     says: `Add space${isMember ? ' on each machine' : ''} before it runs out`,
     command: onServer(`grow /mnt/c/backpack${isMember ? '' : ' /mnt/d/backpack'}`, directory),
@@ -79,8 +80,8 @@ async function describeShards(
     copies: { count: describeCopies(layout, unavailable), loss: says, advice },
     space: {
       disks: disks.map(({ isLocal: _, disk: __, machine: ___, ...view }): DiskView => view),
-      forecast: directory === undefined ? undefined : (forecast ?? null),
-      advice: isSoonFull ? [grow] : [],
+      forecast: directory === undefined ? forecast : (forecast ?? null),
+      advice: isSoonFull && directory !== undefined ? [grow] : [],
     },
   }
 }

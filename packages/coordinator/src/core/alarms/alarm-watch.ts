@@ -24,6 +24,7 @@ import { type Alarm, type AlarmCode, keyOf, sortAlarms } from './alarm.js'
 import { AlarmChanges, type AlarmNews } from './alarm-changes.js'
 import { ClockBlame } from './clock-blame.js'
 import { type FailureContext, FailureWatch } from './failure-watch.js'
+import type { GrowthWatch } from './growth-watch.js'
 import { Lasting } from './lasting.js'
 import { MachineReports, type ReportContext } from './machine-reports.js'
 import { PlannedStops } from './planned-stops.js'
@@ -44,6 +45,7 @@ export interface AlarmWatchContext extends FailureContext, ReportContext {
   readonly isSpoolFull?: () => Promise<boolean>
   readonly arePartsOverdue?: () => boolean
   readonly queue: QueueLink
+  readonly growth?: Pick<GrowthWatch, 'note'> | undefined
   readonly events?: Pick<EventLink, 'backlogs'>
 }
 
@@ -177,6 +179,7 @@ export class AlarmWatch {
   async #judge(queue: QueueFigures | undefined, buckets: readonly BucketFacts[]): Promise<WatchedCondition> {
     const facts = { ...(await this.#collect(queue)), buckets }
     const { work, alarms: workAlarms } = this.#work.note(facts)
+    workAlarms.push(...(this.#context.growth?.note(facts) ?? []))
     const { alarms: own, copies, ...rest } = judgeCluster({ ...facts, workAlarms })
     this.#own = this.#dated(own, facts.atMs)
     this.#failures.noteAlarms(own)

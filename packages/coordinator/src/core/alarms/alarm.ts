@@ -13,7 +13,7 @@ export interface Alarm {
   readonly target?: string | undefined
   /** The name of the machine of a cluster, if only that one has the trouble. */
   readonly machine?: string | undefined
-  /** Only for JOB_FAILING, CRASH_LOOP and RESTART_NEEDED: the name of the job. */
+  /** Only for JOB_FAILING and the alarms about a process, such as CRASH_LOOP: the name of the job. */
   readonly job?: string | undefined
   /** Only for JOB_FAILING: set if the job makes no progress, and has no error. */
   readonly isStalled?: boolean | undefined
@@ -244,6 +244,18 @@ export const alarmKinds = {
   },
   ROOM_LOW: {
     meaning: 'The writable shards have less than 5 % of their capacity left',
+    severity: 'warning',
+  },
+  FULL_SOON: {
+    meaning: 'At their recent growth, the writable shards will be full in about three weeks or less',
+    severity: 'warning',
+  },
+  OPEN_FILES_LOW: {
+    meaning: 'A process is close to its limit on open files, at which new clients get 503',
+    severity: 'warning',
+  },
+  MEMORY_LOW: {
+    meaning: 'The memory of a container, of a machine or of the heap of a process is nearly used up',
     severity: 'warning',
   },
   CLOCK_DIFFERS: {

@@ -58,7 +58,7 @@ export interface ClusterFacts {
   readonly machine?: string | undefined
   /** Only a coordinator has them. */
   readonly failures?: FailureFacts | undefined
-  /** Only a coordinator has them. See WorkWatch. */
+  /** Only a coordinator has them. See WorkWatch and GrowthWatch. */
   readonly workAlarms?: readonly RaisedAlarm[] | undefined
   readonly atMs: number
   readonly model: Pick<

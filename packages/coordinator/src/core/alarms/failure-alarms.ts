@@ -60,6 +60,8 @@ const explanations: readonly Explanation[] = [
   { alarms: ['ORIGIN_FAILING'], failures: ['ORIGIN_AWAY', 'origins'] },
   { alarms: ['ERASURE_LATE'], failures: ['erasure', 'part-erasure'] },
   { alarms: ['BACKUP_FAILING'], failures: ['backup'] },
+  { alarms: ['OPEN_FILES_LOW'], failures: ['OPEN_FILES_LOW'] },
+  { alarms: ['MEMORY_LOW'], failures: ['MEMORY_LOW'] },
 ]
 
 type Subject = Pick<RaisedAlarm, 'machine' | 'node'> & { readonly nowMs: number }

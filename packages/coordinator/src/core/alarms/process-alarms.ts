@@ -4,14 +4,16 @@ import type { ReportedJob } from '@backpack/system'
 import { raise, type RaisedAlarm } from './alarm.js'
 import type { ClusterFacts } from './cluster-facts.js'
 
+const processCodes = ['CRASH_LOOP', 'RESTART_NEEDED', 'OPEN_FILES_LOW', 'MEMORY_LOW'] as const
+
 export function alarmsOfProcesses(facts: ClusterFacts): RaisedAlarm[] {
   const { failures, machine, model } = facts
   const ofJobs = (jobs: readonly ReportedJob[], about: Pick<RaisedAlarm, 'machine' | 'node'>) =>
     jobs.flatMap(({ name, failing, lastError }) => {
-      const { code, message } = lastError ?? {}
-      if (!failing || (code !== 'CRASH_LOOP' && code !== 'RESTART_NEEDED')) return []
+      const code = processCodes.find((each) => each === lastError?.code)
+      if (!failing || code === undefined) return []
       const where = about.node === undefined ? '' : `${nameOfStore(model, 'Node', about.node)}: `
-      return raise(code, `${where}${message}`, { ...about, job: name })
+      return raise(code, `${where}${lastError?.message}`, { ...about, job: name })
     })
   return [
     ...ofJobs(failures?.jobs ?? [], { machine }),

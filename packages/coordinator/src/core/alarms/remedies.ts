@@ -26,6 +26,13 @@ const growServer =
 
 const keepOldDisk = 'Keep the old disk until you know that the other stores have its photos.'
 
+const addRoom = {
+  ...serverAndMember(
+    'Add disks with `backpack grow`, or delete photos. If the disks have more room than the shard, run `backpack shard resize`.',
+  ),
+  daemons: 'Add a shard soon, or increase the capacity of one with `backpack-cluster shard resize`.',
+}
+
 const remedies: Record<AlarmCode, Record<Setup, Remedy>> = {
   SHARD_AWAY: {
     server: unlessStopped(
@@ -250,12 +257,14 @@ const remedies: Record<AlarmCode, Record<Setup, Remedy>> = {
     ({ command }) =>
       `Check the clock, and synchronise it with NTP. If it is right, the alarm ends at that time. Until then, take the times for a rewind from ${command('trash list BUCKET')}.`,
   ),
-  ROOM_LOW: {
-    ...serverAndMember(
-      'Add disks with `backpack grow`, or delete photos. If the disks have more room than the shard, run `backpack shard resize`.',
-    ),
-    daemons: 'Add a shard soon, or increase the capacity of one with `backpack-cluster shard resize`.',
-  },
+  ROOM_LOW: addRoom,
+  FULL_SOON: addRoom,
+  OPEN_FILES_LOW: everywhere(
+    'Raise the limit, and restart the program. Set `LimitNOFILE` in its systemd unit, `nofile` in its Compose file, or `ulimit -n` in its shell. `backpack doctor` says how many files full disks need.',
+  ),
+  MEMORY_LOW: everywhere(
+    'Give the container or the machine more memory, or stop other programs there. `backpack doctor` says how much the disks need. If the message names the heap, raise `max-old-space-size` in `NODE_OPTIONS`, and restart the program.',
+  ),
   CLOCK_DIFFERS: everywhere(
     'Synchronise both machines with NTP. Their clocks determine which version of a photo is the newest.',
   ),

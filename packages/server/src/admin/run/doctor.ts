@@ -15,6 +15,7 @@ import { clusterSecretOf, clusterShape, describeAddress, redisAccessOf } from '.
 import { examineAccess } from '../doctor/examine-access.js'
 import { examineBackupPlaces, examineBackups } from '../doctor/examine-backups.js'
 import { examineDisks } from '../doctor/examine-disks.js'
+import { examineGrowth } from '../doctor/examine-growth.js'
 import { examineLayout } from '../doctor/examine-layout.js'
 import { examinePublic } from '../doctor/examine-public.js'
 import { examineRetention } from '../doctor/examine-retention.js'
@@ -60,6 +61,7 @@ export async function runDoctor(given: unknown, signal: AbortSignal): Promise<nu
       program === 'backpack' && dataDirectory !== undefined
         ? examineDisks(dataDirectory, snapshot, { reserveBytes, isStopped: stopped !== undefined }, signal)
         : [],
+      stopped === undefined ? [] : examineGrowth(tree, snapshot),
       examineAccess(snapshot, signal),
       examinePublic(snapshot, tree),
       examineVariants(snapshot, signal),

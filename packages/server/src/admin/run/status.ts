@@ -45,8 +45,10 @@ export async function runStatus(given: unknown, signal: AbortSignal): Promise<nu
       const collected = await collectStatus(server, signal)
       const { snapshot } = watch
       const directory = 'file' in address && snapshot.setup !== 'daemons' ? dirname(address.file) : undefined
-      const forecast =
-        directory === undefined ? undefined : await forecastFor(directory, collected.atMs, collected.shards)
+      // An unreachable tree has an alarm.
+      const forecast = await forecastFor({ tree: server.tree, snapshot }, collected.atMs).catch(
+        () => undefined,
+      )
       const status = { ...collected, forecast }
       const isRunning = (await server.stoppedDirectory()) === undefined
       const owner =

@@ -135,15 +135,22 @@ function renderStopped(
 
 function renderForecast({ forecast, atMs }: ClusterStatus): string[] {
   if (forecast === undefined) return []
-  const { observedDays, bytesPerDay, fullAtMs } = forecast
-  const period = `the last ${observedDays === 1 ? 'day' : `${observedDays} days`}`
+  const { observedDays, bytesPerDay, fullAtMs, importedBytes, isProvisional } = forecast
+  const besides =
+    importedBytes === undefined ? '' : `, apart from ${formatBytes(importedBytes)} within a few days`
+  const period = `the last ${observedDays === 1 ? 'day' : `${observedDays} days`}${besides}`
   if (fullAtMs === null) return [`No growth in ${period}`]
   const days = Math.floor((fullAtMs - atMs) / 86_400_000)
   const when =
     days > forecastDaysMax
       ? 'more than 10 years'
       : `about ${countOf(days, 'day')}, on ${formatLocalTime(fullAtMs).slice(0, 10)}`
-  return [`Growing by ${formatBytes(bytesPerDay)} a day in ${period}: full in ${when}`]
+  return [
+    `Growing by ${formatBytes(bytesPerDay)} a day in ${period}: full in ${when}`,
+    ...(isProvisional === true
+      ? ['This may be a single import, so the forecast raises no alarm in its first week.']
+      : []),
+  ]
 }
 
 function renderCopies({ underReplicated, shards, alarms }: ClusterStatus): string {
