@@ -112,16 +112,21 @@ export class RedisServerLink {
     }
   }
 
-  /** Makes the server replace its append-only file. Throws QUEUE_AWAY, also if its previous attempt has failed. */
+  /** Makes the server replace its append-only file, if it keeps one. Throws QUEUE_AWAY, also if its previous attempt has failed. */
   async rewriteLog(): Promise<void> {
     if (this.#state === 'opening') await this.#opened
     const refusal = (why: string) => new ClusterError('QUEUE_AWAY', `Redis at ${this.name} ${why}`)
     const rewriting = async () => {
       const info = await this.#redis.info('persistence')
+      if (info.includes('aof_enabled:0')) return ''
       if (!info.includes('aof_rewrite_in_progress:1')) await this.#redis.bgrewriteaof()
       return info
     }
     const info = await replyWithin(this.#options.commandTimeoutMs, rewriting()).catch((error: unknown) => {
+      if (isReplyError(error) && error.message.startsWith('ERR unknown command'))
+        throw refusal(
+          'has disabled BGREWRITEAOF or INFO, so delivered events may stay in its append-only file: enable both, or use another Redis service',
+        )
       throw isReplyError(error) && error.message.startsWith('NOPERM')
         ? refusal('does not let this user rewrite its append-only file: give it +info +bgrewriteaof')
         : this.#unreachableError(error)

@@ -44,3 +44,17 @@ test('the documented settings, and eviction of expiring keys only, are accepted'
   expect(await warningsWith()).toEqual([])
   expect(await warningsWith('--maxmemory', '100mb', '--maxmemory-policy', 'volatile-lru')).toEqual([])
 })
+
+test.each([
+  ['no', 'purged'],
+  ['yes', 'has disabled BGREWRITEAOF'],
+])('a purge without BGREWRITEAOF, and with appendonly %s: %s', async (appendonly, outcome) => {
+  const redis = await RedisProcess.start({
+    args: ['--rename-command', 'BGREWRITEAOF', '', '--appendonly', appendonly],
+  })
+  onTestFinished(() => redis.close())
+  const servers = [{ host: '127.0.0.1', port: redis.port }]
+  const queue = RedisQueue.open({ key: 'queue', servers, commandTimeoutMs: patientMs })
+  onTestFinished(() => queue.close())
+  expect(await queue.purge().then(() => 'purged', String)).toContain(outcome)
+})
