@@ -14,6 +14,14 @@ const threadsByCommand = new Map([
   ['serve', 40],
 ])
 
+// Node opens all modules that a module imports at once, and a server has more than a limit of 256 open files allows. The loader reads
+// them by URL with this function, so this makes it read one at a time. Workers preload this file for the same reason.
+const readFile = fs.promises.readFile
+fs.promises.readFile = function (file, options) {
+  const isModule = file instanceof URL && /\.m?js$/.test(file.pathname) && options === undefined
+  return isModule ? new Promise((resolve) => resolve(fs.readFileSync(file))) : readFile(file, options)
+}
+
 /** Tells the stores the size of the pool. Child processes get the usual size. */
 function sizeThreadPool(command) {
   if (process.env.UV_THREADPOOL_SIZE !== undefined) return

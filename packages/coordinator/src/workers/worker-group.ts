@@ -11,6 +11,7 @@ import {
   within,
 } from '@backpack/system'
 import cluster, { type Worker } from 'node:cluster'
+import { dirname, join } from 'node:path'
 import { env } from 'node:process'
 import { Channel } from './channel.js'
 import type { WorkerCounts } from './counts.js'
@@ -81,6 +82,7 @@ export class WorkerGroup {
     cluster.schedulingPolicy = cluster.SCHED_RR
     cluster.setupPrimary({
       exec,
+      execArgv: [...process.execArgv, '--require', join(dirname(exec), 'launch.cjs')],
       args: [],
       serialization: 'advanced',
       stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
