@@ -97,7 +97,7 @@ export { ElapsedTime, SteadyClock, SuspendedTime, systemOriginMs, uptimeMs } fro
 export { Throttle } from './throttle.js'
 export { ReusedBuffers } from './reused-buffers.js'
 export { parseDuration, parseSize, withUnit } from './units.js'
-export { usableCores, usableMemoryBytes } from './usable-machine.js'
+export { spareMemoryBytes, usableCores, usableMemoryBytes } from './usable-machine.js'
 export {
   Backoff,
   type BackoffLimits,

@@ -3,15 +3,25 @@ import { readFileSync } from 'node:fs'
 import { availableParallelism, totalmem } from 'node:os'
 import { dirname, join } from 'node:path'
 
+/** For cgroup v2 and v1. `held` matches the lines of memory.stat that the kernel cannot reclaim, unlike the page cache. */
+const memoryControllers = [
+  {
+    membership: /^0::(.*)$/m,
+    mount: 'sys/fs/cgroup',
+    limitFile: 'memory.max',
+    held: /^(?:anon|shmem|sock|kernel_stack|pagetables|slab_unreclaimable) (\d+)$/gm,
+  },
+  {
+    membership: /^\d+:(?:\w+,)*memory(?:,\w+)*:(.*)$/m,
+    mount: 'sys/fs/cgroup/memory',
+    limitFile: 'memory.limit_in_bytes',
+    held: /^total_(?:rss|shmem) (\d+)$/gm,
+  },
+]
+
 /** The cores of its affinity mask, or fewer if its cgroup or a parent of it has a CPU quota. `root` is for tests. */
 export function usableCores(root = '/'): number {
-  const read = (path: string) => {
-    try {
-      return readFileSync(join(root, path), 'latin1')
-    } catch {
-      return ''
-    }
-  }
+  const read = (path: string) => readIfPresent(join(root, path))
   const groups = read('proc/self/cgroup')
   const unified = ancestorsOf(/^0::(.*)$/m.exec(groups)?.[1]).map((path) =>
     read(`sys/fs/cgroup${path}/cpu.max`).split(' '),
@@ -26,8 +36,39 @@ export function usableCores(root = '/'): number {
   return Math.max(1, Math.floor(Math.min(availableParallelism(), ...quotas)))
 }
 
-export function usableMemoryBytes(): number {
-  return Math.min(totalmem(), process.constrainedMemory() || Number.POSITIVE_INFINITY)
+/** The memory of the machine, or less if its cgroup or a parent of it has a limit. */
+export function usableMemoryBytes(root = '/'): number {
+  const limits = limitedGroups(root).map(({ limitBytes }) => limitBytes)
+  return Math.min(totalmem(), process.constrainedMemory() || Number.POSITIVE_INFINITY, ...limits)
+}
+
+/** How much more all processes of its cgroup may allocate together. Infinity without a limit. Swap does not count. */
+export function spareMemoryBytes(root = '/'): number {
+  const spare = limitedGroups(root).map(({ folder, limitBytes, held }) => {
+    const lines = [...readIfPresent(join(folder, 'memory.stat')).matchAll(held)]
+    return lines.reduce((restBytes, [, bytes]) => restBytes - Number(bytes), limitBytes)
+  })
+  return Math.max(0, Math.min(...spare))
+}
+
+function limitedGroups(root: string) {
+  const groups = readIfPresent(join(root, 'proc/self/cgroup'))
+  return memoryControllers.flatMap(({ membership, mount, limitFile, held }) =>
+    ancestorsOf(membership.exec(groups)?.[1]).flatMap((path) => {
+      const folder = join(root, mount, path)
+      // No limit is `max` in cgroup v2, and nearly 2^63 in v1.
+      const limitBytes = Number(readIfPresent(join(folder, limitFile)))
+      return limitBytes > 0 && Number.isSafeInteger(limitBytes) ? { folder, limitBytes, held } : []
+    }),
+  )
+}
+
+function readIfPresent(path: string): string {
+  try {
+    return readFileSync(path, 'latin1')
+  } catch {
+    return ''
+  }
 }
 
 function ancestorsOf(path = '/'): string[] {

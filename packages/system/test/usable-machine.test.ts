@@ -3,7 +3,7 @@ import { mkdirSync, writeFileSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
 import { dirname, join } from 'node:path'
 import { expect, test } from 'vitest'
-import { usableCores } from '../src/usable-machine.js'
+import { spareMemoryBytes, usableCores, usableMemoryBytes } from '../src/usable-machine.js'
 
 const all = availableParallelism()
 const v1 = (quota: string) => ({ 'cpu/cpu.cfs_quota_us': quota, 'cpu/cpu.cfs_period_us': '100000\n' })
@@ -16,11 +16,38 @@ test.each([
   ['cgroup v1', '4:cpu,cpuacct:/docker/1\n', v1('100000\n'), 1],
   ['cgroup v1 without a quota', '4:cpu,cpuacct:/\n', v1('-1\n'), all],
 ])('%s', (_, groups, files, cores) => {
+  expect(usableCores(rootWith(groups, files))).toBe(cores)
+})
+
+const stat = 'anon 300\nfile 600\nshmem 20\nanon_thp 100\nactive_anon 300\n'
+
+test.each([
+  ['a container', '0::/\n', { 'memory.max': '1000\n', 'memory.stat': stat }],
+  ['a slice', '0::/a/b\n', { 'a/memory.max': '1000\n', 'a/memory.stat': stat, 'a/b/memory.max': 'max\n' }],
+  [
+    'cgroup v1',
+    '4:memory:/docker/1\n',
+    {
+      'memory/memory.limit_in_bytes': '1000\n',
+      'memory/memory.stat': 'rss 9\ntotal_cache 600\ntotal_rss 300\ntotal_rss_huge 100\ntotal_shmem 20\n',
+    },
+  ],
+])('the page cache counts as spare memory in %s', (_, groups, files) => {
+  const root = rootWith(groups, files)
+  expect([usableMemoryBytes(root), spareMemoryBytes(root)]).toEqual([1000, 680])
+})
+
+test('without a limit, the spare memory is infinite', () => {
+  const files = { 'memory.max': 'max\n', 'memory/memory.limit_in_bytes': '9223372036854771712\n' }
+  expect(spareMemoryBytes(rootWith('', files))).toBe(Infinity)
+})
+
+function rootWith(groups: string, files: Record<string, string>): string {
   const root = temporaryDirectory()
   const below = Object.entries(files).map(([path, text]) => [`sys/fs/cgroup/${path}`, text] as const)
   for (const [path, text] of [['proc/self/cgroup', groups] as const, ...below]) {
     mkdirSync(dirname(join(root, path)), { recursive: true })
     writeFileSync(join(root, path), text)
   }
-  expect(usableCores(root)).toBe(cores)
-})
+  return root
+}

@@ -4,7 +4,7 @@ import type { ImageFacts } from '@backpack/images'
 export type { ImageFacts }
 
 export const imageLimits = {
-  /** The number of image processes. Default: one for each CPU. */
+  /** The number of image processes. Default: one for each usable core, but only one for each 512 MiB of memory. */
   workers: 0,
   /** How many variants can wait for an image process. Beyond that, a request of the client with the most fails with 503. */
   waitingMax: 128,
@@ -12,7 +12,7 @@ export const imageLimits = {
   waitMs: 20_000,
   /** The time limit for one image, and for each 40 megapixels of a larger HEIC. The process is then killed, and the request fails with 503. */
   workMs: 20_000,
-  /** The memory limit of an image process, checked every 10 ms. The process is then killed, and the request fails with 422. */
+  /** The memory limit of an image process, checked every 10 ms. The process is then killed, and the request fails with 422. Default: 1 GiB, or the usable memory if that is less. */
   memoryBytesMax: 1024 ** 3,
   /** An image process exits after being idle for this long. */
   idleMs: 60_000,

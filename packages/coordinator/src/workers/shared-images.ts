@@ -7,7 +7,7 @@ import type { Channel } from './channel.js'
 
 type ImageJob = Parameters<Worker['run']>[0]
 
-interface SentPriority extends Pick<Priority, 'isUrgent' | 'photoId'> {
+interface SentPriority extends Pick<Priority, 'isUrgent' | 'photoId' | 'originalBytes'> {
   readonly waiters: readonly { readonly client: string; readonly isGone: boolean }[]
 }
 
@@ -24,6 +24,8 @@ export interface ImageWorkerApi {
 
 /** How soon the parent learns that a client has left. */
 const reportEveryMs = 100
+/** The worker has an original and its message, the parent has that message in pieces and whole, and the image process has a copy. */
+const originalCopies = 5
 
 /** The parent's side, for one worker. */
 export function lendImageProcesses(
@@ -33,6 +35,7 @@ export function lendImageProcesses(
   const loans = new Map<number, { readonly priority: Priority; pool?: ImagePool; process?: Worker }>()
   const priorityOf = ({ waiters, ...rest }: SentPriority): Priority => ({
     ...rest,
+    originalCopies,
     waiters: waiters.map(({ client, isGone }) => ({ client, isGone: () => isGone })),
   })
   return {

@@ -1,11 +1,18 @@
 // A child process that handles one image at a time. An image that breaks a decoder cannot affect the daemon.
 import { ClusterError, codeOf, isShortage, storedVariantBytesMax, messageOf } from '@backpack/protocol'
-import { readSync } from 'node:fs'
+import { readSync, writeFileSync } from 'node:fs'
 import { sniff } from '../sniff.js'
 import { startMemoryWatch } from './memory-watch.js'
 import { OriginalMemory, originalsDescriptor } from '../pool/original-memory.js'
 import type { Job } from '../job.js'
 import type { JobMessage, JobResult, TimeExtension } from '../pool/messages.js'
+
+try {
+  // If Linux must kill a process for lack of memory, it then chooses this one, and not the daemon.
+  writeFileSync('/proc/self/oom_score_adj', '1000', { flag: 'r+' })
+} catch {
+  // Other systems have no such file.
+}
 
 const memoryWatch = startMemoryWatch()
 const memory = new OriginalMemory()

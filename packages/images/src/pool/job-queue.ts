@@ -20,6 +20,10 @@ export interface Priority {
   waiters: Waiter[]
   /** The same for all variants of a photo, which are likely to be equally slow. */
   readonly photoId?: string
+  /** The size of the original. A large one is not read until there is memory for it. */
+  readonly originalBytes?: number
+  /** How often the original is in memory at once. Default: twice, in this process and in the child. */
+  readonly originalCopies?: number
 }
 
 export interface QueuedJob {
@@ -75,10 +79,10 @@ export class JobQueue<Job extends QueuedJob> {
     return abandoned
   }
 
-  /** Moves the next job to `running`. Undefined if none may begin now. */
-  begin(nowMs: number): Job | undefined {
+  /** Moves the next job to `running`. Undefined if none may begin now. A job that does not fit keeps its turn. */
+  begin(nowMs: number, fits: (job: Job) => boolean = () => true): Job | undefined {
     const next = this.#next()
-    if (next === undefined) return undefined
+    if (next === undefined || !fits(next.job)) return undefined
     const { job, client, usedMs } = next
     this.#presentMs = Math.max(this.#presentMs, usedMs)
     this.#usedMs.set(client, usedMs)

@@ -1,5 +1,9 @@
 // Runs jobs in the child processes, in the order of a JobQueue. An original is read only when its job starts, so queued jobs use no memory.
+//
+// In a container, the processes share the memory that the daemon leaves. What a decoder will need is unknown, so the pool watches the
+// spare memory, and stops processes before the kernel would kill one.
 import { ClusterError } from '@backpack/protocol'
+import { spareMemoryBytes } from '@backpack/system'
 import { JobQueue, type Priority } from './job-queue.js'
 import { Worker } from './worker.js'
 import type { Limits } from '../limits.js'
@@ -19,17 +23,31 @@ const checkEveryMs = 100
 /** Only a job that has run this long makes way for another. Stopping it loses its work, and a new process must start. */
 const slowJobMs = 2_000
 
+/** What must stay spare for each running job. It covers the growth between two checks, and the kernel's own needs. */
+const marginBytes = 32 * 1024 ** 2
+/** No process fills memory faster. So the checks are rare while much is spare. */
+const growthBytesPerMs = 2 * 1024 ** 2
+const memoryCheckMsMin = 10
+const memoryCheckMsMax = 1_000
+/** After a shortage, fewer jobs run at once for this long. */
+const throttleMs = 30_000
+const shortageReason = 'the memory limit of the server leaves too little for this image'
+
 export class WorkerPool {
   readonly counts = { abandoned: 0, interrupted: 0 }
   readonly #limits: Limits
   readonly #all: readonly Worker[]
   readonly #free: Worker[]
   readonly #queue: JobQueue<PoolJob>
+  readonly #spareBytes: () => number
   #timer: NodeJS.Timeout | undefined
+  #memoryTimer: NodeJS.Timeout | undefined
+  #throttle = { runningMax: 0, untilMs: 0 }
   #closed = false
 
   /** `findProgram` returns the path of the bundled child/main.ts whenever a process starts. If it throws, the job fails. */
-  constructor(limits: Limits, findProgram: () => string) {
+  constructor(limits: Limits, findProgram: () => string, spareBytes: () => number = spareMemoryBytes) {
+    this.#spareBytes = spareBytes
     this.#limits = limits
     this.#all = Array.from({ length: limits.workers }, () => new Worker(findProgram))
     this.#free = [...this.#all]
@@ -40,7 +58,7 @@ export class WorkerPool {
     return this.#queue.waiting.size
   }
 
-  /** `work` is called again if it had to make way for another job. Throws COORDINATOR_BUSY, and what `work` throws. */
+  /** `work` is called again if it had to make way for another job. Throws COORDINATOR_BUSY, IMAGE_FAILED, and what `work` throws. */
   run<Result>(priority: Priority, work: (worker: Worker) => Promise<Result>): Promise<Result> {
     return new Promise((resolve, reject) => {
       const job = { priority, reject, work: async (worker: Worker) => resolve(await work(worker)) }
@@ -56,9 +74,10 @@ export class WorkerPool {
   /** Starts the jobs that can start. */
   schedule(): void {
     const nowMs = performance.now()
-    while (this.#free.length > 0) {
-      const job = this.#queue.begin(nowMs)
+    while (this.#hasFreeWorker) {
+      const job = this.#queue.begin(nowMs, (next) => this.#admits(next))
       if (job === undefined) break
+      this.#memoryTimer ??= setTimeout(() => this.#checkMemory(), memoryCheckMsMin)
       void this.#lend(this.#free.pop() as Worker, job)
     }
     for (const job of this.#queue.waiting) if (job.priority.isUrgent) job.urgentSinceMs ??= nowMs
@@ -69,8 +88,63 @@ export class WorkerPool {
   close(): void {
     this.#closed = true
     clearTimeout(this.#timer)
+    clearTimeout(this.#memoryTimer)
     for (const job of this.#queue.waiting) this.#refuse(job)
     for (const worker of this.#all) worker.stop()
+  }
+
+  get #hasFreeWorker(): boolean {
+    const { runningMax, untilMs } = this.#throttle
+    return this.#free.length > 0 && (this.#queue.running.size < runningMax || performance.now() >= untilMs)
+  }
+
+  /** Stopping a process does not free the daemon's copy of an original, so that must fit beforehand. Fails a job that does not fit alone. */
+  #admits(job: PoolJob): boolean {
+    const running = [...this.#queue.running.keys()]
+    const neededBytes = [job, ...running].reduce(
+      (sum, { priority: { originalBytes = 0, originalCopies = 2 } }) => sum + originalBytes * originalCopies,
+      0,
+    )
+    if (neededBytes <= marginBytes || neededBytes + marginBytes <= this.#spareBytes()) return true
+    if (running.length > 0 || this.#releaseIdle()) return false
+    this.#queue.waiting.delete(job)
+    job.reject(new ClusterError('IMAGE_FAILED', `The original was not read: ${shortageReason}`))
+    return false
+  }
+
+  #checkMemory(): void {
+    this.#memoryTimer = undefined
+    const running = [...this.#queue.running.keys()]
+    if (running.length === 0) return
+    const surplusBytes = this.#spareBytes() - marginBytes * running.length
+    if (surplusBytes < 0 && !this.#releaseIdle()) this.#shed(running)
+    const safeMs = Math.floor(surplusBytes / growthBytesPerMs / this.#all.length)
+    const waitMs = Math.min(Math.max(safeMs, memoryCheckMsMin), memoryCheckMsMax)
+    this.#memoryTimer = setTimeout(() => this.#checkMemory(), waitMs)
+  }
+
+  /** Stops the idle processes. Returns whether any process is about to free its memory. */
+  #releaseIdle(): boolean {
+    for (const worker of this.#free) worker.stop()
+    return this.#all.some(({ isExiting }) => isExiting)
+  }
+
+  /** The newer half of the jobs starts again later. A job fails only if memory is short while it runs alone in a new process. */
+  #shed(running: readonly PoolJob[]): void {
+    const runningMax = Math.ceil(running.length / 2)
+    this.#throttle = { runningMax, untilMs: performance.now() + throttleMs }
+    // The other jobs are still reading their originals.
+    const decoding = running.filter(({ worker }) => worker?.isRunning === true)
+    for (const job of decoding.slice(Math.floor(decoding.length / 2))) {
+      if (running.length > 1 || job.worker?.isUsed === true) this.#interrupt(job)
+      else job.worker?.stop(shortageReason)
+    }
+  }
+
+  #interrupt(job: PoolJob): void {
+    job.isInterrupted = true
+    this.counts.interrupted++
+    job.worker?.stop()
   }
 
   #check(): void {
@@ -79,12 +153,8 @@ export class WorkerPool {
     const nowMs = performance.now()
     for (const job of this.#queue.waiting)
       if (nowMs - (job.urgentSinceMs ?? nowMs) >= this.#limits.waitMs) this.#refuse(job)
-    const yielding = this.#free.length === 0 ? this.#queue.findYielding(nowMs - slowJobMs) : undefined
-    if (yielding?.worker?.isRunning === true) {
-      yielding.isInterrupted = true
-      this.counts.interrupted++
-      yielding.worker.stop()
-    }
+    const yielding = this.#hasFreeWorker ? undefined : this.#queue.findYielding(nowMs - slowJobMs)
+    if (yielding?.worker?.isRunning === true) this.#interrupt(yielding)
     this.schedule()
   }
 

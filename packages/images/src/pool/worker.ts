@@ -15,6 +15,7 @@ const jobsMax = 500
 export class Worker {
   readonly #findProgram: () => string
   #child: ChildProcess | undefined
+  #killed: ChildProcess | undefined
   #memory = new OriginalMemory()
   #jobs = 0
   #timer: NodeJS.Timeout | undefined
@@ -28,6 +29,16 @@ export class Worker {
   /** Whether stop() would fail a job. */
   get isRunning(): boolean {
     return this.#onEnd !== undefined
+  }
+
+  /** Whether it has a process that has done a job, and may still hold memory from that. */
+  get isUsed(): boolean {
+    return this.#child !== undefined && this.#jobs > 0
+  }
+
+  /** Whether a process that was stopped may still hold its memory. */
+  get isExiting(): boolean {
+    return this.#killed?.exitCode === null && this.#killed.signalCode === null
   }
 
   /** Returns memory into which the caller can read an original for run(). It has old bytes, and the next call returns it again. */
@@ -74,7 +85,7 @@ export class Worker {
   /** Fails the running job. Idempotent. */
   stop(reason = 'the daemon is stopping', cause?: Error): void {
     clearTimeout(this.#timer)
-    this.#child?.kill('SIGKILL')
+    if (this.#child?.kill('SIGKILL') === true) this.#killed = this.#child
     this.#child = undefined
     this.#memory = new OriginalMemory()
     this.#onEnd?.(

@@ -4,13 +4,13 @@ import { configError, parseConfigText, readConfigText } from '../common/config-t
 import { type ConfigProblem, schemaProblems, showProblem } from '../common/schema-problems.js'
 import { messageOf, type Secret } from '@backpack/protocol'
 import { parseDuration, parseSize, nearestName, readSecret, withUnit } from '@backpack/system'
-import { availableParallelism } from 'node:os'
 import { dirname, resolve } from 'node:path'
 import * as z from 'zod'
+import { defaultImageLimits } from './default-limits.js'
 import { type Marks, markSchema, readMarks } from './marks.js'
 import { expectedRatio, readRatio } from './parameters.js'
 import { parseVariantText } from './parse-variant.js'
-import { type ImageLimits, imageLimits, type ImageOptions } from '../../core/index.js'
+import type { ImageLimits, ImageOptions } from '../../core/index.js'
 
 export interface ImageConfig {
   readonly sizes: ReadonlyMap<string, Variant>
@@ -132,7 +132,7 @@ export async function readImageConfig({ configFile, ...rest }: ImageOptions): Pr
   )
   if (problems.length > 0)
     throw configError(problems.map(locate), { file: problems.some(isInFile) ? configFile : undefined })
-  const limits = { ...imageLimits, workers: availableParallelism(), ...definedOf(options.limits ?? {}) }
+  const limits = { ...defaultImageLimits(), ...definedOf(options.limits ?? {}) }
   const { unresizable = 'refuse', describe = presets.length > 0, widths = token && [] } = options
   // Version 1.1.0 starts with such widths, so they are not errors.
   const message = `has no effect, because variants are at most ${sideMax} pixels wide; lower or remove it`

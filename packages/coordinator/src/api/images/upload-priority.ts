@@ -5,6 +5,11 @@ import type { UploadedImage } from '../../core/index.js'
 export function priorityOfUpload({
   client = '',
   requester,
-}: Pick<UploadedImage, 'client' | 'requester'>): Priority {
-  return { isUrgent: true, waiters: [{ client, isGone: () => requester?.hasLeft() === true }] }
+  sizeBytes,
+}: Pick<UploadedImage, 'client' | 'requester' | 'sizeBytes'>): Priority {
+  return {
+    isUrgent: true,
+    waiters: [{ client, isGone: () => requester?.hasLeft() === true }],
+    originalBytes: sizeBytes,
+  }
 }

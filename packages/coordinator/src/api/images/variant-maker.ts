@@ -96,7 +96,12 @@ export class VariantMaker {
       throw error
     const pending = this.#inFlight.get(id)
     if (pending === undefined) {
-      const priority = { isUrgent, waiters: [demand], photoId: `${original.shard.id} ${original.photo.name}` }
+      const priority = {
+        isUrgent,
+        waiters: [demand],
+        photoId: `${original.shard.id} ${original.photo.name}`,
+        originalBytes: original.photo.sizeBytes,
+      }
       const picture = this.#findOrMake(original, variant, priority, demand).finally(() =>
         this.#inFlight.delete(id),
       )

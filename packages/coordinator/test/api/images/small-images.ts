@@ -3,6 +3,7 @@ import { setBucketSettings } from '@backpack/cluster-model'
 import { until } from '@backpack/test-cluster/until'
 import { type BufferedResponse, send } from '@backpack/test-cluster/http-request'
 import type { ClusterPlan } from '@backpack/test-cluster/small-cluster'
+import { randomBytes } from 'node:crypto'
 import sharp from 'sharp'
 import { imageLimits, type ImageOptions } from '../../../src/core/image-options.js'
 import { bucketCluster } from '../../core/bucket/bucket-cluster.js'
@@ -57,4 +58,13 @@ export async function shown(answering: BufferedResponse | Promise<BufferedRespon
   if (headers['content-type'] !== `image/${name}`)
     throw new Error(`${name} came as ${headers['content-type']}`)
   return `${name} ${width}x${height}`
+}
+
+/** As large as a camera's file: 4 MB at 12 megapixels. */
+export function noisyJpegOf(width: number, height: number): Promise<Buffer> {
+  const raw = { width: width / 4, height: height / 4, channels: 3 } as const
+  return sharp(randomBytes(raw.width * raw.height * 3), { raw })
+    .resize(width, height)
+    .jpeg()
+    .toBuffer()
 }

@@ -84,6 +84,7 @@ export class ImageService {
       isUrgent: true,
       waiters: [{ client, isGone: hasEnded }],
       photoId: `${shardId} ${name}`,
+      originalBytes: sizeBytes,
     }
     try {
       return await pool.run(priority, async (worker) => {

@@ -1,0 +1,2 @@
+// An image process that never finishes its job.
+process.on('message', () => undefined)

@@ -1,0 +1,51 @@
+// The pool while memory is short. The server's memory-limit.release.test.ts has a real limit and real decoders.
+import { join } from 'node:path'
+import { expect, onTestFinished, test } from 'vitest'
+import type { Limits } from '../../src/limits.js'
+import { WorkerPool } from '../../src/pool/worker-pool.js'
+
+const limits = { workers: 2, waitingMax: 9, waitMs: 600_000, workMs: 600_000, idleMs: 600_000 } as Limits
+const priorityOf = (mebibytes = 0) => ({
+  isUrgent: true,
+  waiters: [{ client: '' }],
+  originalBytes: mebibytes * 2 ** 20,
+})
+
+function poolWith(spareMebibytes: () => number): WorkerPool {
+  const program = join(import.meta.dirname, 'stuck-child.mjs')
+  const pool = new WorkerPool(
+    limits,
+    () => program,
+    () => spareMebibytes() * 2 ** 20,
+  )
+  onTestFinished(() => pool.close())
+  return pool
+}
+
+test('the newer job makes way, and a job fails only if it does not fit alone', async () => {
+  let spare = 50
+  const pool = poolWith(() => spare)
+  const begun: string[] = []
+  const outcomes = ['older', 'newer'].map((name) =>
+    pool
+      .run(priorityOf(), (worker) => {
+        begun.push(name)
+        return worker.run({ original: Buffer.of(1), output: 'header', limits })
+      })
+      .catch(String),
+  )
+  await expect.poll(() => pool.waiting).toBe(1)
+  expect(begun).toEqual(['older', 'newer'])
+  spare = 10
+  for (const outcome of outcomes) expect(await outcome).toContain('memory limit')
+  expect(begun).toEqual(['older', 'newer', 'newer'])
+})
+
+test('large originals take turns, and one that cannot fit is never read', async () => {
+  const pool = poolWith(() => 200)
+  const outcomes = [60, 60, 100, 1].map((size) =>
+    pool.run(priorityOf(size), () => Promise.resolve(size)).catch(String),
+  )
+  expect(pool.waiting).toBe(3)
+  expect(await Promise.all(outcomes)).toEqual([60, 60, expect.stringContaining('was not read'), 1])
+})
