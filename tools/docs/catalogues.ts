@@ -28,6 +28,7 @@ export function renderErrors(): string[] {
 }
 
 const metricFiles = {
+  Traffic: 'coordinator/src/api/status/traffic-metrics.ts',
   Coordinator: 'coordinator/src/api/status/metrics.ts',
   Store: 'store/src/http/store-metrics.ts',
   Replicator: 'replicator/src/metrics.ts',
@@ -41,6 +42,7 @@ const metricTypes: Readonly<Record<string, string>> = {
   total: 'counter',
   labelledTotal: 'counter',
   histogram: 'histogram',
+  countedHistogram: 'histogram',
 }
 
 export function renderMetrics(): string[] {

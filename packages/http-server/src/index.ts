@@ -18,6 +18,7 @@ export {
 } from './fast-path/fast-path-request.js'
 export { type Endpoint, listen, type Listener, type ListenerOptions, type ListenHandler } from './listen.js'
 export { makeApp } from './make-app.js'
+export type { CountedResponse } from './metrics/counted-messages.js'
 export { MetricsRegistry } from './metrics/metrics-registry.js'
 export { ResponseCounts } from './metrics/response-counts.js'
 export { hasEnded, watchAbandonment } from './connections/connection-times.js'

@@ -35,7 +35,7 @@ export async function sendArchive(call: ConsoleCall): Promise<ApiResponse> {
       'Content-Disposition': `attachment; filename*=UTF-8''${percentEncode(fileName)}`,
       'Cache-Control': uncached,
     }
-    return { status: 200, headers, body }
+    return { status: 200, headers, body, subject: { bucket: bucket.name } }
   } catch (error) {
     open.delete(call)
     throw error

@@ -25,6 +25,7 @@ import { planRewind, proposeRewind, rewind } from './history.js'
 import { addKey, grantAccess, listKeys, removeKey } from './keys.js'
 import { previewMark } from './marks.js'
 import { describeImage, findCopies } from './objects.js'
+import { describeTraffic } from './traffic.js'
 import { listTrash, listVersions, previewVersion, restoreDeleted, restoreVersion } from './trash.js'
 
 const bodyBytesMax = 64 * 1024
@@ -35,6 +36,7 @@ const listRoutes = new Set(['POST delete', 'POST move', 'POST acl', 'POST restor
 export const routes = new Map<string, (call: ConsoleCall) => unknown>([
   ['GET session', describeSession],
   ['GET usage', describeUsage],
+  ['GET traffic', describeTraffic],
   ['POST setting', changeSetting],
   ['GET keys', listKeys],
   ['POST keys', addKey],
@@ -74,19 +76,26 @@ export async function handleConsoleRequest(
   const { method } = request
   const { requestLog } = context.core
   const logged = requestLog && describeRequest(context, request)
-  const { status, headers, body } = await respond(context, request, logged).catch((thrown: unknown) => {
-    const { apiCode, message } =
-      thrown instanceof CliError ? new ApiError('InvalidArgument', thrown.message) : asApiError(thrown)
-    if (apiStatuses[apiCode] >= 500)
-      logFailure(context.core.log, thrown, { method, target: request.target.split('?')[0] }, 'request failed')
-    // The response to a form is shown to the user as it is.
-    if (request.target.startsWith('/-/ui/archive'))
-      return responseOf(apiStatuses[apiCode], 'text/plain', message)
-    return jsonResponse(apiStatuses[apiCode], { error: message, code: apiCode })
-  })
+  const { status, headers, subject, body } = await respond(context, request, logged).catch(
+    (thrown: unknown) => {
+      const { apiCode, message } =
+        thrown instanceof CliError ? new ApiError('InvalidArgument', thrown.message) : asApiError(thrown)
+      if (apiStatuses[apiCode] >= 500)
+        logFailure(
+          context.core.log,
+          thrown,
+          { method, target: request.target.split('?')[0] },
+          'request failed',
+        )
+      // The response to a form is shown to the user as it is.
+      if (request.target.startsWith('/-/ui/archive'))
+        return responseOf(apiStatuses[apiCode], 'text/plain', message)
+      return jsonResponse(apiStatuses[apiCode], { error: message, code: apiCode })
+    },
+  )
   if (logged !== undefined) requestLog?.write({ ...logged, status })
   if (!(body instanceof Readable)) headers['Content-Length'] = String(Buffer.isBuffer(body) ? body.length : 0)
-  return { status, headers, body: method === 'HEAD' ? undefined : body }
+  return { status, headers, subject, body: method === 'HEAD' ? undefined : body }
 }
 
 /** For the request log. Undefined unless the request is for an object, or may change something. */

@@ -14,6 +14,7 @@ import type { BlobMetadata } from '@backpack/protocol'
 import type { PlacementContext } from './placement/placement-context.js'
 import type { RequestLog } from './request-log.js'
 import type { ServedCounts } from './served-counts.js'
+import type { DailyTraffic } from './traffic/daily-traffic.js'
 import type { TrafficHistory } from './traffic-history.js'
 import type { UploadReceiver } from './receive/receive-upload.js'
 import type { SpoolCheck } from './receive/spool-check.js'
@@ -90,6 +91,7 @@ export interface CoreContext extends ConsistencyContext, PlacementContext {
   readonly requestLog: RequestLog | undefined
   readonly served: ServedCounts
   readonly history: TrafficHistory
+  readonly dailyTraffic: DailyTraffic
   readonly departures: Departures
   readonly uploads: UploadCounters
   readonly orphans: OrphanCopies

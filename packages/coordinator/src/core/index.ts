@@ -104,6 +104,19 @@ export { countByTarget, type NodeFacts } from './alarms/cluster-facts.js'
 export { completeSinceOfShards } from './history/versions/query-complete-since.js'
 export { figuresOf } from './nodes/node-figures.js'
 
+// The traffic of the buckets
+export { dayOf, daysUpTo } from './traffic/day-figures.js'
+export {
+  abandonedStatus,
+  countNames,
+  noBucket,
+  noCounts,
+  type TrafficIncrease,
+  type TrafficSubject,
+  waitBoundsMs,
+} from './traffic/traffic-meter.js'
+export { trafficQuerySchema } from './traffic/traffic-summary.js'
+
 // The pure rules of placement, which the package exports
 export type { Measurements, NodeFigures, NodeMeasurement, WriteMeasurement } from './nodes/measurements.js'
 export { orderNodes } from './nodes/node-order.js'

@@ -46,6 +46,8 @@ import { RequestLog } from './request-log.js'
 import { ServedCounts } from './served-counts.js'
 import { BucketChecks } from './status/bucket-checks.js'
 import { StatsdReporter } from './status/statsd.js'
+import { DailyTraffic } from './traffic/daily-traffic.js'
+import { TrafficMeter } from './traffic/traffic-meter.js'
 import { TrafficHistory } from './traffic-history.js'
 import { MassDeletionJob } from './mass-deletion/mass-deletion-job.js'
 import { copiesOf } from './nodes/node-disks.js'
@@ -124,7 +126,15 @@ export async function openCore(options: ResolvedOptions, closers: Closer[]): Pro
   const writes = new WriteMeasurements()
   const sizes = new ShardSizes({ tree, watch, leadership, log })
   const uuids = new StoreUuids({ tree, watch, nodes, log, signs: clusterSecret !== undefined })
-  const counters = { watch, uploads: new UploadCounters(limits), served: new ServedCounts() }
+  const meter = new TrafficMeter(watch)
+  const dailyTraffic: DailyTraffic = new DailyTraffic({
+    meter,
+    watch,
+    jobs,
+    readSizes: (how) => usage.readCheaply(how),
+  })
+  closers.push(() => dailyTraffic.close())
+  const counters = { watch, uploads: new UploadCounters(limits), served: new ServedCounts(meter) }
   const history = new TrafficHistory(counters)
   const retention = new RetentionDelivery({
     log,
@@ -142,6 +152,7 @@ export async function openCore(options: ResolvedOptions, closers: Closer[]): Pro
     retention.noteRound(responded, versions.timeMs - versions.largeLeadMs)
     maintenance.noteRound()
     history.note()
+    dailyTraffic.update()
     alarms.evaluateSoon()
   }
   const clock = new ClusterClock({ watch, limits, poll: (): Promise<void> => nodeStats.pollNow() })
@@ -228,6 +239,7 @@ export async function openCore(options: ResolvedOptions, closers: Closer[]): Pro
     served: counters.served,
     requestLog,
     history,
+    dailyTraffic,
     departures: new Departures(limits),
     inFlight: new InFlight(),
     sharedDraw: new SharedDraw(limits),

@@ -1,7 +1,8 @@
-// What the plain listener and the one for S3 have served together, for the metrics.
+// What the listeners have served together, for the metrics.
 import { ResponseCounts } from '@backpack/http-server'
 import type { JobStatus } from '@backpack/system'
 import { RequestOutcomes } from './request-outcomes.js'
+import type { TrafficMeter } from './traffic/traffic-meter.js'
 
 /** What a worker has in use. */
 interface Gauges {
@@ -37,16 +38,19 @@ export class ServedCounts {
   connectionsRefused = 0
   /** The requests for S3 and images that did not need node:http. */
   fastPathRequests = 0
-  /** Photos, or ranges of them, that were sent since the start. */
+  /** Photos, ranges and variants that were sent since the start. */
   filesRead = 0
-  /** The same for the image server, whose responses are not in the other counts. */
-  imagesRead = 0
+  readonly traffic: TrafficMeter
   /** Whether a listener has been opened that serves image variants. */
   servesVariants = false
   /** Whether the image configuration has an allow-list. */
   restrictsVariants = false
   /** The names of the watermarks in the image configuration. */
   marks: readonly string[] = []
+
+  constructor(traffic: TrafficMeter) {
+    this.traffic = traffic
+  }
 
   get allowsAnyVariant(): boolean {
     return this.servesVariants && !this.restrictsVariants

@@ -47,7 +47,7 @@ export class TrafficHistory {
     const { uploaded, uploadedBytes } = uploads
     return [
       ...this.#samples.filter((sample) => sample.atMs < atMs && sample.atMs >= atMs - spanMs),
-      { atMs, uploads: uploaded, uploadedBytes, reads: served.filesRead + served.imagesRead, usedBytes },
+      { atMs, uploads: uploaded, uploadedBytes, reads: served.filesRead, usedBytes },
     ]
   }
 }

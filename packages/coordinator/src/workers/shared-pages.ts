@@ -7,7 +7,9 @@ import type { ApiRequest, ApiResponse } from '../api/common/messages.js'
 import type { Channel } from './channel.js'
 
 type SentRequest = Pick<ApiRequest, 'method' | 'target' | 'headers' | 'client' | 'isTls'>
-type SentResponse = Pick<ApiResponse, 'status' | 'headers'> & { readonly body: Buffer | 'stream' | undefined }
+type SentResponse = Pick<ApiResponse, 'status' | 'headers' | 'subject'> & {
+  readonly body: Buffer | 'stream' | undefined
+}
 
 export interface PagesParentApi {
   renderStatus(path: StatusPath): ReturnType<ServerPages['renderStatus']>
@@ -41,17 +43,17 @@ export function servePages(
         worker()
           .call('hasLeft', id)
           .catch(() => true)
-      const { status, headers, body } = await pages().respondForConsole({
+      const { status, headers, subject, body } = await pages().respondForConsole({
         ...sent,
         body: { hold: () => undefined, parts: () => chunksOf(() => worker().call('readRequest', id)) },
         requester: { hasLeft } as unknown as Requester,
       })
-      if (!(body instanceof Readable)) return { status, headers, body }
+      if (!(body instanceof Readable)) return { status, headers, subject, body }
       // readResponse() reports the error.
       body.on('error', () => undefined)
       if (isClosed) body.destroy()
       else streams.set(id, { stream: body, chunks: body[Symbol.asyncIterator]() })
-      return { status, headers, body: 'stream' }
+      return { status, headers, subject, body: 'stream' }
     },
     async readResponse(id) {
       const chunks = streams.get(id)?.chunks

@@ -59,6 +59,7 @@ describe('on a server with an admin key', () => {
     ['GET image?bucket=site&key=empty', '403 403 200 403 403 403'],
     ['GET copies?bucket=photos&key=empty', '403 403 403 403 403 403'],
     ['GET copies?bucket=open&key=empty', '403 403 403 200 403 403'],
+    ['GET traffic', '403 403 403 200 403 403'],
     ['GET safety', '403 403 403 200 403 403'],
     ...['delete', 'move', 'acl', 'restore', 'restore-version', 'versions', 'preview'].map((route) => [
       `POST ${route}?bucket=photos`,

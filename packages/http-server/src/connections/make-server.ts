@@ -1,12 +1,15 @@
 // Makes a node:http server with limits. It leaves every response to its handler, and never listens.
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http'
+import { CountedRequest, CountedResponse } from '../metrics/counted-messages.js'
 import type { ServerLimits } from '../server-limits.js'
 
 export type RequestHandler = (request: IncomingMessage, response: ServerResponse) => void
 
 export function makeServer(handler: RequestHandler, limits: ServerLimits): Server {
-  const server = createServer(
+  const server = createServer<typeof IncomingMessage, typeof ServerResponse>(
     {
+      IncomingMessage: CountedRequest,
+      ServerResponse: CountedResponse,
       headersTimeout: limits.headersMs,
       requestTimeout: 0,
       keepAliveTimeout: limits.keepAliveMs,

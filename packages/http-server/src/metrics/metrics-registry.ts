@@ -20,6 +20,13 @@ export interface RegistryOptions {
   readonly labels?: Readonly<Record<string, string>>
 }
 
+interface Distribution {
+  readonly bounds: readonly number[]
+  /** The observations between each bound and the one before, and then those above the last bound. */
+  readonly counts: readonly number[]
+  readonly sum: number
+}
+
 export class MetricsRegistry {
   readonly registry = new Registry()
   readonly #prefix: string
@@ -100,6 +107,31 @@ export class MetricsRegistry {
 
   histogram(name: string, help: string, buckets: number[]): Histogram {
     return new Histogram({ name: this.#prefix + name, help, buckets, registers: [this.registry] })
+  }
+
+  /** For observations that were counted elsewhere, which a Histogram cannot take. Returns the function that sets one series. */
+  countedHistogram(
+    suffix: string,
+    help: string,
+    label: string,
+  ): (value: string, counted: Distribution) => void {
+    const name = this.#prefix + suffix
+    const series = new Map<string, object[]>()
+    const get = () => ({ name, help, type: 'histogram', values: [...series.values()].flat() })
+    this.registry.registerMetric({ name, get } as unknown as Metric)
+    return (value, { bounds, counts, sum }) => {
+      const labels = { [label]: value }
+      let total = 0
+      series.set(value, [
+        ...counts.map((count, at) => ({
+          metricName: `${name}_bucket`,
+          labels: { ...labels, le: bounds[at] ?? '+Inf' },
+          value: (total += count),
+        })),
+        { metricName: `${name}_sum`, labels, value: sum },
+        { metricName: `${name}_count`, labels, value: total },
+      ])
+    }
   }
 
   #gauge(name: string, help: string, labelNames: string[]): Gauge<string> {

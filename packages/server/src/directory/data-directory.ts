@@ -38,6 +38,8 @@ export const dataFiles = {
   running: runningFilePrefix,
   /** Daily samples of the used space. */
   growth: growthFile,
+  /** The daily traffic and sizes of the buckets. */
+  traffic: 'traffic',
   /** Not `.ballast`: after a takeover, a store has the same directory. */
   ballast: '.server-ballast',
   /** Marks the target of `backpack backup`. */

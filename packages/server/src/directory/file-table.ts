@@ -75,6 +75,12 @@ export const dataFileTable = {
     ifUnreadable: 'repeat',
     unknownEnds: 'The server takes new samples',
   },
+  traffic: {
+    ...ofServer,
+    ifAbsent: 'The console has no traffic of earlier days',
+    ifUnreadable: 'ignore',
+    unknownEnds: 'The console names an unreadable day until it is 90 days old',
+  },
   backup: {
     ...ofServer,
     ifAbsent: 'The directory is neither a backup nor an unfinished restore',

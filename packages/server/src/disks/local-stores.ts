@@ -74,7 +74,7 @@ interface RunningStore extends LocalStore {
 
 export class LocalStores {
   /** What the stores of a member report about their machine. That is nothing until it serves clients. */
-  describeMachine: (withFitness: boolean) => Promise<object> = () => Promise.resolve({})
+  describeMachine: (query: Readonly<Record<string, unknown>>) => Promise<object> = () => Promise.resolve({})
   readonly #options: LocalStoresOptions
   readonly #running = new Map<string, RunningStore>()
   readonly #direct = new Map<string, DirectStore>()
@@ -284,7 +284,7 @@ export class LocalStores {
         ...options,
         host: listenHostOf(tree.machine.host),
         port: lastPort,
-        describeMachine: (withFitness) => this.describeMachine(withFitness),
+        describeMachine: (query) => this.describeMachine(query),
       })
     if (firstPort !== 0) return listen({ ...options, port: firstPort + Number(id) - 1 })
     if (isDevelopment) return listen({ ...options, port: 0 })

@@ -151,7 +151,11 @@ export async function openServer(options: ServerOptions): Promise<OpenServer> {
       close().catch((err: unknown) => log.error({ err }, 'the server could not be closed'))
     }
     const completeStart = async () => {
-      stores.describeMachine = (withFitness) => status.describeMachine(withFitness && closing === undefined)
+      if (!isCommand && !isTemporary) status.dailyTraffic.storeIn(resolve(directory, dataFiles.traffic))
+      stores.describeMachine = ({ fitness, traffic }) =>
+        typeof traffic === 'string'
+          ? status.describeTraffic(traffic)
+          : status.describeMachine(fitness !== undefined && closing === undefined)
       closers.push(async () => membership?.announceStop())
       const nodes = [...watch.snapshot.servers.values()]
       const ports = version && (await listenAsSuccessor(directory, { ...version, nodes }))

@@ -38,8 +38,8 @@ export interface RawClient {
   isGone(): boolean
   /** The head of a response, including its final line break. */
   headOf(status: number, headers: Readonly<Record<string, string>>): string
-  /** Returns whether the bytes were flushed from the buffer. `onFlushed` is called later in any case. */
-  write(bytes: Buffer, onFlushed: () => void): boolean
+  /** Returns whether the bytes were flushed from the buffer. `onFlushed` is called later in any case. The body begins after `headBytes`. */
+  write(bytes: Buffer, onFlushed: () => void, headBytes?: number): boolean
   /** Aborts the response: the rest of it will not arrive. */
   breakOff(): void
 }
@@ -164,7 +164,8 @@ export class RawOutput implements ReadOutput {
 
   write(chunk: ResponseChunk, resume: () => void): boolean {
     this.hasBegun = true
-    if (this.#client.write(this.#withHead(chunk), this.#onFlushed)) return true
+    const headBytes = this.#head?.length ?? 0
+    if (this.#client.write(this.#withHead(chunk), this.#onFlushed, headBytes)) return true
     this.#resume = resume
     return false
   }
@@ -185,7 +186,7 @@ export class RawOutput implements ReadOutput {
   }
 
   end(): void {
-    if (this.#head !== undefined) this.#client.write(this.#head, this.#onFlushed)
+    if (this.#head !== undefined) this.#client.write(this.#head, this.#onFlushed, this.#head.length)
   }
 
   breakOff(): void {

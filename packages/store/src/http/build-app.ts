@@ -52,7 +52,7 @@ export interface AppContext {
   readonly draining: () => boolean
   /** Aborts when the daemon begins to drain. */
   readonly drainSignal: AbortSignal
-  readonly describeMachine?: ((withFitness: boolean) => Promise<object>) | undefined
+  readonly describeMachine?: ((query: Readonly<Record<string, unknown>>) => Promise<object>) | undefined
 }
 
 export const storeRules: Partial<ListenerRules> = {
@@ -87,9 +87,7 @@ export function buildApp(context: AppContext): FastifyInstance<Server> {
   registerOwnRoutes(app, context)
   const { describeMachine } = context
   if (describeMachine !== undefined)
-    app.get<{ Querystring: { fitness?: unknown } }>('/-/machine', ({ query }) =>
-      describeMachine(query.fitness !== undefined),
-    )
+    app.get<{ Querystring: Record<string, unknown> }>('/-/machine', ({ query }) => describeMachine(query))
   registerDigestRoutes(app, context)
   registerNamesRoute(app, context)
   registerLeaseRoutes(app, context)

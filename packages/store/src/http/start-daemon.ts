@@ -37,7 +37,7 @@ export interface DaemonOptions {
   /** False sends every request through node:http, so that the two paths can be compared. */
   readonly fastLane?: boolean
   /** @internal For a member, which reports about itself to the other machines through the ports of its stores. */
-  readonly describeMachine?: (withFitness: boolean) => Promise<object>
+  readonly describeMachine?: (query: Readonly<Record<string, unknown>>) => Promise<object>
 }
 
 export interface Daemon {

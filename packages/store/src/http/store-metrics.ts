@@ -42,7 +42,11 @@ export class StoreMetrics {
     )
     this.#registry.set('used_bytes', 'Bytes of volumes and index logs', stats.usedBytes)
     this.#registry.set('available_bytes', 'Free disk space, excluding the reserve', stats.availableBytes)
-    this.#registry.total('get_bytes', 'Bytes served since the start', stats.gets.bytes)
+    this.#registry.total(
+      'get_bytes',
+      'Bytes of photos and stored variants served since the start',
+      stats.gets.bytes,
+    )
     this.#registry.total('put_bytes', 'Bytes stored since the start', stats.puts.bytes)
     this.#registry.total('deletes', 'Photos deleted since the start', stats.deletes)
     this.#registry.total('batches', 'Write batches committed since the start', stats.batches)

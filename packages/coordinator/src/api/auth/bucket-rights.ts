@@ -102,6 +102,13 @@ export function isProtected({ requiresKeys, adminAccess }: ClusterSnapshot): boo
   return requiresKeys || adminAccess !== 'open'
 }
 
+/** Whether somebody may learn the names, the sizes and the traffic of all buckets. */
+export function maySeeAllBuckets(snapshot: ClusterSnapshot, hasAdminKey: boolean): boolean {
+  return isProtected(snapshot)
+    ? hasAdminKey
+    : [...snapshot.buckets.values()].every(({ access }) => access === 'open')
+}
+
 /** The creator of a bucket for this request. Undefined if the sender may not create buckets. */
 export function creatorOf(snapshot: ClusterSnapshot, sender: Sender): AclEntry | 'anybody' | undefined {
   const { adminAccess } = snapshot

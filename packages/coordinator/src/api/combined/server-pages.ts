@@ -58,7 +58,8 @@ export function openServerPages(
           text: JSON.stringify(await describeCluster(core)),
         }
       const metrics = await openMetrics()
-      const own = await metrics.render()
+      // On a server with admins, the caller has required the key of one.
+      const own = await metrics.render({ isAdmin: true })
       const { text } = await (await images()).renderMetrics({ withProcess: false })
       return {
         contentType: metrics.contentType,

@@ -17,10 +17,12 @@ import { ClusterError } from '@backpack/protocol'
 import { bodyBuffers, forwardBody, type RawClient, sinkOf, WholeBody } from '@backpack/store-client'
 import { type Server, STATUS_CODES } from 'node:http'
 import { Readable } from 'node:stream'
-import { type Core, UploadMoved } from '../../core/index.js'
+import { abandonedStatus, type Core, UploadMoved } from '../../core/index.js'
+import { countedStatus } from './count-traffic.js'
 import type { ApiRequest, ApiResponse, HeldBytes } from './messages.js'
 import type { JsonResponse } from './responses.js'
 import { continued, logBrokenResponse } from './serve-http.js'
+import { bucketOfHost } from './target.js'
 
 export interface FastPathHandler {
   /** Returns false if node:http must handle the request. The next read overwrites `bytes`. */
@@ -41,7 +43,7 @@ export interface Api {
 export type ApiRouter = (head: RequestHead, hasBody: boolean) => Api | undefined
 
 export type RequestHead = Pick<ApiRequest, 'method' | 'target' | 'headers'>
-type RoutedHead = RequestHead & { readonly api: Api; readonly client: string }
+type RoutedHead = RequestHead & { readonly api: Api; readonly client: string; readonly startedAtMs: number }
 type AcceptedHeaders = NonNullable<ReturnType<typeof acceptHeaders>>
 type HandlerFactory = (fastPath: FastPath) => FastPathHandler
 
@@ -141,12 +143,12 @@ export class FastPath {
     if (!connection.isTls && connection.socket.writableLength === 0) bodyBuffers.giveBack(bytes)
   }
 
-  /** With `closes`, the response announces the end of the connection. */
+  /** With `closes`, the response announces the end of the connection. Returns the bytes of the body that were sent. */
   sendJson(
     connection: FastPathConnection,
     { status, value, headers }: JsonResponse,
     { isHead = false, closes = false },
-  ): void {
+  ): number {
     const body = JSON.stringify(value)
     const all = {
       ...headers,
@@ -154,6 +156,7 @@ export class FastPath {
       'Content-Length': String(Buffer.byteLength(body)),
     }
     this.connections.write(connection, Buffer.from(`${this.head(status, all, closes)}${isHead ? '' : body}`))
+    return isHead ? 0 : Buffer.byteLength(body)
   }
 
   head(status: number, headers: Readonly<Record<string, string>>, closes = false): string {
@@ -205,7 +208,7 @@ export class ApiHandler implements FastPathHandler {
     const api = this.#route({ method, target, headers }, parsed.bodyBytes > 0)
     if (api === undefined) return false
     const client = proxies.clientOf(connection.socket.remoteAddress, headers.get('x-forwarded-for'))
-    const head = { method, target, headers, api, client }
+    const head = { method, target, headers, api, client, startedAtMs: performance.now() }
     if (parsed.bodyBytes > 0) return this.#takeWithBody(connection, bytes, head, parsed)
     this.#schedule(connection, head, nothing)
     return true
@@ -245,9 +248,24 @@ export class ApiHandler implements FastPathHandler {
     if (isWhole) schedule()
     else {
       const body = this.#fastPath.receive(connection, request, bytes.length, Date.now() + bodyMsMax, chunked)
-      void body.whole.catch(release).then(() => this.#afterBody(connection, body, schedule))
+      const onFailure = () => {
+        release()
+        // Otherwise node:http takes the request, and counts it.
+        if (connection.body === body && connection.socket.destroyed)
+          this.#countAbandoned(head, body.received.length - bodyStart)
+      }
+      void body.whole.catch(onFailure).then(() => this.#afterBody(connection, body, schedule))
     }
     return true
+  }
+
+  #countAbandoned({ method, target, headers }: RequestHead, bytesIn: number): void {
+    const { core } = this.#fastPath
+    const bucket = bucketOfHost(core, headers.get('host')) ?? target.split(/[/?]/, 2)[1] ?? ''
+    core.served.traffic.count(
+      { bucket },
+      { method, status: abandonedStatus, waitMs: undefined, bytesIn, bytesOut: 0 },
+    )
   }
 
   #afterBody(connection: FastPathConnection, body: FastPathBody, schedule: () => void): void {
@@ -258,11 +276,8 @@ export class ApiHandler implements FastPathHandler {
     else this.#fastPath.connections.finish(connection, body.received)
   }
 
-  #schedule(
-    connection: FastPathConnection,
-    { method, target, headers, api, client }: RoutedHead,
-    held: HeldBytes,
-  ): void {
+  #schedule(connection: FastPathConnection, head: RoutedHead, held: HeldBytes): void {
+    const { method, target, headers, client } = head
     continued.delete(connection.socket)
     const body = { hold: () => Promise.resolve(held), parts: () => Readable.from([held.bytes]) }
     const isRead = method === 'GET' || method === 'HEAD'
@@ -278,44 +293,69 @@ export class ApiHandler implements FastPathHandler {
       hasEnded: () => hasEnded(connection.socket),
       isAbandoned: watchAbandonment(connection.socket),
     }
-    this.#fastPath.schedule(connection, () => void this.#serve(connection, api, request, held))
+    this.#fastPath.schedule(connection, () => void this.#serve(connection, head, request, held))
   }
 
   async #serve(
     connection: FastPathConnection,
-    api: Api,
+    { api, startedAtMs }: RoutedHead,
     request: ApiRequest,
     held: HeldBytes,
   ): Promise<void> {
     const fastPath = this.#fastPath
     fastPath.core.served.fastPathRequests++
+    const bytesIn = held.bytes.length
     const response = await api.respond(request)
     held.release()
     if (response.status === 200) fastPath.core.receiver.buffers.giveBack(held.bytes)
     const { socket } = connection
-    const { body } = response
+    const { body, subject } = response
+    const isGone = socket.destroyed
+    const exchange = {
+      method: request.method,
+      status: isGone ? abandonedStatus : countedStatus(request, response.status),
+      waitMs: isGone ? undefined : performance.now() - startedAtMs,
+      bytesIn,
+      bytesOut: 0,
+    }
     try {
       if (body instanceof Readable && !(body instanceof WholeBody))
-        await this.#stream(connection, response, body)
-      else if (!socket.destroyed) fastPath.send(connection, response, body)
-      else response.onSent?.()
+        await this.#stream(connection, response, body, exchange)
+      else if (isGone) response.onSent?.()
+      else {
+        exchange.bytesOut = body?.length ?? 0
+        fastPath.send(connection, response, body)
+      }
     } catch (error) {
-      if (!socket.destroyed) logBrokenResponse(fastPath.core, request, error)
+      if (!socket.destroyed) {
+        logBrokenResponse(fastPath.core, request, error)
+        exchange.status = 500
+      }
       socket.destroy()
     }
+    if (subject !== undefined) fastPath.core.served.traffic.count(subject, exchange)
     fastPath.connections.finish(connection, undefined)
   }
 
-  async #stream(connection: FastPathConnection, response: ApiResponse, body: Readable): Promise<void> {
+  async #stream(
+    connection: FastPathConnection,
+    response: ApiResponse,
+    body: Readable,
+    exchange: { bytesOut: number },
+  ): Promise<void> {
     const client = new ReadingClient(this.#fastPath, connection)
     const isChunked = response.headers['Content-Length'] === undefined
     if (isChunked) response.headers['Transfer-Encoding'] = 'chunked'
     this.#fastPath.send(connection, response)
-    const sent = isChunked ? Readable.from(framed(body), { objectMode: false }) : body
-    await forwardBody(
-      sent,
-      sinkOf(client, () => sent.destroy()),
-    )
+    const sent = isChunked ? Readable.from(framed(body, exchange), { objectMode: false }) : body
+    try {
+      await forwardBody(
+        sent,
+        sinkOf(client, () => sent.destroy()),
+      )
+    } finally {
+      if (!isChunked) exchange.bytesOut = client.bodyBytes
+    }
   }
 }
 
@@ -331,15 +371,20 @@ function joined(head: string, body: Buffer | WholeBody | undefined): Buffer {
 }
 
 /** The chunked transfer coding. A stream of bytes has no empty chunk, which would end it. */
-async function* framed(body: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
-  for await (const chunk of body)
+async function* framed(body: AsyncIterable<Buffer>, exchange: { bytesOut: number }): AsyncGenerator<Buffer> {
+  for await (const chunk of body) {
+    exchange.bytesOut += chunk.length
     yield Buffer.concat([Buffer.from(`${chunk.length.toString(16)}\r\n`), chunk, Buffer.from('\r\n')])
+  }
   yield Buffer.from('0\r\n\r\n')
 }
 
 /** A client that receives a photo chunk by chunk. */
 export class ReadingClient implements RawClient {
   status = 200
+  /** As in CountedResponse. */
+  begunAtMs: number | undefined
+  bodyBytes = 0
   readonly #fastPath: FastPath
   readonly #connection: FastPathConnection
   /** When the pending chunk began to wait for the client. */
@@ -362,8 +407,12 @@ export class ReadingClient implements RawClient {
     return this.#fastPath.head(status, headers)
   }
 
-  write(bytes: Buffer, onFlushed: () => void): boolean {
+  write(bytes: Buffer, onFlushed: () => void, headBytes = 0): boolean {
     const { socket } = this.#connection
+    if (!socket.destroyed) {
+      this.begunAtMs ??= performance.now()
+      this.bodyBytes += bytes.length - headBytes
+    }
     this.#fastPath.connections.write(this.#connection, bytes, () => {
       if (this.#waitsSinceMs !== undefined) this.#recordFlushed(bytes.length, this.#waitsSinceMs)
       onFlushed()

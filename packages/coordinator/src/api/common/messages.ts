@@ -1,6 +1,7 @@
 // A request and its response, whichever path carries them.
 import type { Requester } from '@backpack/http-server'
 import type { Readable } from 'node:stream'
+import type { TrafficSubject } from '../../core/index.js'
 
 /** By lower-case name. Each character of a value is a byte. A header that came several times has commas between its values. */
 export type RequestHeaders = ReadonlyMap<string, string>
@@ -46,6 +47,8 @@ export interface ApiResponse {
   readonly sizeBytes?: number | undefined
   /** Called once for a body that is a Buffer, when it no longer waits for the client. */
   readonly onSent?: (() => void) | undefined
+  /** Without it, the request does not count as traffic. */
+  readonly subject?: TrafficSubject | undefined
 }
 
 /** Converts query text to a header value: one character for each byte of its UTF-8. */

@@ -7,6 +7,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http'
 import type { Socket } from 'node:net'
 import { Readable } from 'node:stream'
 import type { Core } from '../../core/index.js'
+import { countedStatus, countTraffic } from './count-traffic.js'
 import type { RequestBody, RequestHeaders, ApiResponse, ApiRequest } from './messages.js'
 
 /**
@@ -28,7 +29,7 @@ export async function serveHttp(
   const { method = '', url: target = '', socket } = request
   const headers = headersOf(request)
   const client = core.proxies.clientOf(socket.remoteAddress, headers.get('x-forwarded-for'))
-  const result = await responseOf({
+  const sent: ApiRequest = {
     method,
     target,
     client,
@@ -38,8 +39,10 @@ export async function serveHttp(
     requester: method === 'GET' || method === 'HEAD' ? undefined : core.departures.ofRequest(request),
     hasEnded: () => hasEnded(socket),
     isAbandoned: watchAbandonment(socket),
-  })
-  const { onSent } = result
+  }
+  const result = await responseOf(sent)
+  const { onSent, subject } = result
+  if (subject !== undefined) countTraffic(core, response, subject, countedStatus(sent, result.status))
   if (response.destroyed) onSent?.()
   else if (onSent !== undefined) response.once('close', onSent)
   const body = result.body instanceof WholeBody ? result.body.copyOut() : result.body

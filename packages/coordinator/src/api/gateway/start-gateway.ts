@@ -3,6 +3,7 @@ import { type Endpoint, listen } from '@backpack/http-server'
 import { showHost, ClusterError } from '@backpack/protocol'
 import { buildGateway } from './build-gateway.js'
 import { ClientAddresses } from './client-addresses.js'
+import { countTraffic } from '../common/count-traffic.js'
 import type { ListenAddress } from '../common/listen-address.js'
 import { LiveConfig } from './config/live-config.js'
 import { ConnectionTraffic, RequestRates } from './request-rates.js'
@@ -10,8 +11,10 @@ import { plainText } from './gateway-responses.js'
 import { handlerOf } from './gateway-request.js'
 import { logGatewayRequest } from './log-gateway-request.js'
 import { RecentErrors } from './recent-errors.js'
-import { type Core, kindOfMethod } from '../../core/index.js'
+import { type Core, kindOfMethod, noBucket } from '../../core/index.js'
 import type { GatewaySettings } from './gateway-settings.js'
+
+const statusHandlers: ReadonlySet<string> = new Set(['ping', 'stat', 'proxy_stat', 'update_local_config'])
 
 export interface GatewayListening {
   /** `url` and `port` are those of the first of `doors`. */
@@ -91,7 +94,16 @@ async function listenOn(core: Core, liveConfig: LiveConfig): Promise<GatewayList
     onRequest: (request, response) => {
       for (const [name, value] of config().headers) response.setHeader(name, value)
       if (core.requestLog !== undefined) logGatewayRequest(context, core.requestLog, response)
+      const handler = handlerOf(request.url ?? '')
+      if (!statusHandlers.has(handler)) countTraffic(core, response, noBucket)
       response.once('close', () => {
+        if (
+          handler === 'get' &&
+          request.method === 'GET' &&
+          response.headersSent &&
+          response.statusCode < 300
+        )
+          core.served.filesRead++
         core.served.outcomes.noteStatus(kindOfMethod(request.method), response.statusCode)
         rates.count(handlerOf(request.url ?? ''), response.statusCode, traffic.bytesOf(request))
       })

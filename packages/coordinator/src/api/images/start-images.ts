@@ -9,7 +9,7 @@ import { type Listening, type ListenOptions, openPort } from '../common/open-por
 import { subdomainOf } from '../common/target.js'
 import type { ImageContext } from './open-images.js'
 import { ImageService } from './serve/image-service.js'
-import { requireAdminKey } from '../auth/admin-key.js'
+import { hasAdminKey, requireAdminKey } from '../auth/admin-key.js'
 import type { Core } from '../../core/index.js'
 
 /** Resolves when the port is open. Rejects with the error of listen(2), such as EADDRINUSE. */
@@ -25,7 +25,9 @@ export function startImages(
   async function sendMetrics(response: ServerResponse): Promise<void> {
     if (core.snapshot().requiresKeys && !requireAdminKey(core, response)) return
     const { contentType, text } = await service.renderMetrics({ withProcess: true })
-    response.writeHead(200, { ...headers, 'content-type': contentType }).end(text)
+    const { renderTrafficMetrics } = await import('../status/traffic-metrics.js')
+    const traffic = await renderTrafficMetrics(core, { isAdmin: hasAdminKey(core, response.req) })
+    response.writeHead(200, { ...headers, 'content-type': contentType }).end(`${text}\n${traffic}`)
   }
 
   const handler: ListenHandler = async (request, response, { isDraining }) => {

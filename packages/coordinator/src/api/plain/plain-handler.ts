@@ -12,7 +12,7 @@ import {
 } from '@backpack/http-server'
 import { formatChecksum, checkName, copiesWanted, crc32, pathOfName, reasonFields } from '@backpack/protocol'
 import { KnownHeads, forwardRawRead } from '@backpack/store-client'
-import { asIn2013, type ReceivedBody } from '../../core/index.js'
+import { abandonedStatus, asIn2013, noBucket, type ReceivedBody } from '../../core/index.js'
 import { type FastPath, type FastPathHandler, ReadingClient } from '../common/fast-path.js'
 import { blobMissing, type JsonResponse, responseTo } from '../common/responses.js'
 import { logFastRequest } from './log-plain-request.js'
@@ -27,6 +27,7 @@ interface Read {
   readonly name: string
   readonly request: Buffer
   readonly log: LogLine
+  readonly startedAtMs: number
 }
 
 interface UploadHeaders {
@@ -48,6 +49,7 @@ interface Upload extends UploadHeaders {
   /** Frees the memory. */
   readonly release: () => void
   readonly log: LogLine
+  readonly startedAtMs: number
 }
 
 /** The request to the node needs a full HTTP client. */
@@ -102,6 +104,7 @@ export class PlainHandler implements FastPathHandler {
       name,
       request: Buffer.from(bytes),
       log: this.#logLineOf(connection, bytes),
+      startedAtMs: performance.now(),
     }
     this.#fastPath.schedule(connection, () => void this.#forward(connection, read))
     return true
@@ -122,13 +125,15 @@ export class PlainHandler implements FastPathHandler {
     const client = new ReadingClient(this.#fastPath, connection)
     const heads = this.#heads
     let failure: JsonResponse | undefined
+    let isBroken = false
     try {
-      const { outcome } = await core.replicas.forward({ shard, name }, async (node, stores) => {
+      const end = await core.replicas.forward({ shard, name }, async (node, stores) => {
         const result = await forwardRawRead({ stores, node, method, path, lifetime, heads }, client)
         if (result === undefined) throw new NotPlain()
         return result
       })
-      if (outcome === 'missing') failure = blobMissing
+      if (end.outcome === 'missing') failure = blobMissing
+      isBroken = end.outcome === 'sent' && !end.whole
     } catch (thrown) {
       if (thrown instanceof NotPlain) {
         connections.finish(connection, read.request)
@@ -138,8 +143,19 @@ export class PlainHandler implements FastPathHandler {
       core.served.outcomes.noteError('reads', thrown)
       failure = responseTo(thrown, { method, target, log: core.log })
     }
-    if (failure !== undefined && !client.isGone())
-      this.#fastPath.sendJson(connection, failure, { isHead: method === 'HEAD' })
+    if (failure !== undefined && !client.isGone()) {
+      client.begunAtMs = performance.now()
+      client.bodyBytes = this.#fastPath.sendJson(connection, failure, { isHead: method === 'HEAD' })
+    }
+    const { begunAtMs, bodyBytes } = client
+    const status = isBroken ? 500 : (failure?.status ?? client.status)
+    core.served.traffic.count(noBucket, {
+      method,
+      status: begunAtMs === undefined ? abandonedStatus : status,
+      waitMs: begunAtMs === undefined ? undefined : begunAtMs - read.startedAtMs,
+      bytesIn: 0,
+      bytesOut: bodyBytes,
+    })
     core.served.outcomes.noteStatus('reads', failure?.status ?? client.status)
     core.served.countPhotoResponse(method, failure?.status ?? client.status)
     read.log?.(failure?.status ?? client.status)
@@ -172,6 +188,7 @@ export class PlainHandler implements FastPathHandler {
       bodyStart,
       release,
       log: this.#logLineOf(connection, bytes, own.shardId),
+      startedAtMs: performance.now(),
       copies: own.copies,
       shardId: own.shardId,
       target: request.targetText(bytes),
@@ -215,6 +232,7 @@ export class PlainHandler implements FastPathHandler {
       core.receiver.buffers.giveBack(upload.request)
     } catch (thrown) {
       // The connection may have closed, or gone to node:http.
+      if (socket.destroyed && connection.body === arriving) this.#countUpload(upload, abandonedStatus)
       if (socket.destroyed) return upload.log?.(null)
       if (connection.body !== arriving) return
       if (arriving?.isOver === false) {
@@ -231,11 +249,11 @@ export class PlainHandler implements FastPathHandler {
       upload.release()
     }
     upload.log?.(response.status)
-    if (socket.destroyed) return
+    if (socket.destroyed) return this.#countUpload(upload, abandonedStatus)
     const closes = arriving?.isWhole === false
     core.served.outcomes.noteStatus('writes', response.status)
     core.served.responses.add('PUT', response.status)
-    this.#fastPath.sendJson(connection, response, { closes })
+    this.#countUpload(upload, response.status, this.#fastPath.sendJson(connection, response, { closes }))
     if (closes) {
       // The rest of the body is ignored.
       endAndLinger(socket)
@@ -243,6 +261,12 @@ export class PlainHandler implements FastPathHandler {
     }
     connection.body = undefined
     connections.finish(connection, undefined)
+  }
+
+  #countUpload({ request, arriving, bodyStart, startedAtMs }: Upload, status: number, bytesOut = 0): void {
+    const waitMs = status === abandonedStatus ? undefined : performance.now() - startedAtMs
+    const bytesIn = (arriving?.received ?? request).length - bodyStart
+    this.#fastPath.core.served.traffic.count(noBucket, { method: 'PUT', status, waitMs, bytesIn, bytesOut })
   }
 }
 

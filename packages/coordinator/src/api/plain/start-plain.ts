@@ -4,10 +4,11 @@ import type { ListenHandler } from '@backpack/http-server'
 import { ClusterError } from '@backpack/protocol'
 import { lazily } from '@backpack/system'
 import type { IncomingMessage, ServerResponse } from 'node:http'
-import { type Core, kindOfMethod } from '../../core/index.js'
+import { type Core, kindOfMethod, noBucket } from '../../core/index.js'
 import { packageVersion } from '../../package-version.js'
 import { hasAdminKey, isHealthCheck, requireAdminKey } from '../auth/admin-key.js'
 import { keylessRefusalOf } from '../auth/keyless-guard.js'
+import { countTraffic } from '../common/count-traffic.js'
 import { fastPathWith } from '../common/fast-path.js'
 import { type Listening, type ListenOptions, openPort } from '../common/open-port.js'
 import { sendCode, sendThrown } from '../common/responses.js'
@@ -73,6 +74,7 @@ export async function startPlain(
     const { url = '' } = request
     if (core.requestLog !== undefined && (url.startsWith(undeleteTarget) || !isReservedTarget(url)))
       logPlainRequest(core, core.requestLog, response)
+    if (servesPhotos && !isReservedTarget(url)) countTraffic(core, response, noBucket)
     const refusal =
       checksHost() && !isHealthCheck(url) ? keylessRefusalOf(keylessRules, headersOf(request)) : undefined
     if (refusal !== undefined) return sendThrown(response, new ClusterError('ACCESS_DENIED', refusal), log)

@@ -89,8 +89,12 @@ export async function handleS3Request(
     responseToFailure(thrown, { core, request, target, requestId }),
   )
   const { status, headers, body, sizeBytes } = response
+  const subject = { bucket: target?.bucket ?? '' }
   if (pending === undefined) logged?.write(status)
-  else if (logged !== undefined) void pending.then((result) => logged.write(result.status))
+  void pending?.then((result) => {
+    logged?.write(result.status)
+    core.served.traffic.countError(subject.bucket, result.status)
+  })
   const isObject = headers['ETag'] !== undefined
   // An object determines its own cache lifetime.
   if (!isObject) headers['Cache-Control'] ??= uncached
@@ -102,8 +106,8 @@ export async function handleS3Request(
     headers['Content-Length'] = String(sizeBytes ?? (Buffer.isBuffer(body) ? body.length : 0))
   core.served.countPhotoResponse(request.method, status, isObject)
   if (pending !== undefined)
-    return { status, headers, body: bodyOfPending(pending, core.limits.copySpaceEveryMs) }
-  return request.method === 'HEAD' ? { status, headers } : response
+    return { status, headers, body: bodyOfPending(pending, core.limits.copySpaceEveryMs), subject }
+  return { status, headers, body: request.method === 'HEAD' ? undefined : body, subject }
 }
 
 /** Whether this is a PutObject or an UploadPart that its sender may make. handleS3Request() checks it again, and reports why not. */

@@ -2,6 +2,7 @@
 import { lastBackupAtMs } from '@backpack/cluster-model'
 import { MetricsRegistry } from '@backpack/http-server'
 import type { Core, ClusterCondition } from '../../core/index.js'
+import { renderTrafficMetrics } from './traffic-metrics.js'
 
 type Figures = ReturnType<Core['status']['figures']>
 
@@ -17,7 +18,7 @@ export class CoordinatorMetrics {
     return this.#registry.contentType
   }
 
-  async render(): Promise<string> {
+  async render(reader: { readonly isAdmin: boolean }): Promise<string> {
     await this.#core.served.workers?.group.collect()
     this.#registry.setRequests(this.#core.served.responses)
     const figures = this.#core.status.figures()
@@ -26,7 +27,7 @@ export class CoordinatorMetrics {
     this.#setChoice(figures)
     await this.#setQueue()
     setAlarms(this.#registry, await this.#core.status.alarms.look())
-    return this.#registry.render()
+    return `${await this.#registry.render()}\n${await renderTrafficMetrics(this.#core, reader)}`
   }
 
   #setOwn({ uploads, bodyMemoryBytes, spoolFiles }: Figures): void {
@@ -56,7 +57,7 @@ export class CoordinatorMetrics {
     this.#registry.total('files_uploaded', 'Successful uploads since the start', uploads.uploaded)
     this.#registry.total(
       'files_read',
-      'Photos served since the start, including range requests',
+      'Photos served since the start, including variants and range requests',
       served.filesRead,
     )
     this.#registry.total(

@@ -124,9 +124,9 @@ function registerRoutes(app: FastifyInstance<Server>, core: Core, { draining }: 
   app.get('/-/ui/health', () => describeHealth(core))
   app.get('/-/ui/safety', () => describeSafety(core))
 
-  app.get('/-/metrics', async (_request, reply) => {
+  app.get('/-/metrics', async ({ raw }, reply) => {
     reply.header('Content-Type', metrics.contentType)
-    return reply.send(await metrics.render())
+    return reply.send(await metrics.render({ isAdmin: hasAdminKey(core, raw) }))
   })
 
   app.get('/-/queue/parked', async ({ raw }, reply) => {

@@ -1,6 +1,7 @@
 // What the core knows about the cluster and about itself, for status routes and metrics.
 import type { QueueFigures, ReplicationQueue, ClusterSnapshot } from '@backpack/cluster-model'
 import type { Secret } from '@backpack/protocol'
+import { parseJson } from '@backpack/system'
 import type { AlarmWatch } from '../alarms/alarm-watch.js'
 import { completeSinceOfShards } from '../history/versions/query-complete-since.js'
 import type { NodeFigures } from '../nodes/measurements.js'
@@ -12,6 +13,8 @@ import { isRated, scoreShards } from '../placement/score-shards.js'
 import { Readiness, type ReadinessContext } from './readiness.js'
 import { SteppingBack, type SteppingContext } from './stepping-back.js'
 import type { MachineReport } from '../alarms/machine-reports.js'
+import { gatherTraffic, summarizeTraffic, type TrafficContext } from './gather-traffic.js'
+import { type TrafficQuery, trafficQuerySchema } from '../traffic/traffic-summary.js'
 import type { TrafficSample } from '../traffic-history.js'
 import { type AlertContext, AlertSender, type TestAlertResult } from '../alerts/alert-sender.js'
 import type { AlertTarget } from '../alerts/post-alert.js'
@@ -19,6 +22,7 @@ import { startHeartbeat } from '../alerts/heartbeat.js'
 
 type StatusContext = ReadinessContext &
   AlertContext &
+  TrafficContext &
   SteppingContext &
   PlacementContext &
   Pick<
@@ -60,6 +64,7 @@ export class ClusterStatus {
   readonly uploads: CoreContext['uploads']
   /** Listeners add their checks here. */
   readonly jobs: CoreContext['jobs']
+  readonly dailyTraffic: CoreContext['dailyTraffic']
   readonly #context: StatusContext
   #alerts: AlertSender | undefined
 
@@ -71,6 +76,7 @@ export class ClusterStatus {
     this.events = context.events
     this.uploads = context.uploads
     this.jobs = context.jobs
+    this.dailyTraffic = context.dailyTraffic
     this.#context = context
   }
 
@@ -108,6 +114,17 @@ export class ClusterStatus {
       sendsAlerts: alarms.isNotifying && this.#alerts?.isWorkingSender === true,
       clock: alarms.clock.verdict,
     }
+  }
+
+  /** The response to `GET /-/machine?traffic=QUERY`. It has no figures if this release cannot read the query. */
+  async describeTraffic(json: string): Promise<object> {
+    const query = trafficQuerySchema.safeParse(parseJson(json)).data
+    return { format: 1, traffic: query && (await summarizeTraffic(this.#context, query)) }
+  }
+
+  /** The daily figures of all machines that respond. Throws COORDINATOR_BUSY. */
+  gatherTraffic(query: TrafficQuery): ReturnType<typeof gatherTraffic> {
+    return gatherTraffic(this.#context, query)
   }
 
   /** False while there is no cluster at this root. */

@@ -190,6 +190,7 @@ export const table: Readonly<Record<string, Entry>> = {
 
   'console GET session': nothing(route('GET session')),
   'console GET usage': nothing(route('GET usage')),
+  'console GET traffic': nothing(route('GET traffic')),
   'console GET keys': nothing(route('GET keys')),
   'console GET mark': nothing(route('GET mark')),
   'console GET image': nothing(route('GET image')),
@@ -261,6 +262,7 @@ export const table: Readonly<Record<string, Entry>> = {
   'job bucket-checks': nothing({ ...job('bucket-checks'), allow: sampleOfUploads }),
   'job circuit-breakers': nothing(job('circuit-breakers')),
   'job clock-check': nothing(job('clock-check')),
+  'job daily-traffic': nothing(job('daily-traffic')),
   'job current-copies': nothing(job('current-copies')),
   'job growth-samples': nothing(job('growth-samples')),
   'job incomplete-shards': nothing(job('incomplete-shards')),

@@ -80,6 +80,7 @@ async function headOne(
   try {
     if (namespace !== '') return { status: responseCatalogue.NOT_FOUND, place }
     const { isOnlyCached = false } = memory
+    const startedAtMs = performance.now()
     const both =
       variantKey === '' ? undefined : await store.variants.readWithOriginal(name, variantKey, memory)
     if (both === 'later' && isOnlyCached) return { status: onDiskStatus, place }
@@ -105,6 +106,7 @@ async function headOne(
     if (typeof variant !== 'object')
       return { status: 200, place, version, expirySeconds, contentType, metadata, data: Buffer.from(facts) }
     const { data } = variant
+    store.gets.add(data.length, performance.now() - startedAtMs)
     const status = withVariantStatus
     return {
       status,

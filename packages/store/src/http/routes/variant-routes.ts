@@ -29,6 +29,7 @@ export function registerVariantRoutes(
   app.get(variantsRoute, async (request, reply) => {
     reply.header('Cache-Control', uncached)
     const missing = () => sendCode(reply, 'NOT_FOUND', 'This variant is not cached here')
+    const startedAtMs = performance.now()
     const blob = await store.sizes.open(addressIn(request))
     if (blob === undefined) return missing()
     const { info } = blob
@@ -36,6 +37,7 @@ export function registerVariantRoutes(
     // A large variant may have been evicted since it was verified.
     const first = await readRangePart(order).catch(() => undefined)
     if (first === undefined) return missing()
+    store.gets.add(info.sizeBytes, performance.now() - startedAtMs)
     reply.headers(blobHeaders(info, true)).removeHeader('Accept-Ranges')
     return sendData(reply.header('Content-Length', String(info.sizeBytes)), { order, first, log })
   })

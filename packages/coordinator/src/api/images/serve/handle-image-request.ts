@@ -21,7 +21,12 @@ import type { Permitted } from './allow-list.js'
 import { keyOf } from '../variant-key.js'
 import type { Demand, VariantMaker, VariantPicture } from '../variant-maker.js'
 import { checkReader, type ImageRequest, readerOf, type Reading, shardAddressOf } from './check-reader.js'
-import { type ResponseContext, originalResponse, variantResponse } from './image-responses.js'
+import {
+  type ImageResponse,
+  type ResponseContext,
+  originalResponse,
+  variantResponse,
+} from './image-responses.js'
 import type { Core, Original } from '../../../core/index.js'
 import { requestedHeaders } from './requested-headers.js'
 import { isAnonymousChoice, permittedVariant, withoutDecoderMessage } from './public-variants.js'
@@ -49,7 +54,7 @@ export async function handleImageRequest(
   let request = sent
   let target: Target | undefined
   const rulesOf = () => core.snapshot().buckets.get(target?.bucket ?? '')?.cors ?? []
-  let response: ApiResponse
+  let response: ImageResponse
   try {
     const hostBucket = subdomainOf(core.s3Domains, sent.headers.get('host')) || undefined
     target = sent.s3Target ?? parseTarget(sent.target, hostBucket)
@@ -82,14 +87,15 @@ export async function handleImageRequest(
   addCorsHeaders(headers, rulesOf(), request)
   if (status !== 304)
     headers['Content-Length'] = String(sizeBytes ?? (Buffer.isBuffer(body) ? body.length : 0))
-  return method === 'HEAD' ? { status, headers } : response
+  const subject = { bucket: target?.bucket ?? '', variant: response.variant }
+  return { status, headers, body: method === 'HEAD' ? undefined : body, subject }
 }
 
 async function read(
   core: Core,
   images: ImageContext,
   { request, target }: { request: ImageRequest; target: Target },
-): Promise<ApiResponse> {
+): Promise<ImageResponse> {
   const snapshot = core.snapshot()
   const claimed = checkReader(core, images.config, request, target)
   try {
@@ -107,7 +113,7 @@ async function readAs(
   core: Core,
   images: ImageContext,
   { request, target, claimed }: { request: ImageRequest; target: Target; claimed: Reading },
-): Promise<ApiResponse> {
+): Promise<ImageResponse> {
   const markOfBucket = () => core.snapshot().buckets.get(target.bucket)?.requiredMark
   const bucketMark = markOfBucket()
   const authorize = checkedAgain(core, () => {
@@ -154,7 +160,7 @@ async function readAs(
       (await core.variants.findOriginal(reading)).photo.etag === original.photo.etag
     const stored = images.maker.prefetched(original)
     const other = permitted?.forRatio && (await otherVariant(images.maker, permitted, responseContext))
-    let response: ApiResponse | undefined
+    let response: ImageResponse | undefined
     if (other !== undefined) {
       const withoutPrefetched = { ...responseContext, original: { ...original, prefetched: undefined } }
       response = await serve(images, withoutPrefetched, { choice: choiceOf(other), isStillThere })
@@ -218,7 +224,7 @@ async function serve(
   images: ImageContext,
   given: ResponseContext,
   wanted: VariantRequest | undefined,
-): Promise<ApiResponse | undefined> {
+): Promise<ImageResponse | undefined> {
   const { request, reading } = given
   if (reading.right !== 'object') {
     assert(wanted !== undefined)
@@ -244,7 +250,7 @@ async function serveVariant(
   { maker, config }: ImageContext,
   responseContext: ResponseContext,
   { choice: { requested, usual, best }, isStillThere }: VariantRequest,
-): Promise<ApiResponse | undefined> {
+): Promise<ImageResponse | undefined> {
   const {
     original,
     reading,

@@ -21,7 +21,13 @@ import type { ResponseHeaders, ApiResponse, ApiRequest } from '../../common/mess
 import { type VariantPicture, mayHaveExif } from '../variant-maker.js'
 import type { ObjectReading, Reading } from './check-reader.js'
 import { attachmentNamed } from './requested-headers.js'
-import { type Photo, type Original, s3EtagOf, s3ModifiedAtMs } from '../../../core/index.js'
+import {
+  type Photo,
+  type Original,
+  s3EtagOf,
+  s3ModifiedAtMs,
+  type TrafficSubject,
+} from '../../../core/index.js'
 
 /** How long an image may be cached while its AVIF variant is being generated. */
 const interimSeconds = 60
@@ -40,11 +46,13 @@ export interface ResponseContext<Right extends Reading = Reading> {
   readonly isMarked: boolean
 }
 
+export type ImageResponse = ApiResponse & Pick<TrafficSubject, 'variant'>
+
 export function variantResponse(
   responseContext: ResponseContext,
   picture: VariantPicture,
   { negotiates, isInterim }: { readonly negotiates: boolean; readonly isInterim: boolean },
-): ApiResponse {
+): ImageResponse {
   const { contentType, data, isNew, checksum = crc32(data) } = picture
   const { photo } = responseContext.original
   const etag = `"${photo.version}-${formatChecksum(checksum)}"`
@@ -66,10 +74,11 @@ export function variantResponse(
   // another watermark.
   if (conditions['if-modified-since'] !== undefined && (isMarked || mayHaveExif(picture)))
     conditions = { ...conditions, 'if-modified-since': undefined }
-  if (isUnchanged(conditions, validatorsOf(photo, etag))) return { status: 304, headers }
+  const variant = isNew ? 'miss' : 'hit'
+  if (isUnchanged(conditions, validatorsOf(photo, etag))) return { status: 304, headers, variant }
   headers['content-type'] = contentType
   headers['x-backpack-size'] = isNew ? 'made' : 'kept'
-  return { status: 200, headers, body: data }
+  return { status: 200, headers, body: data, variant }
 }
 
 /** The only response with bytes or headers of the original, so it takes the right to them. Undefined if it was replaced or deleted meanwhile. */

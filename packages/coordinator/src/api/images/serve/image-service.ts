@@ -111,7 +111,7 @@ export class ImageService {
       await handleImageRequest(this.#core, this.#images, request),
     )
     this.responses.add(method, response.status)
-    if (method === 'GET' && response.status < 300) this.#core.served.imagesRead++
+    if (method === 'GET' && response.status < 300) this.#core.served.filesRead++
     return response
   }
 
@@ -128,17 +128,24 @@ export class ImageService {
       amount: bytes,
       waitMs: this.#images.config.limits.waitMs,
     })
-    if (turn !== true) return this.#respondInTurn(request, turn, bytes)
+    if (turn !== true) return this.#respondInTurn(request, turn, bytes, result.subject)
     return { ...result, onSent: () => this.#memory.give(request.client, bytes) }
   }
 
-  async #respondInTurn(request: ImageRequest, turn: Promise<boolean>, bytes: number): Promise<ApiResponse> {
-    if (!(await turn))
-      return imageErrorResponse(
-        new ClusterError('COORDINATOR_BUSY', 'Too many images are waiting to be sent to clients: try again'),
-        request,
+  async #respondInTurn(
+    request: ImageRequest,
+    turn: Promise<boolean>,
+    bytes: number,
+    subject: ApiResponse['subject'],
+  ): Promise<ApiResponse> {
+    if (!(await turn)) {
+      const busy = new ClusterError(
+        'COORDINATOR_BUSY',
+        'Too many images are waiting to be sent to clients: try again',
       )
+      return { ...imageErrorResponse(busy, request), subject }
+    }
     const result = await handleImageRequest(this.#core, this.#images, request)
-    return { ...result, onSent: () => this.#memory.give(request.client, bytes) }
+    return { ...result, subject, onSent: () => this.#memory.give(request.client, bytes) }
   }
 }

@@ -29,6 +29,8 @@ const waitMsMax = 250
 const backgroundMs = 60_000
 /** Each request rewrites all counts in ZooKeeper's log. So requests are less frequent by one interval for this many buckets. */
 const bucketsPerInterval = 50
+/** readCheaply() lists for at most one part in this many of the time. */
+const cheapRestFactor = 200
 
 interface Pass {
   readonly bucketName: string
@@ -55,6 +57,7 @@ export class UsageJob {
   /** On the clock of performance.now(). */
   #checkAtMs: number
   #readAtMs = Number.NEGATIVE_INFINITY
+  #checkedAtMs = performance.now()
   #savedAtMs = Number.NEGATIVE_INFINITY
 
   constructor(context: CoreContext) {
@@ -84,10 +87,33 @@ export class UsageJob {
     return usageOf(watch.snapshot.buckets.values(), this.#counts)
   }
 
+  /** Like read(), for callers that return all day. With `mayCount`, small servers are counted more often than they would be. */
+  async readCheaply({ mayCount }: { readonly mayCount: boolean }): Promise<ReadonlyMap<string, BucketUsage>> {
+    const { watch } = this.#context
+    const restMs = Math.max(backgroundMs, cheapRestFactor * this.#listingMsMax())
+    if (mayCount && performance.now() - this.#checkedAtMs >= restMs) await this.read()
+    if (!this.#ownsCounts) await within(waitMsMax, this.#followSaved())
+    return usageOf(watch.snapshot.buckets.values(), this.#counts)
+  }
+
   /** Idempotent. */
   close(): Promise<void> {
     this.#stopWatching()
     return this.#job.close()
+  }
+
+  async #followSaved(): Promise<void> {
+    const saved = await loadCounts(this.#context.tree).catch(() => undefined)
+    if (saved !== undefined && !this.#ownsCounts) this.#counts = saved
+  }
+
+  /** How long a count of all buckets would take. Infinite if a store has not reported. */
+  #listingMsMax(): number {
+    const { watch, nodeStats, limits } = this.#context
+    let names = watch.snapshot.buckets.size * extraCost.page
+    for (const id of watch.snapshot.servers.keys())
+      names += nodeStats.of(id)?.blobs ?? Number.POSITIVE_INFINITY
+    return (1_000 * names) / limits.usageListedPerSecond
   }
 
   #checkNow(): Promise<void> {
@@ -138,6 +164,7 @@ export class UsageJob {
   async #check(signal: AbortSignal): Promise<void> {
     const { tree, watch, nodeStats, limits } = this.#context
     this.#checkAtMs = performance.now() + limits.usageIdleMs
+    this.#checkedAtMs = performance.now()
     this.#accepted = this.#requested ?? this.#accepted
     this.#requested = undefined
     if (!this.#ownsCounts) {

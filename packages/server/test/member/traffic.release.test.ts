@@ -1,0 +1,34 @@
+// @module-tag redis
+// @module-tag release-1-5-0
+// @module-tag zookeeper
+import { sharedServers } from '@backpack/test-cluster/shared-servers'
+import { TestServer } from '@backpack/test-cluster/test-server'
+import { expect, test } from 'vitest'
+import { releaseFolder } from '../../../../tools/setup/releases.mjs'
+import type { TrafficReport } from '../../../console/src/server/responses.js'
+
+const servers = sharedServers({ redis: 2 })
+
+test('the traffic survives a migration and a rollback, and a cluster names the machines that are missing from it', async () => {
+  const one = await new TestServer({ args: ['--reserve-bytes=0'] }).start()
+  const expectTraffic = (requests: number, ...reasons: string[]) =>
+    expect
+      .poll(async () => (await (await fetch(`${one.url}/-/ui/traffic`)).json()) as TrafficReport)
+      .toMatchObject({
+        buckets: [{ name: 'photos', requests, storedBytes: 4 }],
+        machines: { counted: { length: 2 - reasons.length }, missing: reasons.map((reason) => ({ reason })) },
+      })
+  await one.write('cat', 'meow')
+  await (await one.migrate(servers)).start()
+  const two = await (await one.newMember()).start()
+  for (const machine of [one, two, two]) await machine.read('cat')
+  await expectTraffic(4)
+  await two.stop()
+  await expectTraffic(2, 'unreachable')
+  two.build = releaseFolder('1.5.0')
+  await two.start()
+  await expectTraffic(2, 'outdated')
+  two.build = one.build
+  await two.restart()
+  await expectTraffic(4)
+})
