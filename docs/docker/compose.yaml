@@ -30,7 +30,7 @@ services:
     cap_drop: [ALL]
     security_opt: [no-new-privileges:true]
     ulimits:
-      nofile: 65536
+      nofile: 524288
     logging:
       # Unlike the default driver, this one rotates its files.
       driver: local

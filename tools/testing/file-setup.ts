@@ -15,6 +15,9 @@ if (seed !== undefined) configureGlobal({ seed: Number(seed) })
 // A vitest that a test starts is no part of .ci/run, and must not use its record.
 delete process.env['BACKPACK_CI_RECORD']
 
+// The files share a process and a machine, so what one of them uses would raise alarms in the servers of another.
+process.env['BACKPACK_LIMIT_WARNINGS'] = 'off'
+
 // A file can start only the programs in its tags, so a missing tag is also noticed where everything is installed.
 const { testPath = '' } = expect.getState()
 const tags = programsOf(testPath)

@@ -6,6 +6,7 @@ import {
   type RunningMarker,
   sleep,
   watchInstallation,
+  watchLimits,
 } from '@backpack/system'
 import { hostname } from 'node:os'
 import type { ClusterTree } from './tree/cluster-tree.js'
@@ -22,14 +23,15 @@ interface DaemonOptions extends CrashCountOptions {
   readonly port: number | undefined
 }
 
-/** Reports crash loops and upgrades as jobs. Call it when the port is open, and call the result at a clean stop. Neither rejects. */
+/** Reports crash loops, upgrades and near limits as jobs. Call it when the port is open, and call the result at a clean stop. Neither rejects. */
 export async function watchDaemon(tree: ClusterTree, options: DaemonOptions): Promise<() => Promise<void>> {
   const { daemonName, jobs, host, port = 0 } = options
   const name = [daemonName, hostname(), host, port].join('-').replace(/[^\w.-]/g, '-')
   const installation = watchInstallation(jobs, daemonName)
+  const closeLimits = watchLimits(jobs, daemonName)
   const crashes =
     port === 0 ? undefined : await CrashCount.open(markerAt(tree, `${treePaths.crashes}/${name}`), options)
-  return async () => void (await Promise.all([installation?.close(), crashes?.close()]))
+  return async () => void (await Promise.all([installation?.close(), closeLimits(), crashes?.close()]))
 }
 
 function markerAt(tree: ClusterTree, path: string): RunningMarker {

@@ -82,7 +82,7 @@ export {
   workersOption,
 } from './shared-options.js'
 export { describeFuture, pastTimeArgument, timeArgument, untilTimeArgument } from './time-argument.js'
-export { workerCountOf, workersArgument } from './workers-argument.js'
+export { workerBytes, workerCountOf, workersArgument } from './workers-argument.js'
 export {
   alertArguments,
   type AlertUrls,

@@ -4,7 +4,7 @@ import * as z from 'zod'
 import { workersMax } from './shared-options.js'
 
 /** What a worker may need under load. Together they get a quarter of the memory: the stores and the page cache need the rest. */
-const workerBytes = 200 * 1024 ** 2
+export const workerBytes = 200 * 1024 ** 2
 const memoryRatio = 1 / 4
 
 export const workersArgument = z

@@ -12,6 +12,7 @@ export {
 export { holdCommand, rebuildCommand } from './cli/commands/maintenance.js'
 export { keyMapOptions, serveCommand } from './cli/commands/serve.js'
 export { uploadCommand } from './cli/commands/upload.js'
+export { examineProcess, type StoreSize } from './cli/doctor/machine-checks.js'
 export { listLine } from './cli/list-line.js'
 export { examineStore } from './cli/run/doctor.js'
 export { searchErased } from './cli/run/erased.js'

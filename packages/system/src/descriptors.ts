@@ -1,7 +1,7 @@
 // The file descriptors of this process: how many it may have, how many are open, and whether any are free.
 import { isShortage, shortageError } from '@backpack/protocol'
 import { spawnSync } from 'node:child_process'
-import { closeSync, openSync, readdirSync, readFileSync } from 'node:fs'
+import { closeSync, fstatSync, openSync, readdirSync, readFileSync } from 'node:fs'
 import { devNull } from 'node:os'
 
 /** Enough to load a module with its imports, or to start a worker process. */
@@ -36,10 +36,22 @@ function lowestOf(text: string | null | undefined): number {
   return Math.min(...(text?.match(/^\d+$/gm) ?? []).map(Number))
 }
 
-/** Takes about a microsecond for each. Infinity if none is free to count them, and 0 if the system does not list them. */
+/** Four fifths of the number at which listeners refuse clients. They keep half of the limit free, or 2,048 if that is less. */
+export function descriptorsToWarnAt(limit: number): number {
+  return 0.8 * Math.max(limit / 2, limit - 2_048)
+}
+
+/** Before Linux 6.2, it takes about a microsecond for each. Infinity if none is free to count them, and 0 if the system does not list them. */
 export function countDescriptors(): number {
   try {
-    return readdirSync(process.platform === 'linux' ? '/proc/self/fd' : '/dev/fd').length
+    if (process.platform !== 'linux') return readdirSync('/dev/fd').length
+    // Since Linux 6.2, the size of the folder is the count. It is opened so that a shortage is noticed.
+    const folder = openSync('/proc/self/fd', 'r')
+    try {
+      return fstatSync(folder).size || readdirSync('/proc/self/fd').length
+    } finally {
+      closeSync(folder)
+    }
   } catch (error) {
     return isShortage(error) ? Number.POSITIVE_INFINITY : 0
   }

@@ -11,9 +11,10 @@ export {
   type RunningMarker,
 } from './crash-count.js'
 export { watchInstallation } from './watch-installation.js'
+export { watchLimits } from './watch-limits.js'
 export { decodeText, TextError } from './decode-text.js'
 export { Ballast } from './ballast.js'
-export { countDescriptors, descriptorLimit, findShortage } from './descriptors.js'
+export { countDescriptors, descriptorLimit, descriptorsToWarnAt, findShortage } from './descriptors.js'
 export {
   type DiskIdentity,
   diskIdentitySchema,
@@ -97,7 +98,7 @@ export { ElapsedTime, SteadyClock, SuspendedTime, systemOriginMs, uptimeMs } fro
 export { Throttle } from './throttle.js'
 export { ReusedBuffers } from './reused-buffers.js'
 export { parseDuration, parseSize, withUnit } from './units.js'
-export { spareMemoryBytes, usableCores, usableMemoryBytes } from './usable-machine.js'
+export { memoryGroups, spareMemoryBytes, usableCores, usableMemoryBytes } from './usable-machine.js'
 export {
   Backoff,
   type BackoffLimits,

@@ -178,8 +178,8 @@ export class PeriodicJob {
   }
 
   /** Records an error after which the run continues. The same error is logged only once, until the job has succeeded again. */
-  noteFailure(err: unknown, details: object = {}): void {
-    const { name, failure, hang = failure } = this.#options
+  noteFailure(err: unknown, details: object = {}, failure = this.#options.failure): void {
+    const { name, hang = failure } = this.#options
     const { code } = (err ?? {}) as { code?: unknown }
     this.#lastError = {
       atMs: Date.now(),

@@ -44,15 +44,40 @@ export function usableMemoryBytes(root = '/'): number {
 
 /** How much more all processes of its cgroup may allocate together. Infinity without a limit. Swap does not count. */
 export function spareMemoryBytes(root = '/'): number {
-  const spare = limitedGroups(root).map(({ folder, limitBytes, held }) => {
-    const lines = [...readIfPresent(join(folder, 'memory.stat')).matchAll(held)]
-    return lines.reduce((restBytes, [, bytes]) => restBytes - Number(bytes), limitBytes)
-  })
-  return Math.max(0, Math.min(...spare))
+  return Math.max(
+    0,
+    Math.min(...memoryGroups(root).map(({ limitBytes, usedBytes }) => limitBytes - usedBytes)),
+  )
 }
 
-function limitedGroups(root: string) {
-  const groups = readIfPresent(join(root, 'proc/self/cgroup'))
+export interface MemoryUse {
+  /** Without the caches that the kernel can drop. */
+  readonly usedBytes: number
+  readonly limitBytes: number
+}
+
+/** One entry for each cgroup that limits the process. */
+export function memoryGroups(root = '/', pid?: number): MemoryUse[] {
+  return limitedGroups(root, pid).map(({ folder, limitBytes, held }) => {
+    const lines = [...readIfPresent(join(folder, 'memory.stat')).matchAll(held)]
+    return { limitBytes, usedBytes: lines.reduce((sum, [, bytes]) => sum + Number(bytes), 0) }
+  })
+}
+
+/** What all programs use. Undefined unless Linux reports it. */
+export function machineMemory(root = '/'): MemoryUse | undefined {
+  const memory = readIfPresent(join(root, 'proc/meminfo'))
+  const zfs = readIfPresent(join(root, 'proc/spl/kstat/zfs/arcstats'))
+  const find = (pattern: RegExp, text: string) => Number(pattern.exec(text)?.[1])
+  const limitBytes = 1024 * find(/^MemTotal: +(\d+)/m, memory)
+  // ZFS has a cache of its own, which Linux does not count as available.
+  const cacheBytes = Math.max(0, find(/^size +\d+ +(\d+)/m, zfs) - find(/^c_min +\d+ +(\d+)/m, zfs)) || 0
+  const usedBytes = Math.max(0, limitBytes - 1024 * find(/^MemAvailable: +(\d+)/m, memory) - cacheBytes)
+  return Number.isNaN(usedBytes) ? undefined : { usedBytes, limitBytes }
+}
+
+function limitedGroups(root: string, pid?: number) {
+  const groups = readIfPresent(join(root, `proc/${pid ?? 'self'}/cgroup`))
   return memoryControllers.flatMap(({ membership, mount, limitFile, held }) =>
     ancestorsOf(membership.exec(groups)?.[1]).flatMap((path) => {
       const folder = join(root, mount, path)

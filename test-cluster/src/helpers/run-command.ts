@@ -11,7 +11,7 @@ const limitMs = 180_000
 const shiftedClock = join(import.meta.dirname, 'shifted-clock.cjs')
 
 export interface CommandOptions {
-  /** Added to the environment of the tests. From that, variables that begin with BACKPACK_ are not passed on. */
+  /** Added to the environment of the tests. From that, variables that begin with BACKPACK_ are not passed on, except BACKPACK_LIMIT_WARNINGS. */
   readonly env?: Readonly<Record<string, string>>
   readonly cwd?: string
   /** How far the command's system clock is ahead. It may be negative. */
@@ -37,7 +37,9 @@ export function withoutProgress(stderr: string): string {
 
 /** The environment of a command. */
 export function environmentOf({ env, clockAheadMs }: SpawnedOptions): NodeJS.ProcessEnv {
-  const inherited = Object.entries(process.env).filter(([name]) => !name.startsWith('BACKPACK_'))
+  const inherited = Object.entries(process.env).filter(
+    ([name]) => !name.startsWith('BACKPACK_') || name === 'BACKPACK_LIMIT_WARNINGS',
+  )
   const clock = clockAheadMs !== undefined && { TEST_CLOCK_AHEAD_MS: String(clockAheadMs) }
   return { ...Object.fromEntries(inherited), ...env, ...clock }
 }

@@ -11,9 +11,11 @@ import {
   uploadLimitsOf,
 } from '@backpack/command-line'
 import { isReachable } from '@backpack/protocol'
+import { watchLimits } from '@backpack/system'
 import { pino } from 'pino'
 import { allowListWarning } from '../api/images/allow-list-warning.js'
 import type { Coordinator } from '../coordinator.js'
+import type { Core } from '../core/index.js'
 import { serveSchema } from './serve-arguments.js'
 import { listen, open } from './serve-coordinator.js'
 
@@ -24,6 +26,7 @@ export async function runServeImages(given: unknown, signal: AbortSignal): Promi
   const clusterSecret = await readClusterSecret(args.clusterSecretFile)
   const redis = await readRedisAccess(args)
   const log = pino({ level: args.logLevel })
+  let closeLimits: (() => Promise<void>) | undefined
   const lifecycle: DaemonLifecycle<Coordinator> = {
     log,
     finishing: 'finishing the requests in progress',
@@ -43,6 +46,7 @@ export async function runServeImages(given: unknown, signal: AbortSignal): Promi
       const { url } = await listen({ host, port }, (address) => coordinator.listenImages(address))
       await untilCluster(coordinator, args, signal)
       if (signal.aborted) return
+      closeLimits = watchLimits((coordinator.core as Core).status.jobs, 'backpack-images')
       printLine(`image server is ready!\nListening to ${url}`)
       const unrestricted = coordinator.allowsAnyVariant
         ? allowListWarning(coordinator.snapshot, { option: '--config' })
@@ -53,7 +57,10 @@ export async function runServeImages(given: unknown, signal: AbortSignal): Promi
         )
       else if (unrestricted !== undefined) printNote(`Warning: ${unrestricted.says}. ${unrestricted.remedy}.`)
     },
-    close: (coordinator) => coordinator.close(),
+    async close(coordinator) {
+      await closeLimits?.()
+      await coordinator.close()
+    },
   }
   return runDaemon(lifecycle, signal)
 }

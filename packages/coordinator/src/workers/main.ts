@@ -2,7 +2,7 @@
 // to its parent. node:cluster ends it as soon as the parent is gone.
 import { closeAll, type Closer, FileTree, type ReplicationQueue } from '@backpack/cluster-model'
 import { messageOf, preloadCrc32 } from '@backpack/protocol'
-import { Ballast, type DaemonLog, lazily } from '@backpack/system'
+import { Ballast, type DaemonLog, lazily, watchLimits } from '@backpack/system'
 import { startCombined } from '../api/combined/start-combined.js'
 import type { CombinedListening, Listening } from '../api/common/open-port.js'
 import type { ImageService } from '../api/images/index.js'
@@ -62,6 +62,7 @@ async function serve(): Promise<void> {
     isWorker: true,
   }
   const core = await openCore(resolveOptions({ ...options, ...own }), closers)
+  closers.push(watchLimits(core.status.jobs, 'a worker'))
   const openImages = lazily(async () =>
     (await import('../api/images/open-images.js')).openImages(core, options.images ?? {}, closers, pool),
   )

@@ -1,6 +1,6 @@
-// Reports a server that keeps crashing, or whose installed files have changed.
+// Reports a server that keeps crashing, that is near a limit, or whose installed files have changed.
 import type { Closer } from '@backpack/cluster-model'
-import { CrashCount, type Jobs, runningFileIn, watchInstallation } from '@backpack/system'
+import { CrashCount, type Jobs, runningFileIn, watchInstallation, watchLimits } from '@backpack/system'
 import { alertAtOnce } from './alert-at-once.js'
 import type { ServerOptions } from './server-options.js'
 
@@ -18,7 +18,7 @@ export async function watchProcess(
   const { directory, log, isCommand = false, isTemporary = false, isDevelopment = false } = options
   if (isCommand || isTemporary || isDevelopment) return () => undefined
   const installation = watchInstallation(jobs, daemonName)
-  closers.push(async () => installation?.close())
+  closers.push(async () => installation?.close(), watchLimits(jobs, daemonName))
   const crashes = await CrashCount.open(runningFileIn(directory), { daemonName, jobs, log })
   let hasStarted = false
   closers.push(() => (hasStarted ? crashes.close() : crashes.abandon()))

@@ -23,6 +23,7 @@ import {
   type PeriodicJob,
   runningFileIn,
   watchInstallation,
+  watchLimits,
 } from '@backpack/system'
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
@@ -70,6 +71,7 @@ export async function serveStore(settings: DaemonSettings, signal: AbortSignal):
   let daemon: Daemon | undefined
   let crashes: CrashCount | undefined
   let installation: PeriodicJob | undefined
+  let closeLimits: (() => Promise<void>) | undefined
   const lifecycle: DaemonLifecycle<Store> = {
     log,
     finishing: 'finishing the requests in progress',
@@ -79,6 +81,7 @@ export async function serveStore(settings: DaemonSettings, signal: AbortSignal):
       await refuseTakenOver(directory, clusterSecret)
       const daemonName = 'backpack serve'
       installation = watchInstallation(store.jobs, daemonName)
+      closeLimits = watchLimits(store.jobs, daemonName)
       crashes = await CrashCount.open(runningFileIn(directory), { daemonName, jobs: store.jobs, log })
       daemon = await listen({
         store,
@@ -97,6 +100,7 @@ export async function serveStore(settings: DaemonSettings, signal: AbortSignal):
     async close(store) {
       await daemon?.drain()
       await installation?.close()
+      await closeLimits?.()
       await (daemon === undefined ? crashes?.abandon() : crashes?.close())
       await store.close()
     },

@@ -59,7 +59,12 @@ export async function runDoctor(given: unknown, signal: AbortSignal): Promise<nu
       dataDirectory === undefined ? [] : examineBackupPlaces(tree, snapshot, dataDirectory),
       dataDirectory === undefined ? [] : examineLayout(snapshot, dataDirectory),
       program === 'backpack' && dataDirectory !== undefined
-        ? examineDisks(dataDirectory, snapshot, { reserveBytes, isStopped: stopped !== undefined }, signal)
+        ? examineDisks(
+            dataDirectory,
+            { tree, snapshot },
+            { reserveBytes, isStopped: stopped !== undefined },
+            signal,
+          )
         : [],
       stopped === undefined ? [] : examineGrowth(tree, snapshot),
       examineAccess(snapshot, signal),

@@ -282,6 +282,8 @@ export const table: Readonly<Record<string, Entry>> = {
   'job request-log': unmeasured('nothing', needs.option),
   'job crash-check': unmeasured('nothing', 'It runs only after a crash, and renames one file'),
   'job installation-check': unmeasured('nothing', 'It always runs, so it is part of every measurement'),
+  'job memory-check': unmeasured('nothing', 'It reads only figures of the kernel'),
+  'job open-files-check': unmeasured('nothing', 'It reads only figures of the kernel'),
   'job worker-crashes': unmeasured('nothing', needs.option),
   'job workers': unmeasured('nothing', needs.option),
   'job saved-configuration': unmeasured('nothing', needs.machines),

@@ -1,17 +1,31 @@
-// The checks of the machine: memory, open files and the clock. Each measures, and a pure function judges the result.
+// The checks of the machine: memory, open files and the clock. The stores of a process share the first two, so they are added up.
 import type { Finding } from '@backpack/command-line'
-import { countOf, descriptorLimit, formatBytes, formatCount, formatTime, spaceOf } from '@backpack/system'
-import { freeMemoryBytes, memoryLimitBytes } from '../../engine/disk/free-memory.js'
-import type { ResolvedOptions } from '../../engine/options.js'
-import type { DirectorySurvey } from './survey-directory.js'
-import { readFile } from 'node:fs/promises'
+import {
+  countOf,
+  descriptorLimit,
+  descriptorsToWarnAt,
+  formatBytes,
+  formatCount,
+  formatTime,
+  memoryGroups,
+  spaceOf,
+  usableMemoryBytes,
+} from '@backpack/system'
+import { freeMemoryBytes } from '../../engine/disk/free-memory.js'
+import { variantMemoryBytesMax } from '../../variants/variant-limits.js'
+import { bytesOf, type DirectorySurvey } from './survey-directory.js'
+import { readFile, stat } from 'node:fs/promises'
+import { totalmem } from 'node:os'
 
+const mebibyte = 1024 ** 2
 /** An upper bound, including the free slots of the table. */
 const bytesPerPhoto = 18
-/** Node and the program, without photos. */
-const processBytes = 100 * 1024 * 1024
-/** The additional share of upload memory for clients that use little of it. */
-const spareRatio = 0.25
+/** Node, the program and the two processes of the indexes, without photos. */
+const processBytes = 130 * mebibyte
+/** A store without photos. */
+const storeBytes = 4 * mebibyte
+/** The write buffers and block caches of a store's two LevelDB databases. They fill as the store grows. */
+const levelBytes = { perPhoto: 32, max: (64 + 16 + 2 * 8) * mebibyte }
 /** The assumed size of a photo while there are too few photos for an estimate. */
 const assumedPhotoBytes = 100 * 1024
 const samplePhotosMin = 1000
@@ -20,56 +34,102 @@ const samplePhotosMin = 1000
 const filesPerVolume = 2
 /** Node's own, the log, the lock and Redis. */
 const otherFiles = 100
+/** The small volumes of the variant cache, the volumes that are being filled, the lock and the port. */
+const filesPerStore = 300
 /** Enough for a busy cluster. The connection limit adapts to the descriptors that are left. */
 const connections = 5_120
 
 /** Coordinators assign versions by their own clocks, which may differ a little. */
 const aheadMsMax = 60_000
 
-type Buffers = Pick<ResolvedOptions, 'memoryBytesMax' | 'downloadMemoryBytesMax'>
+export interface StoreSize {
+  readonly photos: number
+  readonly volumes: number
+  readonly usedBytes: number
+  readonly volumeBytesMax: number
+  /** The stores of one file system share its free space. */
+  readonly fileSystem: number
+  readonly freeBytes: number
+  readonly ownerPid?: number | undefined
+}
 
-/** Whether the locations of all photos fit into memory, today and when the disk is full. */
-export async function checkMemory(
+export interface ProcessLoad {
+  /** What buffers and further processes take under load, given the memory that there is. */
+  readonly loadBytes: (limitBytes: number) => number
+  /** Undefined for a server, which cannot keep its locations in Redis. */
+  readonly isInRedis?: boolean | undefined
+}
+
+export async function measureStore(
   { nearest, volumes, ownerPid }: DirectorySurvey,
-  { photos, buffers, isInRedis }: { photos: number; buffers: Buffers; isInRedis: boolean },
-): Promise<Finding> {
-  const { freeBytes } = await spaceOf(nearest)
-  const usedBytes = volumes.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0)
-  const photoBytes = photos < samplePhotosMin ? assumedPhotoBytes : usedBytes / photos
-  return judgeMemory({
-    limitBytes: memoryLimitBytes(),
-    // A running store has its memory already.
-    freeBytes: ownerPid === undefined ? freeMemoryBytes() : Number.POSITIVE_INFINITY,
-    otherBytes: processBytes + buffers.memoryBytesMax * (1 + spareRatio) + buffers.downloadMemoryBytesMax,
-    photos,
-    photosOfFullDisk: photos + Math.floor(freeBytes / photoBytes),
-    photoBytes,
+  known: Pick<StoreSize, 'photos' | 'volumeBytesMax'>,
+): Promise<StoreSize> {
+  const [{ freeBytes }, { dev }] = await Promise.all([spaceOf(nearest), stat(nearest)])
+  return {
+    ...known,
+    volumes: volumes.length,
+    usedBytes: bytesOf(volumes),
+    fileSystem: dev,
+    freeBytes,
+    ownerPid,
+  }
+}
+
+/** Whether one process can run these stores, today and when their disks are full. If it is not running, the limits of this command count. */
+export async function examineProcess(
+  stores: readonly StoreSize[],
+  { loadBytes, isInRedis }: ProcessLoad,
+): Promise<Finding[]> {
+  const pid = stores.find(({ ownerPid }) => ownerPid !== undefined)?.ownerPid
+  const ownLimit = pid === undefined ? undefined : await limitOf(pid)
+  const files = judgeOpenFiles(stores, ownLimit ?? descriptorLimit() ?? 0)
+  const limitBytes =
+    ownLimit === undefined
+      ? usableMemoryBytes()
+      : Math.min(totalmem(), ...memoryGroups('/', pid).map((group) => group.limitBytes))
+  const memory = judgeMemory(stores, {
+    limitBytes,
+    // A running process has its memory already.
+    freeBytes: pid === undefined ? freeMemoryBytes() : Number.POSITIVE_INFINITY,
+    loadBytes: loadBytes(limitBytes) + variantMemoryBytesMax(limitBytes),
     isInRedis,
   })
+  const whose = ownLimit === undefined ? '. A service may have another limit than this shell' : ''
+  return [files, memory].map((finding) => ({ ...finding, says: finding.says + whose }))
 }
 
 /** Pure. */
-export function judgeMemory(store: {
-  limitBytes: number
-  freeBytes: number
-  otherBytes: number
-  photos: number
-  photosOfFullDisk: number
-  photoBytes: number
-  isInRedis: boolean
-}): Finding {
-  const { limitBytes, freeBytes, otherBytes, photos, photosOfFullDisk, photoBytes, isInRedis } = store
-  const perPhoto = isInRedis ? 0 : bytesPerPhoto
-  const nowBytes = otherBytes + perPhoto * photos
-  const fullBytes = otherBytes + perPhoto * photosOfFullDisk
+export function judgeMemory(
+  stores: readonly StoreSize[],
+  memory: { limitBytes: number; freeBytes: number; loadBytes: number; isInRedis?: boolean | undefined },
+): Finding {
+  const { limitBytes, freeBytes, loadBytes, isInRedis } = memory
+  const photos = sumOf(stores, (store) => store.photos)
+  const photoBytes =
+    photos < samplePhotosMin ? assumedPhotoBytes : sumOf(stores, (store) => store.usedBytes) / photos
+  const bytesFor = (count: number) =>
+    storeBytes +
+    (isInRedis === true ? 0 : bytesPerPhoto * count) +
+    Math.min(levelBytes.max, levelBytes.perPhoto * count)
+  const restingBytes = processBytes + sumOf(stores, (store) => bytesFor(store.photos))
+  const nowBytes = restingBytes + loadBytes
+  const fullBytes =
+    processBytes +
+    loadBytes +
+    sumOf(stores, (store) => bytesFor(store.photos + Math.floor(roomOf(store, stores) / photoBytes)))
   const check = 'memory'
-  const now = `A store with ${countOf(photos, 'photo')} needs up to ${formatBytes(nowBytes)} of ${formatBytes(limitBytes)}`
-  const full = `${now}, and with a full disk (at ${formatBytes(photoBytes)} a photo) ${formatBytes(fullBytes)}`
-  const says = isInRedis ? `${now}; the locations are in Redis` : full
-  const remedy = isInRedis
-    ? 'Give the machine or the container more memory'
-    : 'Give the machine or the container more memory, or keep the locations in Redis (--redis)'
-  if (nowBytes > limitBytes) return { check, state: 'fail', says, remedy }
+  const subject =
+    stores.length === 1
+      ? `A store with ${countOf(photos, 'photo')} needs`
+      : `${stores.length} disks with ${countOf(photos, 'photo')}, copies included, need`
+  const now = `${subject} up to ${formatBytes(nowBytes)} of ${formatBytes(limitBytes)} in all processes`
+  const full = `${now}, and with ${fullDisks(stores)} (at ${formatBytes(photoBytes)} a photo) ${formatBytes(fullBytes)}`
+  const says = isInRedis === true ? `${full}; the locations are in Redis` : full
+  const remedy =
+    isInRedis === false
+      ? 'Give the machine or the container more memory, or keep the locations in Redis (--redis)'
+      : 'Give the machine or the container more memory'
+  if (restingBytes > limitBytes) return { check, state: 'fail', says, remedy }
   if (fullBytes > limitBytes) return { check, state: 'warn', says, remedy }
   if (nowBytes <= freeBytes) return { check, state: 'ok', says }
   return {
@@ -80,34 +140,36 @@ export function judgeMemory(store: {
   }
 }
 
-/** Whether a store may open all its volumes and serve all its connections at the same time. */
-export async function checkOpenFiles(place: DirectorySurvey, volumeBytesMax: number): Promise<Finding> {
-  const { ownerPid, volumes, nearest } = place
-  const { freeBytes } = await spaceOf(nearest)
-  return judgeOpenFiles({
-    limit: (ownerPid === undefined ? undefined : await limitOf(ownerPid)) ?? descriptorLimit() ?? 0,
-    volumes: volumes.length,
-    volumesOfFullDisk: volumes.length + Math.ceil(freeBytes / volumeBytesMax),
-  })
-}
-
 /** Pure. */
-export function judgeOpenFiles(store: {
-  limit: number
-  volumes: number
-  volumesOfFullDisk: number
-}): Finding {
-  const { limit, volumes, volumesOfFullDisk } = store
+export function judgeOpenFiles(stores: readonly StoreSize[], limit: number): Finding {
   const check = 'open files'
   const limited =
     limit === Number.POSITIVE_INFINITY ? 'There is no limit' : `The limit is ${formatCount(limit)}`
-  const needed = otherFiles + filesPerVolume * volumesOfFullDisk + connections
-  const remedy = `Set LimitNOFILE=${2 ** Math.ceil(Math.log2(needed))} in the systemd unit, or the same with ulimit -n`
+  const volumes = sumOf(stores, (store) => store.volumes)
+  const furtherVolumes = sumOf(stores, (store) => Math.ceil(roomOf(store, stores) / store.volumeBytesMax))
+  const needed =
+    otherFiles + filesPerStore * stores.length + filesPerVolume * (volumes + furtherVolumes) + connections
+  let advised = 1_024
+  while (descriptorsToWarnAt(advised) < needed) advised *= 2
+  const remedy = `Set LimitNOFILE=${advised} in the systemd unit, or the same with ulimit -n`
   if (limit < otherFiles + filesPerVolume * volumes) {
     return { check, state: 'fail', says: `${limited}: too few for ${formatCount(volumes)} volumes`, remedy }
   }
-  const says = `${limited}; a full disk and ${formatCount(connections)} connections need ${formatCount(needed)}`
-  return limit < needed ? { check, state: 'warn', says, remedy } : { check, state: 'ok', says }
+  const says = `${limited}; ${fullDisks(stores)} and ${formatCount(connections)} connections need ${formatCount(needed)}`
+  if (needed <= descriptorsToWarnAt(limit)) return { check, state: 'ok', says }
+  return { check, state: 'warn', says: `${says}, and some to spare`, remedy }
+}
+
+function roomOf({ freeBytes, fileSystem }: StoreSize, stores: readonly StoreSize[]): number {
+  return freeBytes / stores.filter((store) => store.fileSystem === fileSystem).length
+}
+
+function fullDisks({ length }: readonly StoreSize[]): string {
+  return length === 1 ? 'a full disk' : `${length} full disks`
+}
+
+function sumOf(stores: readonly StoreSize[], valueOf: (store: StoreSize) => number): number {
+  return stores.reduce((sum, store) => sum + valueOf(store), 0)
 }
 
 /** The limit of a running store. Undefined where there is no /proc, or if the process belongs to somebody else. */

@@ -122,6 +122,6 @@ async function forEachRecord({ path }: FileOfStore, visit: (cursor: IndexCursor)
   }
 }
 
-function bytesOf(files: readonly FileOfStore[]): number {
+export function bytesOf(files: readonly FileOfStore[]): number {
   return files.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0)
 }

@@ -11,11 +11,14 @@ import {
 } from '@backpack/command-line'
 import { keyMapArguments, keyMapOf } from '../key-map-arguments.js'
 import { resolveOptions, type StoreOptions } from '../../engine/options.js'
-import { judgeClock, checkMemory, checkOpenFiles } from '../doctor/machine-checks.js'
+import { examineProcess, judgeClock, measureStore, type StoreSize } from '../doctor/machine-checks.js'
 import { checkInodes, checkSpace, checkSync } from '../doctor/disk-checks.js'
 import { checkOwnership } from '../doctor/check-ownership.js'
 import { surveyDirectory, surveyPhotos } from '../doctor/survey-directory.js'
 import * as z from 'zod'
+
+/** The additional share of upload memory for clients that use little of it. */
+const spareRatio = 0.25
 
 const schema = z.object({
   directory: pathArgument.optional(),
@@ -37,24 +40,32 @@ export async function runDoctor(given: unknown): Promise<number> {
 /**
  * Runs all checks that decide whether a store can run in a directory. It needs no lock, and changes nothing there. Takes the
  * options with which the store is opened. Throws INVALID_OPTIONS.
+ *
+ * For a store that shares its process, pass `sizes`. The store is added to them, and the caller then runs examineProcess().
  */
 export async function examineStore(
   given: Pick<StoreOptions, 'path' | 'keyMap' | 'reserveBytes' | 'volumeBytesMax'>,
+  sizes?: StoreSize[],
 ): Promise<Finding[]> {
   const options = resolveOptions(given)
   const { path, keyMap, volumeBytesMax, reserveBytes } = options
   const place = await surveyDirectory(path)
   const { photos, newestAtMs } = await surveyPhotos(place)
   const isInRedis = keyMap.kind === 'redis'
+  const loadBytes = () => options.memoryBytesMax * (1 + spareRatio) + options.downloadMemoryBytesMax
+  const examineLimits = async () => {
+    const size = await measureStore(place, { photos, volumeBytesMax })
+    sizes?.push(size)
+    return sizes === undefined ? examineProcess([size], { loadBytes, isInRedis }) : []
+  }
   const findings = [
     await runCheck('permissions', () => checkOwnership(place)),
     await runCheck('sync', () => checkSync(place)),
     await runCheck('space', () => checkSpace(place, { reserveBytes, volumeBytesMax })),
     await runCheck('inodes', () => checkInodes(place, volumeBytesMax)),
-    await runCheck('open files', () => checkOpenFiles(place, volumeBytesMax)),
-    await runCheck('memory', () => checkMemory(place, { photos, buffers: options, isInRedis })),
+    await runCheck('open files', examineLimits),
     judgeClock({ nowMs: Date.now(), newestAtMs }),
-  ]
+  ].flat()
   if (!isInRedis) return findings
   // The Redis client is loaded only if it is used.
   const { checkRedis } = await import('../doctor/check-redis.js')
@@ -62,7 +73,10 @@ export async function examineStore(
 }
 
 /** A check that cannot be completed must not suppress the other findings. */
-async function runCheck(check: string, run: () => Promise<Finding>): Promise<Finding> {
+async function runCheck(
+  check: string,
+  run: () => Promise<Finding | Finding[]>,
+): Promise<Finding | Finding[]> {
   try {
     return await run()
   } catch (error) {

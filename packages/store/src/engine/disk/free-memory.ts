@@ -14,9 +14,3 @@ export function leftBytes(memory: { freeBytes: number; limitBytes: number; usedB
   const { freeBytes, limitBytes, usedBytes } = memory
   return limitBytes > 0 ? Math.min(freeBytes, Math.max(0, limitBytes - usedBytes)) : freeBytes
 }
-
-/** The total available to all processes: the memory of the machine, or the limit of the container. */
-export function memoryLimitBytes(): number {
-  const limitBytes = process.constrainedMemory()
-  return limitBytes > 0 ? Math.min(os.totalmem(), limitBytes) : os.totalmem()
-}
