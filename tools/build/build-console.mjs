@@ -1,11 +1,22 @@
 // Builds the console into one HTML file with its script and its style, so that it needs no further request.
 
 import { readFileSync, writeFileSync } from 'node:fs'
+import { createRequire } from 'node:module'
 import { join } from 'node:path'
 import { build } from 'rolldown'
 import { workspaceRoot } from '../setup/commands.mjs'
 
 const source = join(workspaceRoot, 'packages/console/src')
+
+/**
+ * uPlot passes the browser's language to Intl as it loads. A tag such as `en-US@posix` throws there, and would leave the whole console
+ * blank. The console formats its numbers itself.
+ * @type {import('rolldown').Plugin}
+ */
+const fixedChartLocale = {
+  name: 'fixed-chart-locale',
+  transform: { filter: { id: /uPlot/ }, handler: (code) => code.replace('nav.language', "'en'") },
+}
 
 /** Returns the files whose code it contains. @param {string} target */
 export async function buildConsole(target) {
@@ -13,12 +24,17 @@ export async function buildConsole(target) {
     input: join(source, 'main.tsx'),
     platform: 'browser',
     tsconfig: join(source, 'tsconfig.json'),
+    plugins: [fixedChartLocale],
     write: false,
     output: { format: 'iife', minify: true, comments: false },
   })
   const [{ code, moduleIds }] = output
   if (/<\/script|<!--/i.test(code)) throw new Error('The script of the console would end its element early')
-  const style = readFileSync(join(source, 'console.css'), 'utf8').replaceAll(/\/\*.*?\*\/|\r?\n */gs, ' ')
+  const { resolve } = createRequire(join(source, 'main.tsx'))
+  const style = ['uplot/dist/uPlot.min.css', './console.css']
+    .map((name) => readFileSync(resolve(name), 'utf8'))
+    .join('')
+    .replaceAll(/\/\*.*?\*\/|\r?\n */gs, ' ')
   const page = readFileSync(join(source, 'console.html'), 'utf8')
     .replace('<style></style>', () => `<style>${style}</style>`)
     .replace('<script></script>', () => `<script>${code}</script>`)

@@ -17,6 +17,7 @@ import { currentRoute, navigate, type Route } from './route.js'
 import { Tasks } from './selection/tasks.js'
 import { signedInKey } from './server/requests.js'
 import { currentSession, explainSignOut, refreshSession, sessionState, signIn, signOut } from './session.js'
+import { UsageView } from './usage/usage-view.js'
 
 const refreshEveryMs = 15_000
 
@@ -58,8 +59,9 @@ function Menu({ view }: Route): VNode {
   return (
     <>
       <nav aria-label="Main">
-        <Link to={{}} label="Buckets" isCurrent={view !== 'keys' && view !== 'health'} />
+        <Link to={{}} label="Buckets" isCurrent={!['keys', 'usage', 'health'].includes(view ?? '')} />
         {mayManageKeys && <Link to={{ view: 'keys' }} label="Keys" isCurrent={view === 'keys'} />}
+        {maySeeHealth && <Link to={{ view: 'usage' }} label="Usage" isCurrent={view === 'usage'} />}
         {maySeeHealth && <Link to={{ view: 'health' }} label="Health" isCurrent={view === 'health'} />}
       </nav>
       <div class="account">
@@ -74,6 +76,7 @@ function Menu({ view }: Route): VNode {
 function View({ route }: { route: Route }): VNode {
   if (route.view === 'keys') return <KeyList />
   if (route.view === 'health') return <HealthView />
+  if (route.view === 'usage') return <UsageView route={route} />
   if (route.bucket === undefined) return <BucketList />
   const bucket = currentSession().buckets.find(({ name }) => name === route.bucket)
   if (bucket && route.view === 'settings') return <BucketSettings key={bucket.name} bucket={bucket} />

@@ -1,9 +1,18 @@
 // Numbers, sizes, times and names as text.
 
+export const dayMs = 86_400_000
+const forecastDaysMax = 3_650
+
+const compactNumbers = new Intl.NumberFormat('en', { notation: 'compact', maximumFractionDigits: 1 })
 const numbers = new Intl.NumberFormat('en', { maximumFractionDigits: 1 })
 
 export function formatNumber(value: number): string {
   return numbers.format(value)
+}
+
+/** Such as `1.2M`. */
+export function formatCompact(value: number): string {
+  return compactNumbers.format(value)
 }
 
 export function countOf(count: number, noun: string): string {
@@ -16,6 +25,10 @@ export function formatBytes(bytes: number): string {
   return `${formatNumber(bytes / 1024 ** power)} ${units[power]}`
 }
 
+export function formatGrowth(bytes: number): string {
+  return (bytes > 0 ? '+' : bytes < 0 ? '−' : '') + formatBytes(Math.abs(bytes))
+}
+
 export function formatDuration(ms: number): string {
   const seconds = Math.max(0, Math.floor(ms / 1000))
   if (seconds < 60) return `${seconds} s`
@@ -26,6 +39,20 @@ export function formatDuration(ms: number): string {
 
 export function formatTime(time: string | number): string {
   return new Date(time).toLocaleString(undefined, { dateStyle: 'medium', timeStyle: 'short' })
+}
+
+/** In UTC, like the days of the server's figures. West of Greenwich, the browser's zone would name the day before. */
+export function formatDay(
+  time: string | number,
+  parts: Intl.DateTimeFormatOptions = { dateStyle: 'medium' },
+): string {
+  return new Date(time).toLocaleDateString(undefined, { ...parts, timeZone: 'UTC' })
+}
+
+export function formatForecast(atMs: number, fullAtMs: number): string {
+  const days = Math.floor((fullAtMs - atMs) / dayMs)
+  if (days > forecastDaysMax) return 'Enough for more than 10 years'
+  return `Full in about ${countOf(days, 'day')}, on ${formatDay(fullAtMs)}`
 }
 
 /** Shows the times in a sentence of the server in the browser's zone, each on one line. The value of an option stays exact. */

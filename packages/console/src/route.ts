@@ -10,6 +10,8 @@ export interface Route {
   readonly order?: string | undefined
   /** `list`. Default: a grid. */
   readonly layout?: string | undefined
+  /** A number of days, or a month such as `2026-12`. Default: 30 days. */
+  readonly period?: string | undefined
   /** The key of the object whose details are open. */
   readonly object?: string | undefined
 }

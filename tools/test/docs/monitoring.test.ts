@@ -39,7 +39,7 @@ test('every metric in docs/alerts.yaml and docs/grafana.json is exported', async
   const exported = new Set((await Promise.all(urls.map(metricsAt))).flat())
   for (const file of ['alerts.yaml', 'grafana.json']) {
     const text = readFileSync(new URL(`../../../docs/${file}`, import.meta.url), 'utf8')
-    const used = new Set([...text.matchAll(/\bbackpack_\w+/g)].map(([name]) => name))
+    const used = new Set([...text.matchAll(/\bbackpack_\w+/g)].map(([name]) => name.replace(/_bucket$/, '')))
     expect(used.size, file).toBeGreaterThan(3)
     expect(
       [...used].filter((name) => !exported.has(name)),

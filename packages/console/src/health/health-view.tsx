@@ -1,12 +1,14 @@
 // The verdict, the problems, whether the photos are safe, traffic, shards, and the internals.
 import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
+import { Chart } from '../components/chart.js'
 import { Badge, Button, Failure, Heading, WithCommands } from '../components/layout.js'
+import { type Plotted, units } from '../components/plot-options.js'
+import { type Row, Table } from '../components/table.js'
 import { countOf, formatBytes, formatDuration, formatNumber, formatTime, withLocalTimes } from '../format.js'
 import { useLoad } from '../hooks.js'
 import { getJson } from '../server/requests.js'
 import type { Alarm, Health, Job, Safety, Sample, ShardHealth } from '../server/responses.js'
-import { Chart, type Point } from './chart.js'
 import { EventsCard } from './events-card.js'
 import { RewindButton } from '../rewind/rewind-button.js'
 import { countRisks, SafetyCards } from './safety.js'
@@ -83,7 +85,11 @@ function Report({ health, safety, isStale }: ReportProps): VNode {
   const { alarms, shards, servers, daemons, jobs, atMs } = health
   const failing = jobs.filter((job) => job.failing)
   const jobsTable = (label: string, shown: readonly Job[]) => (
-    <Table label={label} rows={shown.map((job) => jobRow(job, atMs))} />
+    <Table
+      label={label}
+      rows={shown.map((job) => jobRow(job, atMs))}
+      isWarning={(row) => row['State'] === 'failing'}
+    />
   )
   return (
     <div class="health">
@@ -105,7 +111,7 @@ function Report({ health, safety, isStale }: ReportProps): VNode {
           ))}
         </div>
       )}
-      <h2>Traffic</h2>
+      <h2>Traffic in the last hour</h2>
       <Traffic health={health} />
       {servers.length > 1 && (
         <>
@@ -144,7 +150,6 @@ function AlarmItem({ alarm, atMs }: { alarm: Alarm; atMs: number }): VNode {
 
 function Traffic({ health: { history, shards, servers, queue } }: { health: Health }): VNode {
   const { total, parked = 0, oldestAgeMs = 0 } = queue.figures ?? {}
-  const perSecond = (value: number) => `${formatNumber(value)}/s`
   const uploaded = formatBytes(ratesOf(history, 'uploadedBytes').at(-1)?.[1] ?? 0)
   const capacity = formatBytes(shards.reduce((sum, shard) => sum + (shard.capacityBytes ?? 0), 0))
   const used = history.map(({ atMs, usedBytes }): Point => [atMs, usedBytes])
@@ -152,15 +157,11 @@ function Traffic({ health: { history, shards, servers, queue } }: { health: Heal
   const tasks = oldest + (parked > 0 ? `; ${formatNumber(parked)} parked` : '')
   return (
     <ul class="cards compact">
-      <Chart title="Uploads" points={ratesOf(history, 'uploads')} format={perSecond}>
+      <Chart {...lastHour('Uploads', 'rate', ratesOf(history, 'uploads'))}>
         {uploaded}/s through this machine
       </Chart>
-      <Chart title="Reads" points={ratesOf(history, 'reads')} format={perSecond}>
-        Originals and variants sent
-      </Chart>
-      <Chart title="Disk use" points={used} format={formatBytes}>
-        Of {capacity}, counting each photo once
-      </Chart>
+      <Chart {...lastHour('Reads', 'rate', ratesOf(history, 'reads'))}>Originals and variants sent</Chart>
+      <Chart {...lastHour('Disk use', 'bytes', used)}>Of {capacity}, counting each photo once</Chart>
       {servers.length > 1 && (
         <li class="card">
           <h3>Copies in the queue</h3>
@@ -170,6 +171,16 @@ function Traffic({ health: { history, shards, servers, queue } }: { health: Heal
       )}
     </ul>
   )
+}
+
+type Point = readonly [atMs: number, value: number]
+
+function lastHour(title: string, unit: Plotted['unit'], points: readonly Point[]) {
+  const values = points.map(([, value]) => value)
+  const latest = values.at(-1)
+  const headline = latest === undefined ? '…' : units[unit].exact(latest)
+  const series = [{ label: title, shape: 'area', values }] as const
+  return { title, headline, unit, series, scale: 'minutes', timesMs: points.map(([atMs]) => atMs) } as const
 }
 
 function ratesOf(history: readonly Sample[], counter: keyof Sample): Point[] {
@@ -221,9 +232,6 @@ function ShardItem({ shard, health: { servers, alarms } }: { shard: ShardHealth;
   )
 }
 
-/** The text in each column. */
-type Row = Readonly<Record<string, string | undefined>>
-
 function daemonRow(daemon: Health['daemons'][number], atMs: number): Row {
   const { kind, hostname, url, startedAtMs, packageVersion } = daemon
   const uptime = formatDuration(atMs - startedAtMs)
@@ -241,22 +249,4 @@ function jobRow({ name, running, failing, lastRunAtMs, nextRunAtMs, lastError }:
     'Next run': running ? 'running' : next,
     'Last error': lastError && `${lastError.message} (${details})`,
   }
-}
-
-/** On a narrow screen it scrolls, also by keyboard. */
-function Table({ label, rows }: { label: string; rows: readonly Row[] }): VNode {
-  const heads = Object.keys(rows[0] ?? {}).map((head) => <th scope="col">{head}</th>)
-  const cellsOf = (row: Row) => Object.values(row).map((cell) => <td>{cell}</td>)
-  const lines = rows.map((row) => <tr class={row['State'] === 'failing' ? 'warning' : ''}>{cellsOf(row)}</tr>)
-  if (rows.length === 0) return <p class="soft">None</p>
-  return (
-    <div class="card table" role="region" aria-label={label} tabIndex={0}>
-      <table>
-        <thead>
-          <tr>{heads}</tr>
-        </thead>
-        <tbody>{lines}</tbody>
-      </table>
-    </div>
-  )
 }

@@ -1,12 +1,9 @@
 // The owner's questions, in the order of their importance: copies, backups, history, space.
 import type { VNode } from 'preact'
 import { Badge, type Parent } from '../components/layout.js'
-import { countOf, formatBytes, formatDuration, formatTime } from '../format.js'
+import { formatBytes, formatDuration, formatForecast, formatTime } from '../format.js'
 import type { Advice, DiskView, Safety } from '../server/responses.js'
 import { MoveCard } from './move-card.js'
-
-const dayMs = 86_400_000
-const forecastDaysMax = 3_650
 
 export function countRisks({ copies, backups, history, space, moves }: Safety): number {
   const advice = [copies, backups, history, space].flatMap((section) => section?.advice ?? [])
@@ -97,10 +94,7 @@ function describeForecast({ atMs, space: { forecast, disks } }: Safety): string 
     const known = disks.filter(({ availableBytes }) => availableBytes !== undefined)
     return known.length === 0 ? 'Unknown' : `The fullest disk is at ${Math.max(...known.map(percentOf))} %`
   }
-  const days = Math.floor((forecast.fullAtMs - atMs) / dayMs)
-  if (days > forecastDaysMax) return 'Enough for more than 10 years'
-  const date = new Date(forecast.fullAtMs).toLocaleDateString(undefined, { dateStyle: 'medium' })
-  return `Full in about ${countOf(days, 'day')}, on ${date}`
+  return formatForecast(atMs, forecast.fullAtMs)
 }
 
 function percentOf({ usedBytes = 0, availableBytes = 0 }: DiskView): number {

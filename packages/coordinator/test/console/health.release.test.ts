@@ -39,11 +39,7 @@ test('the page lists problems, and reports an unreachable coordinator', async ()
   await page.getByRole('list', { name: 'Copies of shard 1' }).getByText('Node 12: down').waitFor()
   await page.getByText('Details', { exact: true }).click()
   await page.getByRole('row', { name: /^node-statistics ok \d+ s ago/ }).waitFor()
-  await page
-    .getByRole('listitem')
-    .filter({ hasText: 'Uploads' })
-    .getByText(/^Peak .*\/s in the last/)
-    .waitFor()
+  await page.getByRole('slider', { name: 'Uploads' }).locator('canvas').waitFor()
   for (const width of [390, 1_280]) {
     await page.setViewportSize({ width, height: 800 })
     await checkPage(page)

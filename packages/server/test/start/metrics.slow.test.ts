@@ -22,7 +22,9 @@ test('the metrics of all parts of a server are on its port, each once', async ()
 
   for (const file of ['alerts.yaml', 'grafana.json']) {
     const queries = readFileSync(new URL(`../../../../docs/${file}`, import.meta.url), 'utf8')
-    expect(names, file).toEqual(expect.arrayContaining([...new Set(queries.match(/\bbackpack_\w+/g))]))
+    expect(names, file).toEqual(
+      expect.arrayContaining([...new Set(queries.match(/\bbackpack_\w+?(?=(?:_bucket)?\b)/g))]),
+    )
   }
   for (const node of [1, 2]) expect(series).toContain(`backpack_available_bytes{node="${node}"}`)
   expect(series).toContain('backpack_replicator_copied_total')
