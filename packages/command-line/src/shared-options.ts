@@ -208,7 +208,7 @@ export const storeOptions = {
   'sizes-bytes-max': {
     type: 'string',
     describe:
-      'Disk space for cached image variants (100gb); 0 disables the cache; default: 5 % of the disk, at most 32gb',
+      'Disk space for cached image variants (100gb); 0 disables the cache; default: 5 % of the disk, as far as memory allows',
   },
   'compact-garbage': {
     type: 'string',

@@ -71,7 +71,7 @@ export interface StoreOptions {
   ballast?: boolean | undefined
   /** @internal False: nothing is compacted, erased or scrubbed in the background, whatever is configured. Default: true. */
   maintenance?: boolean | undefined
-  /** Disk space for cached image variants. 0 disables the cache. Default: 5 % of the disk, at most 32 GiB. */
+  /** Disk space for cached image variants. 0 disables the cache. Default: 5 % of the disk, as far as memory allows. */
   sizesBytesMax?: number | undefined
   /** Memory for all uploads together. An extra quarter is reserved for clients that use little. Default: 160 MiB. */
   memoryBytesMax?: number | undefined

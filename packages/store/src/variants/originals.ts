@@ -3,10 +3,12 @@
 import { noteProgress } from '@backpack/system'
 import type { StoreChanges } from '../changes/store-changes.js'
 import type { BlobFinder, FoundNeedle } from '../engine/blob/blob-finder.js'
+import type { DiskShare } from '../engine/disk/disk-share.js'
 import { StoreError } from '../errors.js'
 import type { KeyMap } from '../engine/key-map/key-map.js'
+import { TableKeyMap } from '../engine/key-map/table-key-map.js'
 import { hasExpired } from '../engine/volume/blob-metadata.js'
-import type { IndexRecord } from '../engine/volume/index-format.js'
+import type { IndexCursor, IndexRecord } from '../engine/volume/index-format.js'
 import { headerVersion, needleKinds } from '../engine/volume/needle-format.js'
 import { isSamePlace, type Place } from '../engine/volume/needle-location.js'
 
@@ -32,11 +34,19 @@ export function isLiveIn({ needle: { header } }: Pick<FoundNeedle, 'needle'>, ve
   return !header.tombstone && !hasExpired(header.expirySeconds) && headerVersion(header) === version
 }
 
+/** The mark that a variant has if the version of its original is unchanged. It is unknown unless the key map is in memory. */
+export function presumedMark(keyMap: KeyMap, cursor: IndexCursor): number {
+  if (hasExpired(cursor.expirySeconds)) return marks.dead
+  if (!(keyMap instanceof TableKeyMap)) return marks.unknown
+  const entry = keyMap.findBytes(cursor.bytes, cursor.nameStart, cursor.nameEnd)
+  return entry === undefined || entry.tombstone ? marks.dead : markOf(entry)
+}
+
 /** Returns the current marks of variants that had the marks `before`. Throws KEY_MAP_AWAY, STORE_CLOSED and the reason of the signal. */
 export async function markAnew(
   { keyMap, finder, changes }: Originals,
   { records, before }: { records: readonly IndexRecord[]; before: readonly number[] },
-  signal: AbortSignal,
+  { signal, share }: { signal: AbortSignal; share?: DiskShare | undefined },
 ): Promise<number[]> {
   // All at once for Redis, but then one read at a time, so that the disk stays free for others.
   const entries = await Promise.all(
@@ -59,7 +69,8 @@ export async function markAnew(
     signal.throwIfAborted()
     noteProgress(signal)
     const original = indexed?.[position]?.find((needle) => isSamePlace(needle, entries[at]))
-    if (original === undefined) after[at] = await readMark(finder, record)
+    const read = () => readMark(finder, record)
+    if (original === undefined) after[at] = await (share?.run(read, signal) ?? read())
     else if (original.version !== record.version || hasExpired(original.expirySeconds)) after[at] = marks.dead
   }
   return after

@@ -16,10 +16,10 @@ import type { StoreContext } from '../open-context.js'
 import { variantsDirectory } from '../engine/recovery/open-directory.js'
 import type { StoreState } from '../store-state.js'
 import { encodeName } from '../engine/volume/blob-name.js'
-import { headerVersion, needleKinds } from '../engine/volume/needle-format.js'
-import { contentTypeOf, nameOf, type NeedleRead } from '../engine/volume/needle-reader.js'
+import { contentTypeOf, type NeedleRead } from '../engine/volume/needle-reader.js'
 import { isLiveIn, isUnreadable, markOf } from './originals.js'
-import { variantLimits, VariantRing } from './variant-ring.js'
+import { variantLimits } from './variant-limits.js'
+import { VariantRing } from './variant-ring.js'
 import type { Originals } from './originals.js'
 import { VariantSweeper } from './variant-sweeper.js'
 import type {
@@ -31,9 +31,9 @@ import type {
   SizesStats,
   VariantsWithOriginals,
 } from './variants.js'
-import { fitsInVariant, metadataOfFormat1, metadataOfFormat2 } from './variant-metadata.js'
+import { dataOf, draftOf } from './variant-needles.js'
 import { VariantReader } from './variant-reader.js'
-import type { NeedleDraft } from '../engine/blob/write-needles.js'
+import { VariantRenewer } from './variant-renewer.js'
 import { hasExpired } from '../engine/volume/blob-metadata.js'
 
 export interface VariantsContext extends StoreContext {
@@ -47,16 +47,13 @@ export interface VariantsContext extends StoreContext {
   }
 }
 
-/** A conversion only saves later reads, so it is left out if so many others wait for the disk. */
-const conversionsMax = 16
-
 export class StoreVariants implements Sizes {
   readonly #context: VariantsContext
   readonly #counts = { hits: 0, misses: 0, stored: 0, damagedReads: 0 }
-  #conversions = 0
-  /** These three are undefined until there is a variant. */
+  /** These four are undefined until there is a variant. */
   #ring: VariantRing | undefined
   #reader: VariantReader | undefined
+  #renewer: VariantRenewer | undefined
   #sweeper: VariantSweeper | undefined
 
   /** The variants of earlier runs are loaded while the store serves. A store that is opened for reading has none. */
@@ -82,12 +79,13 @@ export class StoreVariants implements Sizes {
     memory: VariantMemory,
   ): Promise<VariantData | 'later' | undefined> {
     // Lookups of photos share the batch, and must not wait for the variants to load.
-    if (this.#ring?.isLoaded === false) return 'later'
+    if (this.#ring?.isReady === false) return 'later'
     checkKey(key)
     const found = await this.#reader?.read(original, key, { withData: true, memory })
     if (found === 'later') return found
     this.#counts[found === undefined ? 'misses' : 'hits']++
-    if (found?.isOutdated === true) void this.#convert(found.needle, original, key)
+    if (found !== undefined && (found.isOutdated || this.#ring?.wantsRenewal(found.volume) === true))
+      void this.#renewer?.renew(found, { original, key })
     return found && dataOf(found.needle)
   }
 
@@ -98,32 +96,16 @@ export class StoreVariants implements Sizes {
     memory: VariantMemory,
   ): ReturnType<VariantsWithOriginals['readWithOriginal']> {
     this.#context.state.requireReadable()
-    if (this.#ring?.isLoaded !== true) return undefined
+    if (this.#ring?.isReady !== true) return undefined
     checkKey(key)
     const found = await this.#reader?.readWithOriginal(encodeName(name), key, memory)
     if (typeof found !== 'object') return found
     const { entry, needle } = found.original
     if (hasExpired(needle.header.expirySeconds)) return undefined
     this.#counts.hits++
-    return { entry, needle, variant: dataOf(found.variant) }
-  }
-
-  /** Never rejects. It copies the bytes before it returns. */
-  async #convert(variant: NeedleRead, original: NeedleRead, key: string): Promise<void> {
-    if (this.#conversions >= conversionsMax || !this.#context.state.isOpen) return
-    const { contentType, data, checksum: dataChecksum } = dataOf(variant)
-    const body = { data: [Buffer.from(data)], dataLength: data.length, dataChecksum, chunkChecksums: [] }
-    const draft = draftOf(body, { original, key, contentType: encodeContentType(contentType) })
-    this.#conversions++
-    try {
-      // The original was read before, so it may have been replaced. The variant then fails its comparison with the key map.
-      const current = await this.#original(draft.name, draft.version)
-      if (current !== undefined) await this.#ring?.add(draft, markOf(current.entry))
-    } catch {
-      // The next read tries again.
-    } finally {
-      this.#conversions--
-    }
+    if (this.#ring.wantsRenewal(found.variant.volume))
+      void this.#renewer?.renew(found.variant, { original: needle, key })
+    return { entry, needle, variant: dataOf(found.variant.needle) }
   }
 
   /**
@@ -163,12 +145,13 @@ export class StoreVariants implements Sizes {
     const { options } = this.#context
     let space = await options.files.space(options.path)
     if (this.#ring === undefined) return space
+    this.#ring.fitMemory()
     const lackingBytes = variantLimits(space.totalBytes, options).freeBytesMin - space.freeBytes
     if (lackingBytes > 0) {
       await this.free(lackingBytes)
       space = await options.files.space(options.path)
     }
-    return { ...space, freeBytes: space.freeBytes + this.#ring.sum(({ diskBytes }) => diskBytes) }
+    return { ...space, freeBytes: space.freeBytes + this.#ring.usage.diskBytes }
   }
 
   /** Evicts the oldest variants until this much space is freed. */
@@ -185,10 +168,10 @@ export class StoreVariants implements Sizes {
   stats(totalBytes: number): SizesStats {
     const ring = this.#ring
     return {
-      count: ring?.sum(({ marks }) => marks.length) ?? 0,
-      diskBytes: ring?.sum(({ diskBytes }) => diskBytes) ?? 0,
+      count: ring?.usage.count ?? 0,
+      diskBytes: ring?.usage.diskBytes ?? 0,
       bytesMax: variantLimits(totalBytes, this.#context.options).bytesMax,
-      memoryBytes: ring?.sum(({ memoryBytes }) => memoryBytes) ?? 0,
+      memoryBytes: ring?.volumes.reduce((sum, { memoryBytes }) => sum + memoryBytes, 0) ?? 0,
       dropped: ring?.dropped ?? 0,
       ...this.#counts,
       damagedReads: this.#counts.damagedReads + (this.#reader?.damagedReads ?? 0),
@@ -196,6 +179,8 @@ export class StoreVariants implements Sizes {
   }
 
   async close(): Promise<void> {
+    // The sweeper may be waiting for the volumes to load.
+    this.#ring?.stop()
     await this.#sweeper?.close()
     await this.#ring?.close()
   }
@@ -203,6 +188,7 @@ export class StoreVariants implements Sizes {
   #start(): VariantRing {
     this.#ring = new VariantRing(this.#context)
     this.#reader = new VariantReader(this.#context, this.#ring)
+    this.#renewer = new VariantRenewer(this.#context, this.#ring)
     this.#sweeper = new VariantSweeper(this.#context, this.#ring)
     return this.#ring
   }
@@ -225,7 +211,7 @@ export class StoreVariants implements Sizes {
   async #open(address: VariantAddress, name: Buffer): Promise<BlobHandle | undefined> {
     const ring = this.#ring
     if (ring === undefined) return undefined
-    await ring.loaded
+    await ring.ready
     const { version, key } = address
     const original = await this.#original(name, version)
     if (original === undefined) return undefined
@@ -247,33 +233,13 @@ export class StoreVariants implements Sizes {
     try {
       // Damage in a later chunk would otherwise show only when half of the response has been sent.
       if (variant.data === undefined) for await (const _ of variant.read());
+      if (ring.wantsRenewal(found.volume))
+        void this.#renewer?.renew(found, { original: original.needle, key, chunks: variant.read() })
       return variant
     } catch (error) {
       if (isUnreadable(error) || (error as StoreError).code === 'STORE_CLOSED') return undefined
       throw error
     }
-  }
-}
-
-function dataOf(needle: NeedleRead): VariantData {
-  const { prefixBytes, dataLength, dataChecksum } = needle.header
-  const data = needle.bytes.subarray(prefixBytes, prefixBytes + dataLength)
-  return { contentType: contentTypeOf(needle), data, checksum: dataChecksum }
-}
-
-function draftOf(
-  body: Pick<NeedleDraft, 'data' | 'dataLength' | 'dataChecksum' | 'chunkChecksums'>,
-  { original, key, contentType }: { original: NeedleRead; key: string; contentType: Buffer },
-): NeedleDraft & { name: Buffer } {
-  return {
-    ...body,
-    name: Buffer.from(nameOf(original)),
-    version: headerVersion(original.header),
-    contentType,
-    expirySeconds: original.header.expirySeconds,
-    metadata: (fitsInVariant(original) ? metadataOfFormat2 : metadataOfFormat1)(key, original),
-    tombstone: false,
-    kind: needleKinds.derived,
   }
 }
 

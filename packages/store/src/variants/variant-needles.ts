@@ -13,9 +13,11 @@ import {
   headerVersion,
   needleKinds,
 } from '../engine/volume/needle-format.js'
-import { contentTypeOf, readNeedle } from '../engine/volume/needle-reader.js'
+import { contentTypeOf, nameOf, type NeedleRead, readNeedle } from '../engine/volume/needle-reader.js'
 import { hasOldBytes, isOnlyZeros } from '../engine/volume/old-bytes.js'
 import type { VolumeFile } from '../engine/volume/volume-file.js'
+import { fitsInVariant, metadataOfFormat1, metadataOfFormat2 } from './variant-metadata.js'
+import type { VariantData } from './variants.js'
 
 /** Throws STORE_CLOSED if the volume was removed. */
 export async function whileOpen<T>(volume: VolumeFile, work: () => Promise<T>): Promise<T> {
@@ -25,6 +27,32 @@ export async function whileOpen<T>(volume: VolumeFile, work: () => Promise<T>): 
   } finally {
     volume.release()
   }
+}
+
+export function dataOf(needle: NeedleRead): VariantData {
+  const { prefixBytes, dataLength, dataChecksum } = needle.header
+  const data = needle.bytes.subarray(prefixBytes, prefixBytes + dataLength)
+  return { contentType: contentTypeOf(needle), data, checksum: dataChecksum }
+}
+
+export function draftOf(
+  body: Pick<NeedleDraft, 'data' | 'dataLength' | 'dataChecksum' | 'chunkChecksums'>,
+  { original, key, contentType }: { original: NeedleRead; key: string; contentType: Buffer },
+): NeedleDraft & { name: Buffer } {
+  return {
+    ...body,
+    name: Buffer.from(nameOf(original)),
+    version: headerVersion(original.header),
+    contentType,
+    expirySeconds: original.header.expirySeconds,
+    metadata: (fitsInVariant(original) ? metadataOfFormat2 : metadataOfFormat1)(key, original),
+    tombstone: false,
+    kind: needleKinds.derived,
+  }
+}
+
+export function chunkChecksumsOf({ bytes, header }: NeedleRead): number[] {
+  return Array.from({ length: chunkCount(header.dataLength) }, (_, at) => chunkChecksum(bytes, 0, header, at))
 }
 
 /** Undefined if the variant is damaged. A large one is not verified, but keeps its checksums. */
@@ -43,9 +71,7 @@ export async function draftOfCopy(
     version: headerVersion(header),
     contentType: Buffer.from(contentTypeOf(needle), 'latin1'),
     metadata: metadataIn(bytes, 0, header),
-    chunkChecksums: Array.from({ length: chunkCount(dataLength) }, (_, at) =>
-      chunkChecksum(bytes, 0, header, at),
-    ),
+    chunkChecksums: chunkChecksumsOf(needle),
     data: dataVerified
       ? [bytes.subarray(prefixBytes, prefixBytes + dataLength)]
       : dataAsFile(volume.file, offsetBytes + prefixBytes, dataLength),

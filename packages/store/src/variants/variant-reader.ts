@@ -83,7 +83,7 @@ export class VariantReader {
     key: string,
     memory: VariantMemory,
   ): Promise<
-    { original: { entry: NeedleLocation; needle: NeedleRead }; variant: NeedleRead } | 'later' | undefined
+    { original: { entry: NeedleLocation; needle: NeedleRead }; variant: FoundNeedle } | 'later' | undefined
   > {
     const { keyMap, volumes } = this.#context
     const place = this.#ring.find({ name, detailsChecksum: checksumOfKey(key) })
@@ -96,7 +96,7 @@ export class VariantReader {
     const header = bytes && readNeedleHeader(bytes, 0, { seed, offsetBytes: entry.offsetBytes })
     if (bytes === undefined || typeof header !== 'object' || !isNameOf(bytes, 0, header, name))
       return undefined
-    return { original: { entry, needle: { header, bytes, dataVerified: false } }, variant: found.needle }
+    return { original: { entry, needle: { header, bytes, dataVerified: false } }, variant: found }
   }
 
   async #readAt(

@@ -11,7 +11,9 @@ import { recoverVolume } from '../engine/recovery/recover-volume.js'
 import { needleLength } from '../engine/volume/needle-format.js'
 import { Volume } from '../engine/volume/volume.js'
 import { indexFileName, volumeFileName } from '../engine/volume/volume-file.js'
-import { marks } from './originals.js'
+import { sharedWindow } from '../engine/volume/index-log-reader.js'
+import { hasSchedule } from '../opening/load-volumes.js'
+import { MemoryShare, variantLimits, volumesPerRing } from './variant-limits.js'
 import {
   chargedBytesMin,
   hashVariant,
@@ -19,27 +21,25 @@ import {
   type VariantPlace,
   VariantVolume,
 } from './variant-volume.js'
-import { reserveOf } from '../engine/disk/space-guard.js'
-import type { ResolvedOptions } from '../engine/options.js'
 import fs from 'node:fs/promises'
 
 /** The name of a file has eight digits. */
 const idMax = 99_999_999
 /** More than a variant takes beside its needle and its name: its record, and the headers of a new volume, log and block. */
 const overheadBytes = 256
-const gibibyte = 1024 ** 3
-/** When the variants reach their limit, one part in this many is evicted. */
-const volumesPerRing = 32
+/** A variant that is requested in this last part of its way through the ring is renewed. */
+const renewalRatio = 0.25
+/** After a start, requests wait until so many of the newest variants are loaded. That takes about a second. */
+const awaitedCountMax = 1_000_000
 
 type RingContext = Pick<StoreContext, 'options' | 'storeId'>
 
-export interface VariantLimits {
-  readonly bytesMax: number
-  readonly volumeBytesMax: number
-  /** Compaction makes volumes smaller, so there can be more than it takes to reach the limit. Each has two open files. */
-  readonly volumesMax: number
-  /** Variants are evicted when less than this is free. */
-  readonly freeBytesMin: number
+/** What the ring holds, or may hold. */
+interface Usage {
+  chargedBytes: number
+  diskBytes: number
+  count: number
+  volumes: number
 }
 
 /** Ids come in pairs. The compacted copy of a volume gets the other one, and so keeps its place in the order. */
@@ -48,9 +48,11 @@ export function twinOf(volumeId: number): number {
 }
 
 export class VariantRing {
-  /** Resolves when the volumes of earlier runs are known. It never rejects. */
+  /** Resolves when the ring serves. Variants in older volumes count as missing until they are loaded. It never rejects. */
+  readonly ready: Promise<void>
+  isReady = false
+  /** Resolves when all volumes of earlier runs are loaded. It never rejects. */
   readonly loaded: Promise<void>
-  isLoaded = false
   /** The number of variants that were evicted to make room. */
   dropped = 0
   readonly #context: RingContext
@@ -58,18 +60,36 @@ export class VariantRing {
   readonly #hash = new NameHash(randomBytes(hashKeyBytes))
   readonly #writer = new NeedleWriter()
   #volumes: readonly VariantVolume[] = []
+  /** The volumes that are not loaded yet, the oldest first. They are older than all others. */
+  readonly #unread: { readonly id: number; readonly diskBytes: number }[] = []
+  /** Undefined if the owner has chosen the size. */
+  readonly #memory: MemoryShare | undefined
+  /** Volumes with a lower id are near their eviction. */
+  #youngFromId = 0
+  /** New variants earn it, and renewals spend it. Otherwise renewals would cause each other in a ring that nothing else moves. */
+  #renewalCreditBytes = 0
   #lastId = 0
   readonly #queue = new Sequence()
   #isClosed = false
 
   constructor(context: RingContext) {
-    const { path, log } = context.options
+    const { path, log, sizesBytesMax } = context.options
     this.#context = context
     this.#directory = variantsDirectory(path)
-    this.loaded = this.#load()
+    this.#memory = sizesBytesMax === undefined ? new MemoryShare() : undefined
+    this.ready = this.#queue
+      .run(() => this.#loadNewest())
       .catch((err: unknown) => log.warn({ err }, 'cached variants cannot be read'))
-      .finally(() => (this.isLoaded = true))
-    void this.#queue.run(() => this.loaded)
+      .finally(() => (this.isReady = true))
+    this.loaded = this.ready.then(() => this.#loadRest())
+  }
+
+  /** The bytes include the volumes that are not loaded yet. */
+  get usage(): Usage {
+    const bytes = this.#unread.reduce((sum, { diskBytes }) => sum + diskBytes, 0)
+    const usage = { chargedBytes: bytes, diskBytes: bytes, count: 0, volumes: this.#unread.length }
+    for (const volume of this.#volumes) addTo(usage, volume)
+    return usage
   }
 
   /** The oldest first. The list itself never changes. */
@@ -77,8 +97,9 @@ export class VariantRing {
     return this.#volumes
   }
 
-  sum(of: (volume: VariantVolume) => number): number {
-    return this.#volumes.reduce((sum, volume) => sum + of(volume), 0)
+  /** Whether a variant that was just requested from this volume should be written again, so that it is not evicted. */
+  wantsRenewal(volume: Volume): boolean {
+    return volume.id < this.#youngFromId && this.#renewalCreditBytes > 0
   }
 
   /** The latest needle with the hash of this variant. */
@@ -91,8 +112,15 @@ export class VariantRing {
     return undefined
   }
 
-  /** Returns false if there is no room. Throws the errors of the disk. */
-  add(draft: NeedleDraft & { name: Buffer }, mark: number): Promise<boolean> {
+  /**
+   * Returns false if there is no room. A renewal passes `isStillWanted`, which is asked just before the write. Throws what that throws,
+   * and the errors of the disk.
+   */
+  add(
+    draft: NeedleDraft & { name: Buffer },
+    mark: number,
+    isStillWanted?: () => Promise<boolean>,
+  ): Promise<boolean> {
     return this.#queue.run(async () => {
       if (this.#isClosed) return false
       const bytes = Math.max(chargedBytesMin, needleLength(draft) + draft.name.length + overheadBytes)
@@ -102,20 +130,29 @@ export class VariantRing {
         totalBytes,
         this.#context.options,
       )
-      const diskBytesMax = this.#diskBytes + freeBytes - freeBytesMin
+      const diskBytesMax = this.usage.diskBytes + freeBytes - freeBytesMin
       if (bytes > Math.min(bytesMax, diskBytesMax)) return false
-      await this.#dropWhile(
-        () => this.#chargedBytes + bytes > bytesMax || this.#diskBytes + bytes > diskBytesMax,
-      )
+      const countMax = this.#countMax
+      const room = {
+        chargedBytes: bytesMax - bytes,
+        diskBytes: diskBytesMax - bytes,
+        count: countMax - 1,
+        volumes: volumesMax,
+      }
+      await this.#dropWhile((usage) => exceeds(usage, room))
+      const isFull = ({ chargedBytes, count }: VariantVolume) =>
+        chargedBytes >= volumeBytesMax || count >= countMax / volumesPerRing
       let last = this.#volumes.at(-1)
-      if (last === undefined || last.chargedBytes >= volumeBytesMax) last = await this.#begin(volumesMax)
+      if (last === undefined || isFull(last)) last = await this.#begin(volumesMax)
+      if ((await isStillWanted?.()) === false) return false
       try {
         await last.append(this.#writer, draft, mark)
-        if (last.chargedBytes >= volumeBytesMax) await last.flush()
+        if (isFull(last)) await last.flush()
       } catch (error) {
         await this.#drop(last)
         throw error
       }
+      this.#planRenewals(room, isStillWanted === undefined ? bytes : -bytes)
       return true
     })
   }
@@ -123,9 +160,14 @@ export class VariantRing {
   /** Frees this much disk space, or all that the variants occupy. */
   free(bytes: number): Promise<void> {
     return this.#queue.run(() => {
-      const bytesMax = this.#diskBytes - bytes
-      return this.#dropWhile(() => this.#diskBytes > bytesMax)
+      const bytesMax = this.usage.diskBytes - bytes
+      return this.#dropWhile(({ diskBytes }) => diskBytes > bytesMax)
     })
+  }
+
+  /** Evicts in the background if other stores have taken a part of this store's memory. */
+  fitMemory(): void {
+    if (this.#isOverLimit(this.usage)) void this.#queue.run(() => this.#dropOverLimit())
   }
 
   /** Removes a volume if `mayGo` still holds when no variant is being written. Returns whether it did. */
@@ -167,13 +209,20 @@ export class VariantRing {
     await this.#removeFiles(volume.id)
   }
 
+  /** Nothing more is loaded or added. */
+  stop(): void {
+    this.#isClosed = true
+  }
+
   /** It never rejects. */
   close(): Promise<void> {
-    this.#isClosed = true
+    this.stop()
     const note = (err: unknown) => this.#context.options.log.warn({ err }, 'the latest variants may be lost')
     return this.#queue.run(async () => {
       const volumes = this.#volumes
       this.#volumes = []
+      this.#unread.length = 0
+      this.#memory?.release()
       for (const each of volumes) {
         await each.flush().catch(note)
         await each.volume.close(0).catch(note)
@@ -181,27 +230,50 @@ export class VariantRing {
     })
   }
 
-  get #diskBytes(): number {
-    return this.sum(({ diskBytes }) => diskBytes)
+  get #countMax(): number {
+    return this.#memory?.countMax ?? Number.POSITIVE_INFINITY
   }
 
-  get #chargedBytes(): number {
-    return this.sum(({ chargedBytes }) => chargedBytes)
+  /** A command that opens a stopped store knows neither the limit nor the memory with which it is served. */
+  #isOverLimit({ chargedBytes, count }: Usage): boolean {
+    const { options } = this.#context
+    const { sizesBytesMax = Number.POSITIVE_INFINITY } = options
+    return chargedBytes > sizesBytesMax || (hasSchedule(options) && count > this.#countMax)
+  }
+
+  #dropOverLimit(): Promise<void> {
+    return this.#dropWhile((usage) => this.#isOverLimit(usage))
+  }
+
+  #planRenewals(room: Usage, earnedBytes: number): void {
+    const young = { chargedBytes: 0, diskBytes: 0, count: 0, volumes: 0 }
+    const oldest = this.#volumes.findLast((volume) => {
+      addTo(young, volume)
+      return exceeds(young, room, 1 - renewalRatio)
+    })
+    this.#youngFromId = oldest?.volume.id ?? 0
+    const creditBytesMax = (young.chargedBytes * renewalRatio) / (1 - renewalRatio)
+    this.#renewalCreditBytes = Math.max(0, Math.min(this.#renewalCreditBytes + earnedBytes, creditBytesMax))
   }
 
   async #begin(volumesMax: number): Promise<VariantVolume> {
     const startsOver = (this.#lastId | 1) === idMax
-    await this.#dropWhile(() => startsOver || this.#volumes.length >= volumesMax)
+    await this.#dropWhile(({ volumes }) => startsOver || volumes >= volumesMax)
     this.#lastId = startsOver ? 2 : (this.#lastId | 1) + 1
     const volume = await this.create(this.#lastId)
     this.#volumes = [...this.#volumes, volume]
     return volume
   }
 
-  async #dropWhile(isTooMuch: () => boolean): Promise<void> {
+  async #dropWhile(isTooMuch: (usage: Usage) => boolean): Promise<void> {
+    for (const { id } of this.#unread.slice()) {
+      if (!isTooMuch(this.usage)) return
+      this.#unread.shift()
+      await this.#removeFiles(id)
+    }
     for (const oldest of this.#volumes) {
-      if (!isTooMuch()) return
-      this.dropped += oldest.marks.length
+      if (!isTooMuch(this.usage)) return
+      this.dropped += oldest.count
       await this.#drop(oldest)
     }
   }
@@ -222,34 +294,53 @@ export class VariantRing {
     }
   }
 
-  async #load(): Promise<void> {
+  async #loadNewest(): Promise<void> {
     const names = (await fs.readdir(this.#directory).catch(ifMissing)) ?? []
     const own = names.filter((name) => /^\d{8}\.(volume|index)$/.test(name)).sort()
     for (const id of new Set(own.map((name) => Number.parseInt(name, 10)))) {
-      if (this.#isClosed) return
       this.#lastId = id
-      const opened = await this.#open(id)
-      if (opened === undefined) continue
-      const before = this.#volumes.at(-1)
-      this.#volumes = [...this.#volumes, opened]
-      // A compaction was killed. Its copy may not be complete.
-      if (before?.volume.id === twinOf(id))
-        await this.#drop(before.diskBytes < opened.diskBytes ? before : opened)
+      const diskBytes = (await this.#sizeOf(volumeFileName(id))) + (await this.#sizeOf(indexFileName(id)))
+      this.#unread.push({ id, diskBytes })
     }
-    // A command that opens a stopped store does not know the limit with which it is served.
-    const { sizesBytesMax = Number.POSITIVE_INFINITY } = this.#context.options
-    await this.#dropWhile(() => this.#chargedBytes > sizesBytesMax)
+    const window = sharedWindow()
+    while (this.usage.count < awaitedCountMax && (await this.#loadOne(window)));
   }
 
-  async #open(volumeId: number): Promise<VariantVolume | undefined> {
+  /** Writes and evictions take their turns between two volumes. */
+  async #loadRest(): Promise<void> {
+    const window = sharedWindow()
+    while (await this.#queue.run(() => this.#loadOne(window)));
+  }
+
+  /** Loads the newest of the unread volumes. Returns false if there is none. It never rejects. */
+  async #loadOne(window: Buffer): Promise<boolean> {
+    const id = this.#unread.at(-1)?.id
+    if (id === undefined || this.#isClosed) return false
+    const opened = await this.#open(id, window)
+    this.#unread.pop()
+    const [after] = this.#volumes
+    if (opened !== undefined) this.#volumes = [opened, ...this.#volumes]
+    // A compaction was killed. Its copy may not be complete.
+    if (opened !== undefined && after?.volume.id === twinOf(id))
+      await this.#drop(opened.diskBytes < after.diskBytes ? opened : after)
+    // Until all are loaded, the bytes may include such a copy.
+    if (this.#unread.length === 0 || this.usage.count > this.#countMax) await this.#dropOverLimit()
+    return true
+  }
+
+  async #sizeOf(fileName: string): Promise<number> {
+    return (await fs.stat(join(this.#directory, fileName)).catch(() => undefined))?.size ?? 0
+  }
+
+  async #open(volumeId: number, window: Buffer): Promise<VariantVolume | undefined> {
     const { files, log } = this.#context.options
     let opened: VariantVolume | undefined
     try {
       const path = join(this.#directory, volumeFileName(volumeId))
       // Its log messages would be mistaken for messages about the volume of photos with this id.
-      const { volume } = await recoverVolume(path, { files, writable: true, log: silentLog })
+      const { volume } = await recoverVolume(path, { files, writable: true, log: silentLog, window })
       opened = new VariantVolume(volume, this.#hash)
-      await opened.load(marks.unknown)
+      await opened.load(window)
       return opened
     } catch (err) {
       log.warn({ err, volumeId }, 'a variant volume cannot be read, and is removed')
@@ -259,18 +350,19 @@ export class VariantRing {
   }
 }
 
-/** Decides how much of a disk the variants get. Pure. */
-export function variantLimits(
-  totalBytes: number,
-  options: Pick<ResolvedOptions, 'sizesBytesMax' | 'reserveBytes' | 'volumeBytesMax'>,
-): VariantLimits {
-  const bytesMax = options.sizesBytesMax ?? Math.floor(Math.min(0.05 * totalBytes, 32 * gibibyte))
-  const volumeBytesMax = Math.max(1, Math.min(bytesMax / volumesPerRing, 3 * gibibyte))
-  return {
-    bytesMax,
-    volumeBytesMax,
-    volumesMax: 4 * Math.ceil(bytesMax / volumeBytesMax),
-    // The store checks the disk once a second. The margin above the reserve is for the photos that arrive in between.
-    freeBytesMin: reserveOf(totalBytes, options) + Math.min(0.02 * totalBytes, gibibyte),
-  }
+function addTo(usage: Usage, volume: VariantVolume): void {
+  usage.chargedBytes += volume.chargedBytes
+  usage.diskBytes += volume.diskBytes
+  usage.count += volume.count
+  usage.volumes++
+}
+
+/** Whether any figure is above this fraction of its limit. */
+function exceeds(usage: Usage, room: Usage, ratio = 1): boolean {
+  return (
+    usage.chargedBytes > ratio * room.chargedBytes ||
+    usage.diskBytes > ratio * room.diskBytes ||
+    usage.count > ratio * room.count ||
+    usage.volumes > ratio * room.volumes
+  )
 }

@@ -1,13 +1,17 @@
 // One volume of variants, with a table of its own. So when the volume is removed, nothing has to be taken out of a table.
 import { type NeedleDraft, type NeedleWriter, noteInIndex } from '../engine/blob/write-needles.js'
+import type { DiskShare } from '../engine/disk/disk-share.js'
 import type { NameHash } from '../engine/key-map/name-hash.js'
 import {
   entryAt,
   flagRecent,
+  isSlotAt,
+  segmentCount,
   slotOf,
   TableSegments,
   toPlace,
   toWhere,
+  wordsPerSlot,
 } from '../engine/key-map/table-segments.js'
 import { IndexCursor, type IndexRecord } from '../engine/volume/index-format.js'
 import { detailsChecksum, needleKinds, needleLength } from '../engine/volume/needle-format.js'
@@ -23,7 +27,10 @@ const unlistedBytesMax = 8 * 1024 * 1024
 const pendingBytesMax = 32 * 1024
 /** Of the upper half of a hash, four bits choose the segment. */
 const segmentShift = 28
-const recordsAtOnce = 256
+const segmentsUsed = 2 ** (32 - segmentShift)
+const tagMask = 0x7_ffff
+const recordsAtOnce = 512
+const detailsChecksumBytes = 4
 
 /** Finds a variant without the version of its original, which is not in memory. The key is in the metadata. */
 export type VariantIdentity = Pick<IndexRecord, 'name' | 'detailsChecksum'>
@@ -31,15 +38,35 @@ export type VariantIdentity = Pick<IndexRecord, 'name' | 'detailsChecksum'>
 export interface VariantHash {
   readonly segment: number
   readonly fingerprint: number
+  /** More bits, so that a lookup in hundreds of volumes finds no other variant. A slot has them in place of a volume id. */
+  readonly tag: number
 }
 
 export function hashVariant(hash: NameHash, variant: VariantIdentity): VariantHash {
-  const bytes = Buffer.allocUnsafe(4 + variant.name.length)
+  const bytes = Buffer.allocUnsafe(detailsChecksumBytes + variant.name.length)
   bytes.writeUInt32LE(variant.detailsChecksum)
-  bytes.set(variant.name, 4)
+  bytes.set(variant.name, detailsChecksumBytes)
   hash.hash(bytes, 0, bytes.length)
-  return { segment: hash.high >>> segmentShift, fingerprint: hash.low }
+  return resultOf(hash)
 }
+
+/** Like hashVariant(), without a copy: a record has its details checksum just before its name. */
+function hashRecord(hash: NameHash, cursor: IndexCursor): VariantHash {
+  hash.hash(cursor.bytes, cursor.nameStart - detailsChecksumBytes, cursor.nameEnd, cursor.view)
+  return resultOf(hash)
+}
+
+function resultOf({ high, low }: NameHash): VariantHash {
+  return { segment: high >>> segmentShift, fingerprint: low, tag: 1 + (high & tagMask) }
+}
+
+/** `at` is the number of the record in its log. */
+export interface NumberedRecord {
+  readonly record: IndexRecord
+  readonly at: number
+}
+
+export type RecordFilter = (cursor: IndexCursor, at: number) => boolean
 
 export interface VariantPlace {
   readonly volume: Volume
@@ -54,9 +81,13 @@ const flagCompared = flagRecent
 
 export class VariantVolume {
   readonly volume: Volume
-  /** For each record of the log, in order: what was last seen of its original. See originals.ts. */
-  readonly marks: number[] = []
+  /** The number of records in the log. */
+  count = 0
+  /** For each record, in order: what was last seen of its original. See originals.ts. The array is replaced when it grows. */
+  marks = new Float64Array(0)
   readonly #table = new TableSegments()
+  /** A Bloom filter of a byte for each variant. A lookup passes hundreds of volumes, and reads only one word of most. */
+  #filter = new Int32Array(1)
   readonly #hash: NameHash
 
   constructor(volume: Volume, hash: NameHash) {
@@ -70,57 +101,69 @@ export class VariantVolume {
   }
 
   get chargedBytes(): number {
-    return Math.max(this.diskBytes, this.marks.length * chargedBytesMin)
+    return Math.max(this.diskBytes, this.count * chargedBytesMin)
   }
 
   get memoryBytes(): number {
-    return this.#table.memoryBytes() + this.marks.length * 8
+    return this.#table.memoryBytes() + this.marks.byteLength + this.#filter.byteLength
   }
 
-  /** Fills the table from the log, and gives every record this mark. */
-  async load(mark: number): Promise<void> {
-    for await (const { records } of this.pages()) {
-      for (const record of records) {
-        this.marks.push(mark)
-        if (record.kind === needleKinds.derived) this.#enter(record, record, false)
-      }
-    }
-  }
-
-  /** Yields the records from number `from` on, a few per iteration of the event loop. Throws if the log is damaged. */
-  async *pages(from = 0): AsyncGenerator<{ first: number; records: IndexRecord[] }, void, undefined> {
+  /** Fills the table from the log. Every mark is unknown. `window` is from sharedWindow(). Throws if the log is damaged. */
+  async load(window: Buffer): Promise<void> {
     const { index, id } = this.volume
+    this.count = index.recordCount
+    this.#reserve(this.count)
+    this.#table.expect((this.count * segmentCount) / segmentsUsed)
+    const enter = (cursor: IndexCursor) => {
+      if (cursor.kind === needleKinds.derived) this.#enter(hashRecord(this.#hash, cursor), cursor, false)
+    }
+    await index.forEach(enter, id, undefined, window)
+    this.#requireIntactLog()
+  }
+
+  /** Yields the wanted records, a few or none per iteration of the event loop. Throws if the log is damaged. */
+  async *pages(isWanted: RecordFilter, share?: DiskShare): AsyncGenerator<NumberedRecord[], void, undefined> {
     const cursor = new IndexCursor()
-    let first = 0
-    for await (const piece of index.pieces()) {
-      for (let { start, count: left } = piece; left > 0; ) {
-        const count = Math.min(left, first < from ? from - first : recordsAtOnce)
-        const records: IndexRecord[] = []
-        start = cursor.visitAll({ ...piece, start, count }, () => {
-          if (first >= from) records.push(cursor.record())
-        })
+    let at = 0
+    for await (const piece of this.volume.index.pieces(undefined, share)) {
+      for (let { start, count: left } = piece; left > 0; left -= recordsAtOnce) {
         // After a gap in the log, the numbers would be those of other records.
-        if (index.isDamaged) break
-        if (records.length > 0) yield { first, records }
-        first += count
-        left -= count
+        this.#requireIntactLog()
+        const page: NumberedRecord[] = []
+        start = cursor.visitAll({ ...piece, start, count: Math.min(left, recordsAtOnce) }, () => {
+          if (isWanted(cursor, at)) page.push({ record: cursor.record(), at })
+          at++
+        })
+        yield page
         await setImmediate()
       }
     }
-    if (index.isDamaged) throw new Error(`The index log of variant volume ${id} is damaged`)
+    this.#requireIntactLog()
+  }
+
+  /** Whether the table leads to this record. It does not if the volume has a later needle of the same variant. */
+  lists(cursor: IndexCursor): boolean {
+    const hash = hashRecord(this.#hash, cursor)
+    const segment = this.#table.get(hash.segment)
+    const place = { volumeId: hash.tag, offsetBytes: cursor.offsetBytes }
+    return segment !== undefined && isSlotAt(segment.words, slotOf(segment, hash.fingerprint), place)
   }
 
   /** The needle there may be another variant with the same hash. */
   find(hash: VariantHash): VariantPlace | undefined {
+    const bits = filterBits(hash.tag)
+    if (((this.#filter[this.#filterAt(hash.fingerprint)] as number) & bits) !== bits) return undefined
     const segment = this.#table.get(hash.segment)
     if (segment === undefined) return undefined
     const { words } = segment
     const at = slotOf(segment, hash.fingerprint)
     if (words[at + 2] === 0) return undefined
+    const entry = entryAt(words, at)
+    if (entry.volumeId !== hash.tag) return undefined
     const place = words[at + 1] as number
     return {
       volume: this.volume,
-      entry: { ...entryAt(words, at), volumeId: this.volume.id },
+      entry: { ...entry, volumeId: this.volume.id },
       isCompared: (place & flagCompared) !== 0,
       noteCompared: () => {
         // The slot may have got a later variant meanwhile.
@@ -137,9 +180,10 @@ export class VariantVolume {
     await writer.write(file, [draft], offsetBytes)
     file.committedBytes += lengthBytes
     noteInIndex(this.volume, [{ draft: { ...draft, replaces: undefined }, lengthBytes }], offsetBytes)
-    this.marks.push(mark)
+    if (this.count === this.marks.length) this.#reserve(Math.ceil(1.2 * (this.count + 1)))
+    this.marks[this.count++] = mark
     const variant = { ...draft, detailsChecksum: detailsChecksum(draft.metadata, draft.expirySeconds) }
-    this.#enter(variant, { offsetBytes, lengthBytes }, mark > marks.unknown)
+    this.#enter(hashVariant(this.#hash, variant), { offsetBytes, lengthBytes }, mark > marks.unknown)
     if (file.committedBytes - file.syncedBytes > unlistedBytesMax || index.pendingBytes > pendingBytesMax)
       await this.flush()
   }
@@ -154,19 +198,51 @@ export class VariantVolume {
     await index.flush(committedBytes)
   }
 
+  #requireIntactLog(): void {
+    const { index, id } = this.volume
+    if (index.isDamaged) throw new Error(`The index log of variant volume ${id} is damaged`)
+  }
+
+  /** Sizes the marks and the filter for so many records. */
+  #reserve(count: number): void {
+    const grown = new Float64Array(count)
+    grown.set(this.marks)
+    this.marks = grown
+    this.#filter = new Int32Array(1 + (count >>> 2))
+    for (let index = 0; index < segmentsUsed; index++) {
+      const words = this.#table.get(index)?.words
+      if (words === undefined) continue
+      for (let at = 0; at < words.length; at += wordsPerSlot)
+        if (words[at + 2] !== 0) this.#addToFilter(words[at] as number, entryAt(words, at).volumeId)
+    }
+  }
+
+  #filterAt(fingerprint: number): number {
+    return Math.floor((fingerprint * this.#filter.length) / 2 ** 32)
+  }
+
+  #addToFilter(fingerprint: number, tag: number): void {
+    const at = this.#filterAt(fingerprint)
+    this.#filter[at] = (this.#filter[at] as number) | filterBits(tag)
+  }
+
   /** Of two variants with one hash, the earlier is lost. It can be regenerated. */
   #enter(
-    variant: VariantIdentity,
+    { segment: index, fingerprint, tag }: VariantHash,
     { offsetBytes, lengthBytes }: { offsetBytes: number; lengthBytes: number },
     isCompared: boolean,
   ): void {
-    const { segment: index, fingerprint } = hashVariant(this.#hash, variant)
+    this.#addToFilter(fingerprint, tag)
     const segment = this.#table.withRoom(index, 1)
     const at = slotOf(segment, fingerprint)
     if (segment.words[at + 2] === 0) segment.used++
     segment.words[at] = fingerprint
     segment.words[at + 1] = toPlace({ offsetBytes, tombstone: false }) | (isCompared ? flagCompared : 0)
-    // The id of a volume of variants may be too high for a slot, and this table needs none.
-    segment.words[at + 2] = toWhere({ volumeId: 1, lengthBytes })
+    segment.words[at + 2] = toWhere({ volumeId: tag, lengthBytes })
   }
+}
+
+/** Three bits of a word. A shift uses only the lowest five bits of its count. */
+function filterBits(tag: number): number {
+  return (1 << tag) | (1 << (tag >>> 5)) | (1 << (tag >>> 10))
 }

@@ -2,8 +2,9 @@
 import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { buffer } from 'node:stream/consumers'
-import { expect } from 'vitest'
+import { expect, vi } from 'vitest'
 import type { Store } from '../../src/index.js'
+import { VariantRing } from '../../src/variants/variant-ring.js'
 import type { VariantAddress } from '../../src/variants/variants.js'
 
 export interface AddedVariant extends VariantAddress {
@@ -28,11 +29,12 @@ export function namesOf(sizes: readonly AddedVariant[]): string[] {
   return sizes.map(({ name }) => name)
 }
 
-/** The names of the variants that are served. Fails if one has different bytes than were stored. */
+/** The names of the variants that are served, without renewing them. Fails if one has different bytes than were stored. */
 export async function served(store: Store, sizes: readonly AddedVariant[]): Promise<string[]> {
   const names: string[] = []
   for (const size of sizes) {
-    const found = await store.sizes.open(size)
+    const renewals = vi.spyOn(VariantRing.prototype, 'wantsRenewal').mockReturnValue(false)
+    const found = await store.sizes.open(size).finally(() => renewals.mockRestore())
     if (found === undefined) continue
     expect((await buffer(found.read())).equals(size.data), size.name).toBe(true)
     names.push(size.name)
