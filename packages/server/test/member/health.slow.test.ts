@@ -51,6 +51,10 @@ test('the trouble of one machine reaches the other, which takes its clients unle
   const { cluster, one, two, first, second, link } = await twoMachines()
   const [store] = (await cluster.snapshot()).servers.values()
   expect((await fetch(`${store!.url}/-/machine`)).status).toBe(403)
+  for (const { client } of [one, two]) await client.status('GET', '/photos/missing')
+  await expect
+    .poll(async () => JSON.parse(String(await one.client.get('/-/ui/traffic'))) as unknown)
+    .toMatchObject({ buckets: [{ name: 'photos', requests: 2 }], machines: { missing: [] } })
 
   rmSync(spoolOf(two), { recursive: true })
   await first.untilLine(/On localhost: The job spool-check keeps failing/)
