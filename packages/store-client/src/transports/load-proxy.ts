@@ -1,7 +1,7 @@
 // Connections through an HTTP proxy, for services outside the cluster.
 import type { Dispatcher, Pool } from 'undici'
 
-/** Opens what takes the place of a pool. */
+/** Opens what takes the place of a pool. A function in `options.connect` also opens the connections to the proxy. */
 export type OpenProxied = (options: Pool.Options, connectMs: number) => Dispatcher
 
 export const proxyRule = 'a URL such as http://proxy.example.com:3128'
@@ -24,21 +24,27 @@ export function proxyUrlOf(variable: string): URL | undefined {
 /** Hosts in NO_PROXY are still reached directly. It is asynchronous because all of undici takes a tenth of a second to load. */
 export async function loadProxy({ href }: URL): Promise<OpenProxied> {
   const undici = await import('undici')
-  return (options, connectMs) =>
-    new undici.EnvHttpProxyAgent({
+  return (options, connectMs) => {
+    const toProxy = typeof options.connect === 'function' ? { connect: options.connect } : undefined
+    return new undici.EnvHttpProxyAgent({
       ...options,
       httpProxy: href,
       httpsProxy: href,
       // Proxies usually allow tunnels only to port 443, so plain HTTP is forwarded instead.
       proxyTunnel: false,
+      ...(toProxy && {
+        factory: (origin: string | URL, given: object) =>
+          new undici.Pool(origin, { ...given, ...(origin === href && toProxy) }),
+      }),
       clientFactory(origin, given) {
-        const pool = new undici.Pool(origin, { ...given, headersTimeout: connectMs })
+        const pool = new undici.Pool(origin, { ...given, ...toProxy, headersTimeout: connectMs })
         const connect = pool.connect.bind(pool)
         return Object.assign(pool, {
           connect: (request: Dispatcher.ConnectOptions) => tunnelOf(connect(request)),
         })
       },
     })
+  }
 }
 
 /** Every failure counts as a refused connection. If the proxy just closed its socket, undici would try again without an end. */

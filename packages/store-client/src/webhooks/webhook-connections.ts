@@ -1,8 +1,8 @@
 // The connections to the receivers of events, alerts and the heartbeat: through the proxy of the environment, unless they are private.
 import dns from 'node:dns/promises'
-import { setMaxListeners } from 'node:events'
-import { BlockList } from 'node:net'
-import type { Dispatcher } from 'undici'
+import { BlockList, type Socket } from 'node:net'
+import type { buildConnector, Dispatcher } from 'undici'
+import newConnector from 'undici/lib/core/connect.js'
 import Pool from 'undici/lib/dispatcher/pool.js'
 import { loadProxy, proxyRule, proxyUrlOf, proxyVariableFor } from '../transports/load-proxy.js'
 import { WebhookError } from './webhook-error.js'
@@ -39,15 +39,16 @@ interface Route {
 export class WebhookConnections {
   /** By origin, on the clock of performance.now(). */
   readonly #routes = new Map<string, { readonly opening: Promise<Route>; readonly untilMs: number }>()
-  /** Closing a pool does not end a handshake. */
-  readonly #closed = new AbortController()
+  /** Closing a pool does not end a handshake. A shared signal would, but Node never removes a closed socket from its signal. */
+  readonly #sockets = new Set<Socket>()
+  #isClosed = false
 
   /** Throws WebhookError if the proxy variable is malformed. */
   routeTo(url: URL): Promise<Route> {
     const present = this.#routes.get(url.origin)
     if (present !== undefined && performance.now() < present.untilMs) return present.opening
     present?.opening.then(({ dispatcher }) => dispatcher.close()).catch(() => undefined)
-    const opening = openRoute(url, this.#closed.signal)
+    const opening = openRoute(url, this.#connector())
     this.#routes.set(url.origin, { opening, untilMs: performance.now() + routeMs })
     return opening
   }
@@ -55,22 +56,32 @@ export class WebhookConnections {
   close(): void {
     for (const { opening } of this.#routes.values())
       opening.then(({ dispatcher }) => dispatcher.destroy()).catch(() => undefined)
-    this.#closed.abort()
+    this.#isClosed = true
+    this.#destroySockets()
+  }
+
+  #connector(): buildConnector.connector {
+    const connect = newConnector({
+      timeout: connectMs,
+      autoSelectFamily: true,
+      autoSelectFamilyAttemptTimeout: addressMs,
+    })
+    return (options, callback) => {
+      const socket = connect(options, callback)
+      this.#sockets.add(socket)
+      socket.once('close', () => this.#sockets.delete(socket))
+      if (this.#isClosed) this.#destroySockets()
+    }
+  }
+
+  /** Only an error ends undici's wait for a connection. */
+  #destroySockets(): void {
+    for (const socket of this.#sockets) socket.destroy(new Error('The connections are closed'))
   }
 }
 
-async function openRoute(url: URL, signal: AbortSignal): Promise<Route> {
-  setMaxListeners(0, signal)
-  const options = {
-    keepAliveTimeout: idleMsMax,
-    keepAliveMaxTimeout: idleMsMax,
-    connect: { signal },
-    proxyTls: { signal },
-    requestTls: { signal },
-    connectTimeout: connectMs,
-    autoSelectFamily: true,
-    autoSelectFamilyAttemptTimeout: addressMs,
-  }
+async function openRoute(url: URL, connect: buildConnector.connector): Promise<Route> {
+  const options = { keepAliveTimeout: idleMsMax, keepAliveMaxTimeout: idleMsMax, connect }
   const variable = proxyVariableFor(url)
   if (variable === undefined || (await isPrivateHost(url)))
     return { dispatcher: new Pool(url.origin, options), variable: undefined }

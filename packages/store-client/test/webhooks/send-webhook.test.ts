@@ -108,3 +108,30 @@ test('an abort closes a connection whose handshake hangs', async () => {
   await expect(sending).rejects.toThrow('Stopping')
   await expect.poll(() => socket.closed, { timeout: 10_000 }).toBe(true)
 })
+
+test.each([
+  ['a forwarded request', 'http', ''],
+  ['the request for a tunnel', 'https', ''],
+  ['the handshake in a tunnel', 'https', 'HTTP/1.1 200 OK\r\n\r\n'],
+])('an abort closes the connection to a proxy while %s hangs', async (_what, scheme, response) => {
+  const proxy = createServer()
+  await once(proxy.listen(0, '127.0.0.1'), 'listening')
+  onTestFinished(() => void (proxy.close(), vi.unstubAllEnvs(), vi.restoreAllMocks()))
+  vi.stubEnv(`${scheme}_proxy`, `127.0.0.1:${(proxy.address() as AddressInfo).port}`)
+  for (const name of ['no_proxy', 'NO_PROXY']) vi.stubEnv(name, '')
+  vi.spyOn(dns, 'lookup').mockRejectedValue(new Error('Only the proxy resolves public names'))
+  const abort = new AbortController()
+  const sending = sendWebhook(new Secret(`${scheme}://chat.invalid/`), { signal: abort.signal })
+  const [socket] = (await once(proxy, 'connection')) as [Socket]
+  await once(
+    socket.on('error', () => undefined),
+    'data',
+  )
+  if (response !== '') {
+    socket.write(response)
+    await once(socket, 'data')
+  }
+  abort.abort(new Error('Stopping'))
+  await expect(sending).rejects.toThrow('Stopping')
+  await expect.poll(() => socket.closed, { timeout: 9_000 }).toBe(true)
+})

@@ -2,6 +2,7 @@
 // on demand.
 import type { ClusterSnapshot, ServerNode } from '@backpack/cluster-model'
 import { ClusterError, codeOf, detailOf, messageOf } from '@backpack/protocol'
+import { unlessAborted } from '@backpack/store-client'
 import { findShortage, sleep } from '@backpack/system'
 import { text } from 'node:stream/consumers'
 import { type LookupContext, queryShards } from '../consistency/query-shards.js'
@@ -62,18 +63,10 @@ export class Readiness {
 
   /** Rejects with the reason of the signal. */
   async wait(signal: AbortSignal): Promise<void> {
-    signal.throwIfAborted()
-    const done = new AbortController()
-    const aborted = new Promise<never>((_resolve, reject) =>
-      signal.addEventListener('abort', () => reject(signal.reason as Error), { signal: done.signal }),
-    )
-    try {
-      for (let waitMs = retryMs.first; ; waitMs = Math.min(1.25 * waitMs, retryMs.max)) {
-        if (await Promise.race([aborted, this.#check()])) return
-        await Promise.race([aborted, sleep(waitMs, done)])
-      }
-    } finally {
-      done.abort()
+    for (let waitMs = retryMs.first; ; waitMs = Math.min(1.25 * waitMs, retryMs.max)) {
+      signal.throwIfAborted()
+      if (await unlessAborted(this.#check(), signal)) return
+      await sleep(waitMs, { signal })
     }
   }
 

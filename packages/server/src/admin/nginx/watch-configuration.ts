@@ -94,7 +94,8 @@ async function change(
   const either = anySignal([changed.signal, signal])
   try {
     if (limitMs !== undefined) await sleepUnlessAborted(limitMs, { signal: either })
-    else if (!either.aborted) await new Promise((resolve) => either.addEventListener('abort', resolve))
+    else if (!either.aborted)
+      await new Promise((resolve) => either.addEventListener('abort', resolve, { once: true }))
   } finally {
     stop()
   }
