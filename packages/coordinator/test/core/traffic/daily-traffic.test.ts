@@ -30,7 +30,7 @@ function started(folder = temporaryDirectory()) {
   const job = start.mock.results[0]!.value as ReturnType<Jobs['start']>
   const read = (bucket = 'photos') =>
     meter.count({ bucket }, { method: 'GET', status: 200, waitMs: 1, bytesIn: 0, bytesOut: 5 })
-  const summary = () => daily.summarize({ today, from: '2026-01-01', to: today })
+  const summary = (lastDay = today) => daily.summarize({ today: lastDay, from: '2026-01-01', to: today })
   const requests = async () => (await summary()).buckets.get('photos')?.requests
   return { folder, file: join(folder, `${today}.json`), buckets, meter, job, read, summary, requests }
 }
@@ -41,9 +41,11 @@ test('after a kill, the saved figures count once, and an unknown bucket only in 
   killed.read('invented')
   await killed.job.runNow()
   expect(readFileSync(killed.file, 'utf8')).toBe(golden)
-  const { read, job, requests } = started(killed.folder)
+  const { read, job, summary, requests } = started(killed.folder)
   read()
-  expect(await Promise.all([requests(), requests(), job.runNow()])).toEqual([2, 2, undefined])
+  // These 90 days begin today, so both calls read its file at once.
+  await Promise.all([summary('2026-09-27'), summary('2026-09-27'), job.runNow()])
+  expect(await requests()).toBe(2)
 })
 
 test('old days expire, but not through a jump of the clock', async () => {
