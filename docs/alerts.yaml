@@ -421,6 +421,22 @@ groups:
         annotations:
           summary: "The installed files of a running process were upgraded or removed"
           description: *remedy
+      - alert: BackpackOptionsDropped
+        expr: max(backpack_coordinator_alarms{code="OPTIONS_DROPPED"}) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "A restart without an earlier option has ended the nightly backup, the alerts, the heartbeat or the image settings"
+          description: *remedy
+      - alert: BackpackMarkMissing
+        expr: max(backpack_coordinator_alarms{code="MARK_MISSING"}) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "A bucket requires a watermark that the server lacks, so its public variants fail"
+          description: *remedy
       - alert: BackpackMachineStopping
         expr: max(backpack_coordinator_alarms{code="MACHINE_STOPPING"}) > 0
         for: 5m

@@ -198,6 +198,12 @@ export {
   readSubtree,
   rulesOfZnode,
 } from './carry-records.js'
+export {
+  type DroppedOption,
+  forgetDroppedOptions,
+  readDroppedOptions,
+  startOptionsPathOf,
+} from './dropped-options.js'
 export { changeNode } from './change-node.js'
 export { findUnreadableRecords, type UnreadableRecord, UnreadableRecords } from './unreadable-records.js'
 export {

@@ -119,6 +119,8 @@ export const epochRecordSchema = z.looseObject({
   problem: z.enum(['new', 'emptied', unverifiedProblem, 'misplaced']).optional(),
   /** When the problem was noticed, in ms since 1970. */
   sinceMs: z.number().optional(),
+  /** Set from the replacement of its disk until the store is healthy again. Only the alarms depend on it. */
+  isReplaced: z.boolean().optional().catch(undefined),
   /** Missing if version 1.4.0 or earlier wrote it. See copies/older-releases.ts. */
   keepsCopies: z.boolean().optional(),
   /** See docs/design/formats/current-copies.md#the-record-of-a-stop. One of another format proves nothing. */

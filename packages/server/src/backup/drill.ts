@@ -28,5 +28,6 @@ export function withoutAlerts(record: StartOptions): StartOptions {
     options: record.options.filter(({ name }) => !/^(?:alert|heartbeat)-/.test(name)),
     secrets: record.secrets.filter((name) => !variables.includes(name)),
     formerTarget: undefined,
+    dropped: undefined,
   }
 }

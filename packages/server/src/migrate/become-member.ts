@@ -9,6 +9,7 @@ import {
   readCluster,
   readCopyRecord,
   saveModel,
+  startOptionsPathOf,
   treePaths,
   writeMemberFile,
   writeNode,
@@ -26,12 +27,7 @@ import { keepMemberRedis } from '../directory/member-redis.js'
 import { checkAdvertised, checkNames } from '../member/check-addresses.js'
 import { fingerprintsOfMachine } from '../member/check-member.js'
 import { defaultFirstPort } from '../member/member-options.js'
-import {
-  parseStartOptions,
-  readStartOptions,
-  startCommandOf,
-  startOptionsPathOf,
-} from '../options/start-options.js'
+import { parseStartOptions, readStartOptions, startCommandOf } from '../options/start-options.js'
 import { type MigrateOptions, redisOptionsOf } from './migrate-options.js'
 import { type Move, moveServer, retireModelCopies, type Source } from './move-server.js'
 

@@ -38,6 +38,7 @@ export function inheritOptions(
     ...record,
     options: options.filter(({ name }) => !/^(?:backup-|s3-endpoint|s3-region)/.test(name)),
     secrets: record.secrets.filter((name) => name.endsWith('_URL')),
+    dropped: record.dropped?.map((option) => (option.name === 'backup-to' ? { name: option.name } : option)),
     formerTarget: valuesIn(record, 'backup-to').join(' and ') || record.formerTarget,
   }
 }

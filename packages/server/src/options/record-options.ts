@@ -1,6 +1,12 @@
 // Records the options of a start, and says what the previous start did that this one does not.
 import { resolve } from 'node:path'
-import { type ClusterTree, readOwnBackupRecords, writeNode } from '@backpack/cluster-model'
+import {
+  type ClusterTree,
+  type DroppedOption,
+  readOwnBackupRecords,
+  startOptionsPathOf,
+  writeNode,
+} from '@backpack/cluster-model'
 import { type AlertUrls, alertVariables, redisAccessOptions } from '@backpack/command-line'
 import { readImageSettings } from '@backpack/coordinator/internal'
 import { messageOf } from '@backpack/protocol'
@@ -12,7 +18,6 @@ import {
   readStartOptions,
   startCommandOf,
   type StartOptions,
-  startOptionsPathOf,
   valuesIn,
 } from './start-options.js'
 
@@ -47,6 +52,9 @@ export const fileOptions = [
 ]
 
 const pathOptions = new Set([...fileOptions, 'images-config', 'request-log', 'backup-to'])
+
+/** A server that loses one of these looks healthy until it is too late, so that raises an alarm. */
+const protectingOptions = ['backup-to', 'alert-url', 'heartbeat-url', 'images-config']
 
 /** What the environment has added to the command line. */
 interface Resolved {
@@ -127,12 +135,26 @@ export async function compareWithLastStart(
 }
 
 /** Call it when the server is listening, so that a start that fails leaves the record alone. Returns warnings: a server must start on a full disk. */
-export function recordStart(tree: ClusterTree, current: StartOptions): Promise<string[]> {
-  return writeNode(tree, startOptionsPathOf(tree), Buffer.from(JSON.stringify(current))).then(
-    () => [],
-    (error: unknown) => [
-      `The options of this start are not recorded for a takeover or restore: ${messageOf(error)}`,
-    ],
+export async function recordStart(tree: ClusterTree, current: StartOptions): Promise<string[]> {
+  try {
+    const dropped = findDropped(parseStartOptions(await readStartOptions(tree)), current)
+    const record = dropped.length === 0 ? current : { ...current, dropped }
+    await writeNode(tree, startOptionsPathOf(tree), Buffer.from(JSON.stringify(record)))
+    return []
+  } catch (error) {
+    return [`The options of this start are not recorded for a takeover or restore: ${messageOf(error)}`]
+  }
+}
+
+function findDropped(previous: StartOptions | undefined, current: StartOptions): DroppedOption[] {
+  const earlier = protectingOptions
+    .filter((name) => featuresOf(previous).includes(`--${name}`))
+    .flatMap((name): DroppedOption[] => {
+      const values = valuesIn(previous, name)
+      return values.length === 0 ? [{ name }] : values.map((value) => ({ name, value }))
+    })
+  return [...(previous?.dropped ?? []), ...earlier].filter(
+    ({ name }) => !featuresOf(current).includes(`--${name}`),
   )
 }
 

@@ -1,6 +1,6 @@
 // The record of the options of `backpack start`, from which another machine can start the same server. It has no secrets. See
 // docs/design/formats/start-options.md.
-import { type ClusterTree, treePaths } from '@backpack/cluster-model'
+import { type ClusterTree, type DroppedOption, startOptionsPathOf } from '@backpack/cluster-model'
 import { showName } from '@backpack/command-line'
 import { parseJson, shellWord } from '@backpack/system'
 import * as z from 'zod'
@@ -17,15 +17,22 @@ export interface StartOptions {
   readonly images?: Readonly<Record<string, unknown>> | undefined
   /** Only after a restore: where the original backed up to. */
   readonly formerTarget?: string | undefined
+  /** Kept until a start has them again, or the owner dismisses the alarm. */
+  readonly dropped?: readonly DroppedOption[] | undefined
 }
+
+const optionsSchema = z.array(
+  z.object({ name: z.string().regex(/^[a-z][a-z\d-]*$/), value: z.string().optional() }),
+)
 
 const schema: z.ZodType<StartOptions> = z.object({
   format: z.literal(1),
-  options: z.array(z.object({ name: z.string().regex(/^[a-z][a-z\d-]*$/), value: z.string().optional() })),
+  options: optionsSchema,
   bucket: z.string().optional(),
   secrets: z.array(z.string().regex(/^[A-Z_]+$/)),
   images: z.record(z.string(), z.unknown()).optional(),
   formerTarget: z.string().optional(),
+  dropped: optionsSchema.optional(),
 })
 
 const marksSchema = z.record(z.string(), z.looseObject({ file: z.string() })).catch({})
@@ -41,15 +48,6 @@ export async function readStartOptions(
   machine: { readonly id: string } | undefined = tree.machine,
 ): Promise<string | undefined> {
   return (await tree.get(startOptionsPathOf({ machine })))?.data.toString()
-}
-
-/** Each member has a record of its own. */
-export function startOptionsPathOf({
-  machine,
-}: {
-  readonly machine?: { readonly id: string } | undefined
-}): string {
-  return `${machine === undefined ? '' : `${treePaths.machines}/${machine.id}`}${treePaths.startOptions}`
 }
 
 export function optionIn(

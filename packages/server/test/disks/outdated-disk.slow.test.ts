@@ -3,10 +3,12 @@ import { FileTree, readCopyRecord } from '@backpack/cluster-model'
 import { runHosted } from '@backpack/test-cluster/command-host'
 import { startCommand } from '@backpack/test-cluster/run-command'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
+import { untilSettled } from '@backpack/test-cluster/until-settled'
 import { mkdirSync, renameSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { releaseFolder } from '../../../../tools/setup/releases.mjs'
+import { readEpochRecord } from '../../src/takeover/server-identity.js'
 import { s3Client } from '../start/s3-client.js'
 import { key, keyVariables, startedCommand } from '../start/started.js'
 
@@ -21,6 +23,7 @@ async function serverWithTwoDisks() {
   const start = (...words: string[]) => startedCommand([directory, ...words], keyVariables)
   const first = await start('--disk', a, '--disk', b)
   await expect.poll(states).toEqual(['current', 'current'])
+  await untilSettled(directory)
   for (const name of ['unchanged', 'deleted', 'replaced'])
     await first.signed.status('PUT', `/photos/${name}`, 'old')
   await first.stop()
@@ -64,20 +67,36 @@ test('a disk that has missed writes serves only the unchanged names, while the q
   await server.stop()
 })
 
-test('after a disk was replaced, a rewind of the running server uses the history of the other disk', async () => {
-  const { directory, b, start } = await serverWithTwoDisks()
+test('a replaced disk causes no warning, and a rewind of the running server uses the history of the other disk', async () => {
+  const { directory, a, b, start } = await serverWithTwoDisks()
   const time = new Date().toISOString()
-  rmSync(b, { recursive: true })
-  mkdirSync(b)
+  const wipe = (disk: string) => {
+    rmSync(disk, { recursive: true })
+    mkdirSync(disk)
+  }
+  const run = async (...words: string[]) => {
+    const { code, stderr } = await runHosted('backpack', [...words, '--file', directory])
+    expect(code, stderr).toBe(0)
+    return stderr
+  }
+  const isReplaced = async (id: string) => {
+    await using tree = await FileTree.open({ path: join(directory, 'cluster.json') })
+    return (await readEpochRecord(tree, id))?.isReplaced
+  }
+  wipe(b)
   const server = await start()
   expect(await server.signed.status('DELETE', '/photos/deleted')).toBe(204)
-  const run = async (...words: string[]) =>
-    expect(await runHosted('backpack', [...words, '--file', directory])).toMatchObject({ code: 0 })
-  await run('disk', 'replace', b, b)
+  expect(await run('disk', 'replace', b, b)).not.toContain('trash')
   await run('repair', '--watch')
   await run('rewind', 'photos', '--to', time, '--yes')
   expect(await server.signed.get('/photos/deleted')).toBe('old')
-  await server.stop()
+  await expect.poll(() => isReplaced('2')).toBeUndefined()
+  expect((await server.stop()).stderr).not.toContain('was emptied')
+
+  // Only the last original disk takes a part of the trash with it.
+  wipe(a)
+  expect(await run('disk', 'replace', a, a, '--force')).toContain('The trash is not copied')
+  expect(await isReplaced('1')).toBe(true)
 })
 
 test('a run of 1.4.0 voids the record, which begins again with a comparison', async () => {

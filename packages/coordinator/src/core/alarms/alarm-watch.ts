@@ -5,10 +5,12 @@ import type { PeriodicJob } from '@backpack/system'
 import {
   type BackupRecord,
   type ClusterTree,
+  type DroppedOption,
   type MassDeletion,
   massDeletionCodec,
   type QueueFigures,
   readBackupRecords,
+  readDroppedOptions,
   type RepairState,
   repairStateCodec,
   treePaths,
@@ -77,6 +79,7 @@ export class AlarmWatch {
   #photos = new Map<string, number>()
   #parked: ReadonlyMap<string, number> = new Map()
   #backups: readonly BackupRecord[] = []
+  #droppedOptions: readonly DroppedOption[] = []
   #parkedAtMs = Number.NEGATIVE_INFINITY
   readonly #job: PeriodicJob
 
@@ -200,12 +203,17 @@ export class AlarmWatch {
     const [epochs, repairs] = await Promise.all([incompleteNodes.records(), this.#repairs.read()])
     const parked = await this.#countParked(figures)
     if (watch.snapshot.setup !== 'daemons')
-      this.#backups = await readBackupRecords(tree).catch(() => this.#backups)
+      [this.#backups, this.#droppedOptions] = await Promise.all([
+        readBackupRecords(tree).catch(() => this.#backups),
+        readDroppedOptions(tree).catch(() => this.#droppedOptions),
+      ])
     return {
       ...(await this.#members?.read()),
       machine: tree.machine?.host ?? (watch.snapshot.setup === 'daemons' ? hostname() : undefined),
       failures: await this.#failures.read(),
       backups: this.#backups,
+      droppedOptions: this.#droppedOptions,
+      marks: this.#context.served.servesVariants ? this.#context.served.marks : undefined,
       events: await this.#context.events?.backlogs(),
       massDeletions: [...(await this.#massDeletions.read()).values()],
       unreadableRecords: await this.#unreadable.read(),

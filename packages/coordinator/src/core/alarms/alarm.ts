@@ -151,6 +151,15 @@ export const alarmKinds = {
     meaning: 'The installed files of a running process were upgraded or removed',
     severity: 'warning',
   },
+  OPTIONS_DROPPED: {
+    meaning:
+      'A restart without an earlier option has ended the nightly backup, the alerts, the heartbeat or the image settings',
+    severity: 'warning',
+  },
+  MARK_MISSING: {
+    meaning: 'A bucket requires a watermark that the server lacks, so its public variants fail',
+    severity: 'warning',
+  },
   MACHINE_STOPPING: {
     meaning: 'A machine of a cluster is finishing its requests before it stops',
     severity: 'warning',

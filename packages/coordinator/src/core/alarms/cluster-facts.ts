@@ -4,6 +4,7 @@ import type {
   BackupRecord,
   ClusterSnapshot,
   CopyRecord,
+  DroppedOption,
   EpochRecord,
   MachineRecord,
   MassDeletion,
@@ -90,6 +91,9 @@ export interface ClusterFacts {
   /** Only a member has these two: the records by machine id, and the addresses of the ZooKeeper servers that do not respond. */
   readonly machines?: ReadonlyMap<string, MachineRecord> | undefined
   readonly silentZooKeepers?: readonly string[] | undefined
+  readonly droppedOptions?: readonly DroppedOption[] | undefined
+  /** The names of this coordinator's watermarks. Undefined unless it serves variants. */
+  readonly marks?: readonly string[] | undefined
   readonly unreadableRecords?: readonly UnreadableRecord[] | undefined
   readonly massDeletions?: readonly MassDeletion[] | undefined
   /** Set if a command judges a server that is not running. */

@@ -21,6 +21,7 @@ import { isFull } from './disk-alarms.js'
 import { copiesOf, type ShardCopies, sumOfMissing } from './missing-copies.js'
 import { alarmsOfNode } from './node-alarms.js'
 import { alarmsOfProcesses } from './process-alarms.js'
+import { alarmsOfStart } from './start-alarms.js'
 import { withRemedy } from './remedies.js'
 import { alarmsOfMassDeletions } from './mass-deletion-alarms.js'
 import { alarmsOfMembers } from './member-alarms.js'
@@ -81,6 +82,7 @@ export function judgeCluster(facts: ClusterFacts): ClusterCondition {
     ...alarmsOfProcesses(facts),
     ...alarmsOfBackup(facts),
     ...(facts.backups ?? []).flatMap(alarmsOfTarget),
+    ...alarmsOfStart(facts),
     ...alarmsOfVanished(facts),
     ...alarmsOfMassDeletions(facts),
     ...alarmsOfErasure(facts),

@@ -105,6 +105,13 @@ function alarmOfEpochHistory(
   const lacks = describeLack(shard, about.node, facts)
   if (epochRecord?.problem !== undefined) {
     const { problem, sinceMs } = epochRecord
+    if (problem === 'emptied' && epochRecord.isReplaced === true)
+      return [
+        raise('NODE_NEW', `${name} has replaced a failed disk, and is being filled${lacks}`, {
+          ...about,
+          sinceMs,
+        }),
+      ]
     const ending = problem === 'misplaced' ? '' : lacks
     return [
       raise(codesOfEpochProblem[problem], `${name} ${sentences[problem]}${ending}`, { ...about, sinceMs }),

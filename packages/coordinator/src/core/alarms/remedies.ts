@@ -140,6 +140,13 @@ const remedies: Record<AlarmCode, Record<Setup, Remedy>> = {
     member:
       'Finish the installation, and restart the program. Restart one machine at a time, and only while there is no alarm about a disk or another machine that is stopping.',
   },
+  OPTIONS_DROPPED: everywhere(
+    ({ command, setup }) =>
+      `Restart the server with these options. If the change is intended, run ${command('alarm dismiss OPTIONS_DROPPED')}${setup === 'member' ? ' on that machine' : ''}.`,
+  ),
+  MARK_MISSING: everywhere(
+    'Restart the server with an image configuration that has it under `marks`. Or publish the variants of the bucket again, without the watermark.',
+  ),
   MACHINE_STOPPING: everywhere(
     'Do not stop another machine until this one is back. If the stop takes more than a few minutes, see its log and check its disks.',
   ),

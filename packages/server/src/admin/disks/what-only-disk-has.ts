@@ -2,6 +2,7 @@
 import {
   type ClusterSnapshot,
   type ClusterTree,
+  ignoreUnreadable,
   readLatestCopyRecord,
   type ServerNode,
   type Shard,
@@ -12,6 +13,7 @@ import { describeLag } from '@backpack/coordinator/core'
 import { placeOf } from '@backpack/coordinator/internal'
 import { countOf, formatLocalTime } from '@backpack/system'
 import { readBacklog } from '../../backup/read-backlog.js'
+import { readOwnHistory } from '../../backup/store-facts.js'
 import { readStoreIdentity } from '../../directory/data-directory.js'
 import { countDamaged } from '../../disks/count-damaged.js'
 import { queryStats } from '../../disks/query-stats.js'
@@ -142,13 +144,14 @@ async function describeLack(
 
 /** Copies get only current objects, so the trash from before a disk has joined is on the older disks alone. Returns warnings. */
 export async function warnOfTrash(
-  { snapshot, directory }: Server,
+  server: Server,
   {
     shard,
     leavingId,
     survivors,
   }: { readonly shard: Shard; readonly leavingId: string; readonly survivors: readonly string[] },
 ): Promise<string[]> {
+  const { snapshot, directory } = server
   const { keepDeletedMs } = effectiveRetention(snapshot.retention)
   if (keepDeletedMs === undefined) return []
   // The ages of disks on other machines are unknown here. Ids rise, so a lower one has joined earlier.
@@ -159,9 +162,29 @@ export async function warnOfTrash(
   const sinceMs = Math.min(Date.now(), ...(await Promise.all(survivors.map(createdAtMs))))
   const neededMs = Math.max(Date.now() - keepDeletedMs, (await createdAtMs(leavingId)) + 1_000)
   if (survivors.length > 0 && sinceMs <= neededMs) return []
+  if (await hasWholeHistory(server, shard, survivors)) return []
   return [
     `The trash is not copied, so the trash of shard ${shard.id} begins at ${formatLocalTime(sinceMs)}. If anything was deleted or overwritten earlier, it can no longer be restored from the trash`,
   ]
+}
+
+/** Whether one of these stores has been in the shard from its beginning, and has neither missed nor dropped a version. */
+async function hasWholeHistory(
+  { tree, directory }: Server,
+  shard: Shard,
+  ids: readonly string[],
+): Promise<boolean> {
+  // A store learns of its gaps only when it catches up.
+  const record = await readLatestCopyRecord(tree).catch(ignoreUnreadable)
+  const { current = [] } = (record && shardCopiesOf(record, shard)) ?? {}
+  for (const node of current.filter(
+    ({ id, localDirectory }) => ids.includes(id) && localDirectory !== undefined,
+  )) {
+    const { run, problem } = (await readEpochRecord(tree, node.id)) ?? {}
+    if (run === undefined || problem !== undefined) continue
+    if (readOwnHistory(placeOf(node, directory).place)?.keptSinceMs === 0) return true
+  }
+  return false
 }
 
 /** 0 for a replica and for a disk that is missing. */

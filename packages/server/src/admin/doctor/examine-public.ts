@@ -16,7 +16,9 @@ import { parseStartOptions, readStartOptions } from '../../options/start-options
 const check = 'public access'
 
 export async function examinePublic(snapshot: ClusterSnapshot, tree: ClusterTree): Promise<Finding[]> {
-  const started = parseStartOptions(await readStartOptions(tree))
+  // A running server has an alarm for a missing watermark.
+  const isRunning = snapshot.daemons.some(({ kind }) => kind === 'coordinator')
+  const started = isRunning ? undefined : parseStartOptions(await readStartOptions(tree))
   const findings: Finding[] = []
   for (const bucket of snapshot.buckets.values()) {
     const { name, publicAccess, publicVariants, requiredMark } = bucket

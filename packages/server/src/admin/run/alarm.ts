@@ -1,12 +1,14 @@
 // `alarm test` and `alarm dismiss`.
 import {
   findUnreadableRecords,
+  forgetDroppedOptions,
   ignoreUnreadable,
   type MassDeletion,
   massDeletionCodec,
   nameOfStore,
   processActor,
   readCopyRecord,
+  readDroppedOptions,
   readIfValid,
   treePaths,
   withAudit,
@@ -77,6 +79,8 @@ export function runAlarmDismiss(given: unknown): Promise<void> {
   const { bucket, always, force, json, ...args } = parseArguments(dismissSchema, given)
   return withServer(args, async (server) => {
     const { tree } = server
+    // The name of a bucket has no capitals.
+    if (bucket === 'OPTIONS_DROPPED') return acceptDroppedOptions(server, { json })
     if (bucket.startsWith('/')) return discardRecord(server, bucket, { force, json })
     const own = (await server.watch()).snapshot.buckets.get(bucket)?.namespace
     // The alarm may be for a bucket of that name that has been removed.
@@ -113,6 +117,24 @@ export function runAlarmDismiss(given: unknown): Promise<void> {
         : 'Only its deletions from now on count for the next one.',
     )
   })
+}
+
+async function acceptDroppedOptions({ tree }: Server, { json }: { json: boolean }): Promise<void> {
+  const options = [...new Set((await readDroppedOptions(tree)).map(({ name }) => `--${name}`))]
+  if (options.length === 0)
+    throw new CliError('This server has no alarm for dropped options.', {
+      advice: 'In a cluster, run the command on the machine that `status` names, with its data directory.',
+    })
+  const events = [{ action: 'options-dismissed', details: { options } }]
+  await withAudit(tree, { actor: processActor('command'), events, onWarning }, () =>
+    forgetDroppedOptions(tree),
+  )
+  if (json) return printJson({ options, dismissed: true })
+  printLine(`Dismissed the alarm. The server continues without ${showName(options.join(', '))}.`)
+  if (options.includes('--backup-to'))
+    printLine(
+      'A target that gets no more backups is reported as late, until you run `backpack backup DIRECTORY TARGET --forget`.',
+    )
 }
 
 async function discardRecord(

@@ -1,6 +1,15 @@
 // `backpack disk replace` and `backpack disk remove`. A disk that still works leaves only when the other copies have all of its photos.
 // Neither command deletes a file.
-import { readCluster, replaceDisk, replaceServer, setLocalStores, type Shard } from '@backpack/cluster-model'
+import {
+  changeNode,
+  epochRecordCodec,
+  ignoreUnreadable,
+  readCluster,
+  replaceDisk,
+  replaceServer,
+  setLocalStores,
+  type Shard,
+} from '@backpack/cluster-model'
 import { CliError, parseArguments, pathArgument } from '@backpack/command-line'
 import { findWeakenings, layoutOf, type Place, withShard } from '@backpack/coordinator/internal'
 import { messageOf } from '@backpack/protocol'
@@ -13,6 +22,7 @@ import { parsePlace } from '../../disks/check-places.js'
 import { checkRoom } from '../../disks/check-room.js'
 import { localStoresIn } from '../../disks/local-stores.js'
 import { refuseMovedDisk } from '../../disks/moved-disks.js'
+import { epochRecordPathOf } from '../../takeover/server-identity.js'
 import {
   compareLayouts,
   type DiskContext,
@@ -131,6 +141,7 @@ async function replaceFailed(
   const change = await compareLayouts(context, plan.after)
   const request = { id: node.id, force: true }
   const options = { dryRun: args.dryRun, signal }
+  if (!args.dryRun) await expectEmptyStore(context, node.id, { canBeFilled: !isLost })
   const report = await (next.isLocal
     ? replaceDisk(tree, { ...request, directory: next.place }, options)
     : replaceServer(tree, { ...request, url: next.place }, options))
@@ -158,6 +169,20 @@ async function replaceFailed(
     ...report.warnings,
   ]
   printChange(change, { shard: shard.id, done, warnings }, args)
+}
+
+/** Keeps the alarms from reporting the new disk as one that has lost its photos, unless no copy can fill it. */
+async function expectEmptyStore(
+  { tree }: DiskContext,
+  id: string,
+  { canBeFilled }: { canBeFilled: boolean },
+): Promise<void> {
+  await changeNode(
+    tree,
+    epochRecordPathOf(id),
+    epochRecordCodec,
+    (record) => record && { ...record, isReplaced: canBeFilled || undefined },
+  ).catch(ignoreUnreadable)
 }
 
 /**

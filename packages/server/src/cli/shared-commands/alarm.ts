@@ -9,8 +9,13 @@ const testCommand: SharedCommand = {
 
 const dismissCommand: SharedCommand = {
   usage: 'dismiss <bucket>',
-  describe: 'End the alarm for an intended mass deletion, or an unreadable record',
-  positionals: { bucket: { type: 'string', describe: 'The name of the bucket, or the path of the record' } },
+  describe: 'End the alarm for a mass deletion, dropped options or an unreadable record',
+  positionals: {
+    bucket: {
+      type: 'string',
+      describe: 'The name of the bucket, the path of the record, or OPTIONS_DROPPED',
+    },
+  },
   options: {
     always: {
       type: 'boolean',
@@ -27,6 +32,7 @@ const dismissCommand: SharedCommand = {
   examples: [
     ['$0 alarm dismiss photos', 'Accept the deletions so far; further ones raise the alarm again'],
     ['$0 alarm dismiss cache --always', 'For a bucket whose objects are short-lived'],
+    ['$0 alarm dismiss OPTIONS_DROPPED', 'Accept that a restart has ended backups or alerts'],
     ['$0 alarm dismiss /backups', 'Discard this record if it cannot be read'],
   ],
   epilogue: 'The trash stays as it is, so the bucket can still be rewound.',

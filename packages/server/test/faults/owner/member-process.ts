@@ -75,6 +75,7 @@ export class MemberProcess implements Server {
   #process: RunningCommand | undefined
   #url = ''
   #directories = 0
+  #backsUp = false
 
   private constructor(place: Place, command: string, dataDisk: FreezableDisk | undefined) {
     this.dataDisk = dataDisk
@@ -150,6 +151,9 @@ export class MemberProcess implements Server {
     this.#process = startCommand(this.#command, [...this.#startWords, ...options], { env })
     this.#url = (await this.#process.printed(/Serving \S+ at (\S+)\s/))[1]!
     this.state = 'running'
+    const backsUp = options.includes('--backup-to')
+    if (this.#backsUp && !backsUp) await this.admin('alarm', 'dismiss', 'OPTIONS_DROPPED')
+    this.#backsUp = backsUp
   }
 
   /** For a start that must be refused. */
