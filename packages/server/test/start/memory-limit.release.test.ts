@@ -38,7 +38,7 @@ function limitedGroup(skip: TestContext['skip']) {
   const preload = join(temporaryDirectory(), 'join-group.cjs')
   writeFileSync(
     preload,
-    `require('node:fs').writeFileSync('${group}/cgroup.procs', String(process.pid))
+    `if (process.ppid === ${process.pid}) require('node:fs').writeFileSync('${group}/cgroup.procs', String(process.pid))
     require('node:os').availableParallelism = () => 16`,
   )
   const figure = (file: string, line: RegExp) =>
@@ -109,7 +109,7 @@ test(
     )
     const [url] = await daemon.printed(/http:\/\/127\.0\.0\.1:\d+/)
     const outcomes = new Set(await burst(url, 100, 'w=400'))
-    expect([kills(), ...outcomes]).toEqual([0, 'ok'])
+    expect([kills(), ...outcomes], daemon.stdout).toEqual([0, 'ok'])
   },
 )
 
@@ -121,7 +121,8 @@ test('large variants take turns, and what cannot fit is refused', options, async
   await unlimited.stop()
   const server = await new TestServer({ ...site, env }).start()
   await server.untilReady()
-  const refused = expect.stringMatching(/^503 .*memory limit/) as string
+  const refused = expect.stringMatching(/^503 .*IMAGE_FAILED/) as string
   expect(await burst(server.url, 3, 'w=3840&fm=avif')).toEqual(['ok', 'ok', refused])
   expect(kills()).toBe(0)
+  await server.process!.printed(/memory limit of the server/)
 })

@@ -53,7 +53,7 @@ export function readCpuByThread(rootPids) {
 /** A short name, such as `backpack serve` or `java`. @param {number} pid */
 export function programOf(pid) {
   const words = readFileSync(`/proc/${pid}/cmdline`, 'utf8').split(/[\0 ]/)
-  const program = basename(words.find((word) => /\.[cm]?js$/.test(word)) ?? words[0] ?? '')
+  const program = basename(words.find((word) => /(?<!\/launch)\.[cm]?js$/.test(word)) ?? words[0] ?? '')
   const command = words.find((word) => /^(serve|server|start|master|volume|filer)$/.test(word))
   return [program.replace(/\.[cm]?js$/, ''), command].filter(Boolean).join(' ')
 }

@@ -22,7 +22,7 @@ export class ImageMetrics {
     )
     registry.total(
       'interrupted_total',
-      'Slow jobs that were stopped to make way for another client',
+      'Jobs that were stopped to make way for another client, or for lack of memory',
       pool.counts.interrupted,
     )
     registry.set('waiting', 'Images waiting for an image process', pool.waiting)
