@@ -82,7 +82,7 @@ export class WorkerGroup {
     cluster.schedulingPolicy = cluster.SCHED_RR
     cluster.setupPrimary({
       exec,
-      execArgv: [...process.execArgv, '--require', join(dirname(exec), 'launch.cjs')],
+      execArgv: [...process.execArgv, '-r', join(dirname(exec), 'launch.cjs')],
       args: [],
       serialization: 'advanced',
       stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
