@@ -6,6 +6,7 @@ import { existsSync } from 'node:fs'
 import * as z from 'zod'
 import type { S3Address } from '../s3/sign-request.js'
 import { connectionErrors, TransferError } from '../transfer-error.js'
+import { listsAddress } from './lists-address.js'
 
 const regionPattern = /^[\w-]+$/
 const bucketPlaceholder = '{bucket}'
@@ -115,7 +116,8 @@ function adviceOnS3(code: string, endpoint: URL): string {
 /** The value may contain a password, so no message shows it. */
 export async function proxyFor(endpoint: URL): Promise<OpenProxied | undefined> {
   const name = proxyVariableFor(endpoint)
-  if (name === undefined) return undefined
+  const noProxy = process.env['no_proxy'] ?? process.env['NO_PROXY'] ?? ''
+  if (name === undefined || listsAddress(noProxy, endpoint)) return undefined
   const url = proxyUrlOf(name)
   if (url === undefined) throw usageError(`${name}: must be ${proxyRule}`)
   return loadProxy(url)
