@@ -71,7 +71,9 @@ export async function findLeaks(setup: Setup, repetitions: number): Promise<Reco
       const limit = name.includes(': bytes: ')
         ? warmUpBytes + growthMin.bytes * repetitions
         : growthMin.count * repetitions
-      if (growth >= limit) growths.push(growth)
+      // A day keeps the figures of removed buckets, up to bucketsMax in day-figures.ts.
+      const isExpected = setup.isAdministered === true && name.includes('{requests,clientErrors,')
+      if (growth >= limit && !isExpected) growths.push(growth)
       else suspects.delete(name)
     }
     if (round > 1)
