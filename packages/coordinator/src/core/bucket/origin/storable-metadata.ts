@@ -13,7 +13,7 @@ const aheadMsMax = 86_400_000
 export function storableMetadata(
   metadata: ObjectMetadata,
   nowMs: number,
-  { measures }: { readonly measures: boolean },
+  { measures, hasAcls }: { readonly measures: boolean; readonly hasAcls: boolean },
 ): AdaptedMetadata {
   const dropped: string[] = []
   const ifValid = <Value>(value: Value | undefined, isValid: (value: Value) => boolean, what: string) => {
@@ -27,9 +27,12 @@ export function storableMetadata(
   if (!('x-amz-meta-image-thumbhash' in metadata.headers))
     for (const name of Object.keys(metadata.headers))
       if (!(name in trusted)) dropped.push(`${name} (reserved for measurements)`)
-  const headers = Object.entries(trusted).filter(
-    ([name]) => ifValid(name, () => !isReservedHeader(name.toLowerCase()), `header ${name}`) !== undefined,
-  )
+  const headers = Object.entries(trusted).filter(([name, value]) => {
+    // An ACL would replace any value under its name. Stores trim the values.
+    const isReserved = isReservedHeader(name.toLowerCase(), hasAcls ? undefined : value.trim())
+    if (isReserved) dropped.push(`header ${name}`)
+    return !isReserved
+  })
   const contentType = ifValid(metadata.contentType, (type) => !refusedType.test(type), 'content type')
   const validTags = sortedTags(tags).filter(
     (tag, at) =>

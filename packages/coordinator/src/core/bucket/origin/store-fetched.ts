@@ -39,8 +39,8 @@ export function metadataOfItem(
     attributes: item.attributes,
   }
   const measures = scope.context.images.watcher?.measures === true
-  const storable = storableMetadata(given, Date.now(), { measures })
   const bucket = bucketOf(scope)
+  const storable = storableMetadata(given, Date.now(), { measures, hasAcls: bucket.objectAcls !== undefined })
   const { origin } = bucket
   const isPublic = origin !== undefined && arrivesPublic(origin, item)
   // Like the copies from before the ACLs, it then gets none.
