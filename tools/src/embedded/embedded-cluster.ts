@@ -6,7 +6,7 @@ import {
   openServer,
   type StoreSettings,
 } from '@backpack/coordinator/server'
-import { isReachable, type Secret } from '@backpack/protocol'
+import { describeRetention, isReachable, type Secret } from '@backpack/protocol'
 import type { Logger } from 'pino'
 
 export interface EmbeddedOptions {
@@ -25,6 +25,11 @@ export interface EmbeddedOptions {
   /** The size of the shard in bytes. Undefined: half of the disk's free space when the shard is made. */
   readonly capacityBytes: number | undefined
   readonly store: StoreSettings
+  /** The periods to record in the configuration. By default, a new directory gets the trash of `backpack start`. */
+  readonly retention: {
+    readonly keepDeletedMs: number | undefined
+    readonly eraseAfterMs: number | undefined
+  }
   /** With a secret, the stores take writes only from the coordinator and the replicator. */
   readonly clusterSecret: Secret | undefined
   readonly log: Logger
@@ -37,7 +42,7 @@ export interface EmbeddedCluster {
   readonly url: string
   readonly s3Url: string
   readonly imagesUrl: string
-  /** Lines for the start message: the setup code of a server without keys, and warnings. */
+  /** Lines for the start message: the retention, the setup code of a server without keys, and warnings. */
   readonly notes: readonly string[]
   /** The buckets that had no access list at the start. */
   readonly openBuckets: readonly string[]
@@ -53,7 +58,10 @@ export interface EmbeddedCluster {
 /** Throws the errors of openServer() and listen(2). Then nothing is left running. */
 export async function startEmbedded(options: EmbeddedOptions): Promise<EmbeddedCluster> {
   const { host, port } = options
-  const { coordinator, queuedAtStart, close } = await openServer({ ...options, isDevelopment: true })
+  const { coordinator, retention, queuedAtStart, close } = await openServer({
+    ...options,
+    isDevelopment: true,
+  })
   try {
     const plain = await coordinator.listen({ host, port })
     const s3 = await listenBeside(options, { wanted: options.s3Port, after: 1 }, (at) =>
@@ -67,6 +75,7 @@ export async function startEmbedded(options: EmbeddedOptions): Promise<EmbeddedC
       ? allowListWarning(coordinator.snapshot, { servesOthers: isReachable(host) })
       : undefined
     const notes = [
+      `${describeRetention(retention)}.`,
       describeSetupCode(coordinator.snapshot, s3.setupCode),
       unrestricted && `Warning: ${unrestricted.says}. ${unrestricted.remedy}.`,
     ]

@@ -84,6 +84,11 @@ export async function runEmbedded(argv: readonly string[]): Promise<void> {
               describe: 'The capacity of the shard when it is created, such as 100gb',
             },
             ...storeOptions,
+            'keep-deleted': {
+              type: 'string',
+              describe:
+                'Keep deleted and overwritten photos for this long (12h, 30d); default: the last setting, or 7d in a new directory',
+            },
             durability: {
               choices: ['sync', 'os'],
               default: 'sync',
@@ -140,7 +145,8 @@ async function serve(
     log,
     onFatal,
     images: imageOptionsOf(settings),
-    store: storeSettingsOf(settings),
+    store: { ...storeSettingsOf(settings), keepDeletedMs: undefined, eraseAfterMs: undefined },
+    retention: { keepDeletedMs: settings.keepDeleted, eraseAfterMs: settings.eraseAfter },
     ...settings,
   })
   announce(cluster, { directory, host: settings.host })

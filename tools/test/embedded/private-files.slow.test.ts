@@ -8,12 +8,14 @@ import { expect, onTestFinished, test } from 'vitest'
 const bin = join(dirname(dirname(dirname(fileURLToPath(import.meta.url)))), 'bin', 'embedded.cjs')
 const limitMs = 120_000
 
-test('only its owner can read the data of `npm start`, even if it was world-readable before', async () => {
+test('`npm start` has a trash, and only its owner can read the data, even if it was world-readable before', async () => {
   const directory = join(temporaryDirectory(), 'data')
   for (const name of ['before', 'after']) {
     const server = new ServerProcess(process.execPath, [bin, directory, '--port', '0', '--store-port', '0'])
     onTestFinished(() => server.stop())
     const [, url = ''] = await server.printed(/at (http:\S+) \(one shard/, limitMs)
+    await server.printed(/Ctrl-C stops it/, limitMs)
+    expect(server.stderr).toMatch(/kept for 7 days/)
     // This one goes through a spool file.
     const put = await fetch(url + name, { method: 'PUT', body: Buffer.alloc(2 ** 21, name) })
     expect(put.status).toBe(200)

@@ -34,10 +34,9 @@ export async function followReadmeInClone({ url }: ServedRepository): Promise<vo
   )
   const port = isTaken ? await freePort() : 12002
   const blocks = await readCodeBlocks('README.md', port)
-  const [, requests, inClone] = [blocks.next(), blocks.next(), blocks.next()]
-  const [start = '', test = ''] = inClone.split('\n')
+  const [start, test, requests] = [blocks.next(), blocks.next(), blocks.next()]
   // It would run the tests again. Continuous integration calls it.
-  expect(test).toMatch(/^npm test /)
+  expect(test).toBe('npm test\n')
   const command = isTaken
     ? start.replace('start', `start -- --port 0 --s3-port ${port} --store-port 0`)
     : start
@@ -49,7 +48,6 @@ export async function followReadmeInClone({ url }: ServedRepository): Promise<vo
   onTestFinished(() => server.stop())
   await server.printed(/Ctrl-C stops it/, cloneStartMs)
 
-  await type('cp docs/sample.jpg cat.jpg')
   // Without --fail, curl prints an error response to the upload, and saves one to the download.
   expect(await runProgram('sh', ['-ec', requests], { cwd })).toMatchObject({ exitCode: 0, stdout: '' })
   // Another test file in this process may have loaded @backpack/images, after which sharp reads no paths.
@@ -57,12 +55,12 @@ export async function followReadmeInClone({ url }: ServedRepository): Promise<vo
   expect(small.toString('latin1', 0, 500)).toMatch(/^ÿØ/)
   const sharp = createRequire(join(workspaceRoot, 'packages/coordinator/package.json'))('sharp') as Sharp
   expect(await sharp(small).metadata()).toMatchObject({ format: 'jpeg', width: 400 })
-  await type('rm cat.jpg && test -z "$(git status --porcelain)"')
+  await type('test -z "$(git status --porcelain)"')
   const page = await (await openBrowser()).newPage()
   page.setDefaultTimeout(120_000)
   await page.goto(`http://127.0.0.1:${port}/-/ui`)
   await page.getByRole('link', { name: /^photos/ }).click()
-  await page.getByTitle('cat.jpg').locator('img.loaded').waitFor()
+  await page.getByTitle('sample.jpg').locator('img.loaded').waitFor()
 }
 
 /** Installs Backpack with the command of the README and the quick start, and adds the SDK and the photo that they use. */
@@ -73,15 +71,16 @@ export async function installAsReadmeSays(project: UserProject): Promise<void> {
   copyFileSync(photo, join(project.directory, 'cat.jpg'))
 }
 
-/** Runs the blocks that follow the README's install command, and the example of the library. */
+/** Runs the README's requests against the installed server, and the example of the library. */
 export async function followReadme(project: UserProject): Promise<void> {
   const blocks = await readCodeBlocks('README.md')
-  const [install, requests] = [blocks.next(), blocks.next()]
+  expect([blocks.next(), blocks.next()]).toEqual(['npm start\n', 'npm test\n'])
+  const [requests, install] = [blocks.next(), blocks.next()]
   const stop = await startServer(project, afterInstall(install))
-  await project.type(requests)
+  await project.type(requests.replace('docs/sample.jpg', 'cat.jpg'))
   expect(await describeImage(project, 'small.jpg')).toMatch(/^jpeg 400x/)
   await stop()
-  expect(blocks.remaining).toEqual([expect.stringMatching(/^npm start /)])
+  expect(blocks.remaining).toEqual([])
 
   const library = await readCodeBlocks('docs/applications/library.md')
   expect(await project.runModule('library.mjs', library.next())).toMatch(/^cat\.jpg /)
