@@ -24,6 +24,9 @@ const { BACKPACK_TEST_SEED: chosenSeed, BACKPACK_CI_RECORD: recordFolder } = pro
 /** .ci/run empties the folder unless it resumes. */
 const record = recordFolder ? new RunRecord({ root: process.cwd(), folder: recordFolder }) : undefined
 const passedEarlier = record?.passedEarlier.map(({ path }) => path) ?? []
+/** The native ZooKeeper client does not compile on Node 26. The runs on earlier versions cover these files. */
+const unsupported =
+  Number.parseInt(process.versions.node, 10) >= 26 ? testFilesWith('^// @module-tag zookeeper-native') : []
 
 const optimiseLater = join(import.meta.dirname, 'tools/setup/optimise-later.cjs')
 /** Saves CPU time in the workers and in the processes that they start. The other stages run V8 as users do. */
@@ -81,7 +84,7 @@ function stagesOf(mode: string): TestUserConfig[] {
       {
         ...long,
         name: 'faults',
-        include: [`${tests}/faults/**/*.test.ts`, ...filesWithLongCounts()],
+        include: [`${tests}/faults/**/*.test.ts`, ...testFilesWith('/fault-count')],
         exclude: [...defaultExclude, models],
       },
       ...Array.from({ length: modelShares }, (_, share) => ({
@@ -141,7 +144,7 @@ function project(stage: TestUserConfig, position: number) {
     experimental: { fsModuleCache: true },
     sequence: { groupOrder: position + 1 },
   }
-  const exclude = [...(stage.exclude ?? defaultExclude), ...passedEarlier]
+  const exclude = [...(stage.exclude ?? defaultExclude), ...passedEarlier, ...unsupported]
   return { plugins: [programTags], test: { ...sharedSettings, ...defaults, ...stage, exclude } }
 }
 
@@ -151,8 +154,8 @@ function seedOfCommit(): string {
   return String(1 + Number.parseInt(commit.slice(0, 5), 16))
 }
 
-function filesWithLongCounts(): string[] {
-  const args = ['grep', '--untracked', '--files-with-matches', '/fault-count', '--', '*.test.ts']
+function testFilesWith(pattern: string): string[] {
+  const args = ['grep', '--untracked', '--files-with-matches', pattern, '--', '*.test.ts']
   return execFileSync('git', args, { cwd: import.meta.dirname, encoding: 'utf8' })
     .trim()
     .split('\n')

@@ -10,6 +10,11 @@ on:
 permissions:
   contents: read
 
+# A push cancels the older run of its branch or pull request.
+concurrency:
+  group: ci-${{ github.ref }}
+  cancel-in-progress: true
+
 jobs:
   node:
     # The push has already tested a branch of this repository.
@@ -17,7 +22,8 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        node: [20, 22, 24]
+        # The image runs the last version.
+        node: [20, 22, 24, 26]
     uses: ./.github/workflows/in-debian.yml
     with:
       node: ${{ matrix.node }}

@@ -8,12 +8,39 @@ on:
 permissions:
   contents: read
 
+concurrency:
+  group: nightly-${{ github.ref }}
+
 jobs:
+  # A commit that has failed runs again, because a skipped night would look like a success.
+  earlier:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 5
+    permissions:
+      actions: read
+    outputs:
+      passes: ${{ steps.count.outputs.passes }}
+    steps:
+      - name: Count the runs that this commit has passed
+        id: count
+        env:
+          GH_TOKEN: ${{ github.token }}
+        run: |
+          runs=repos/$GITHUB_REPOSITORY/actions/workflows/nightly.yml/runs
+          passes=$(gh api "$runs?head_sha=$GITHUB_SHA&status=success" --jq .total_count)
+          echo "passes=$passes" >> "$GITHUB_OUTPUT"
+
   release-tests:
+    needs: earlier
+    if: github.event_name == 'workflow_dispatch' || needs.earlier.outputs.passes == '0'
+    strategy:
+      fail-fast: false
+      matrix:
+        # The oldest supported version, and the image's version.
+        node: [20, 26]
     uses: ./.github/workflows/in-debian.yml
     with:
-      # The oldest supported version. The tests of installations fetch the newer versions themselves.
-      node: 20
+      node: ${{ matrix.node }}
       command: npm run test:release
       # The run takes about two hours on two cores.
       timeout-minutes: 240

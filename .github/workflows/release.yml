@@ -1,4 +1,4 @@
-# Attaches the tarball, the image and their checksums to the release of a tag. Nothing goes to npm or to an image registry.
+# Attaches the tarball, the images and their checksums to the release of a tag. Nothing goes to npm or to an image registry.
 name: Release
 
 on:
@@ -17,8 +17,16 @@ jobs:
   test:
     uses: ./.github/workflows/ci.yml
 
+  # Each image is built and tried on its own processor.
   build:
-    runs-on: ubuntu-24.04
+    strategy:
+      matrix:
+        include:
+          - { runner: ubuntu-24.04, image: backpack-image }
+          - { runner: ubuntu-24.04-arm, image: backpack-image-arm64 }
+    runs-on: ${{ matrix.runner }}
+    env:
+      IMAGE: ${{ matrix.image }}
     timeout-minutes: 30
     steps:
       - uses: actions/checkout@v6
@@ -41,11 +49,13 @@ jobs:
           fi
           echo "VERSION=$version" >> "$GITHUB_ENV"
       - name: Build the tarball
+        if: runner.arch == 'X64'
         run: npm run pack
       - name: Build the image
         run: |
           docker build -f docs/docker/Dockerfile -t "backpack:$VERSION" -t backpack:latest .
-          docker save "backpack:$VERSION" backpack:latest | gzip > "packed/release/backpack-image-$VERSION.tar.gz"
+          mkdir -p packed/release
+          docker save "backpack:$VERSION" backpack:latest | gzip > "packed/release/$IMAGE-$VERSION.tar.gz"
       - name: Get a thumbnail from the image
         run: |
           BACKPACK_SECRET_KEY=$(openssl rand -hex 32)
@@ -62,10 +72,10 @@ jobs:
           test "$(signed -o /dev/null -w '%{content_type}' "$server/photos/sample.jpg?fm=webp&w=100")" = image/webp
       - name: Write the checksums
         working-directory: packed/release
-        run: sha256sum "backpack-$VERSION.tgz" "backpack-image-$VERSION.tar.gz" > SHA256SUMS
+        run: sha256sum backpack-* > "SHA256SUMS-$IMAGE"
       - uses: actions/upload-artifact@v7
         with:
-          name: release
+          name: ${{ matrix.image }}
           path: packed/release
           if-no-files-found: error
           retention-days: 7
@@ -80,13 +90,15 @@ jobs:
     steps:
       - uses: actions/download-artifact@v8
         with:
-          name: release
+          pattern: backpack-image*
+          merge-multiple: true
       - name: Create the release
         env:
           GH_TOKEN: ${{ github.token }}
           GH_REPO: ${{ github.repository }}
           IS_PRERELEASE: ${{ contains(github.ref_name, '-') }}
         run: |
+          cat SHA256SUMS-* > SHA256SUMS
           sha256sum --check SHA256SUMS
           files=$GITHUB_SERVER_URL/$GH_REPO/blob/$GITHUB_REF_NAME
           gh release create "$GITHUB_REF_NAME" backpack-* SHA256SUMS --verify-tag --prerelease="$IS_PRERELEASE" \

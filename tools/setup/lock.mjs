@@ -11,7 +11,8 @@ import { deriveRootPackage } from './root-package.mjs'
 import { listPackages, readManifest } from './workspace.mjs'
 
 /** The version in the name of a release's tarball or image. */
-const releaseFileVersion = /(?<=\bbackpack-(?:image-)?)\d+\.\d+\.\d+(?:-[\w.]+?)?(?=\.tgz|\.tar\.gz)/g
+const releaseFileVersion =
+  /(?<=\bbackpack-(?:image-(?:arm64-)?)?)\d+\.\d+\.\d+(?:-[\w.]+?)?(?=\.tgz|\.tar\.gz)/g
 
 const manifest = { ...readManifest(workspaceRoot), ...deriveRootPackage() }
 writeFileSync(join(workspaceRoot, 'package.json'), `${JSON.stringify(manifest, null, 2)}\n`)

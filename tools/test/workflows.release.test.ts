@@ -16,6 +16,12 @@ test('actionlint, which runs shellcheck on each step, finds nothing', async () =
   expect(await run(findProgram('actionlint') ?? 'actionlint', [])).toEqual({ exitCode: 0, output: '' })
 })
 
+test.each(['ci', 'nightly'])('%s.yml runs on the Node of the image', (name) => {
+  const read = (path: string) => readFileSync(join(workspaceRoot, path), 'utf8')
+  const [, versions = ''] = /node: \[(.*)\]/.exec(read(`.github/workflows/${name}.yml`)) ?? []
+  expect(versions.split(', ')).toContain(/^FROM node:(\d+)-slim$/m.exec(read('docs/docker/Dockerfile'))?.[1])
+})
+
 test('a tag that equals the version is released under that version', async () => {
   expect(await checkTag('v2.1.0', '2.1.0')).toEqual({ exitCode: 0, output: '', variables: 'VERSION=2.1.0\n' })
 })

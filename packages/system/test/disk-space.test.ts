@@ -1,3 +1,4 @@
+// @module-tag linux
 import { execFileSync } from 'node:child_process'
 import { expect, it } from 'vitest'
 import { spaceOf, unitBytesOf } from '../src/disk-space.js'

@@ -32,7 +32,9 @@ test('a process that holds its lock stays the owner when the host name changes',
   expect([true, false].map((held) => livingOwnerOf(file, () => held))).toEqual([process.pid, undefined])
 })
 
-test.each(['/proc/sys/', `/proc/${process.pid}/`, '/lock-'])(
+const procPaths = process.platform === 'linux' ? ['/proc/sys/', `/proc/${process.pid}/`] : []
+
+test.each([...procPaths, '/lock-'])(
   'a lack of descriptors at %s is no proof that the owner is dead',
   async (part) => {
     const file = await ProcessFile.create({ directory: temporaryDirectory(), prefix: 'lock' })

@@ -1,6 +1,7 @@
 // A 1.1.0 cluster is upgraded daemon by daemon under S3 load. The feature gate refuses, then opens, and 1.1.0 fails closed afterwards.
 // @module-tag redis
 // @module-tag release-1-1-0
+// @module-tag zookeeper-native
 // @module-tag zookeeper
 import { describe, expect, it } from 'vitest'
 import { releaseFolder } from '../../../tools/setup/releases.mjs'

@@ -1,6 +1,7 @@
 // A 1.0.0 cluster is upgraded daemon by daemon, in two orders, under load, and rolled back. Nothing is rejected or lost.
 // @module-tag redis
 // @module-tag release-1-0-0
+// @module-tag zookeeper-native
 // @module-tag zookeeper
 import { rmSync } from 'node:fs'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'

@@ -3,7 +3,7 @@ import { afterEach, beforeEach, describe, vi } from 'vitest'
 import type { ClientChoice } from '../../../src/tree/zookeeper/choose-client.js'
 import { loadNativeClient } from '../../../src/tree/zookeeper/native-client.js'
 
-/** Where it does not load, its tests are skipped. The files with the tag `zookeeper-native` report that. */
+/** Where it does not load, its tests are left out. Before Node 26, the files with the tag `zookeeper-native` report that. */
 const hasNativeClient = await loadNativeClient().then(
   () => true,
   () => false,
@@ -17,7 +17,8 @@ export function useClient(name: ClientChoice['name']): void {
 
 export function describeEachClient(title: string, body: () => void): void {
   for (const name of ['native', 'javascript'] as const) {
-    describe.skipIf(name === 'native' && !hasNativeClient)(`${name} client: ${title}`, () => {
+    if (name === 'native' && !hasNativeClient) continue
+    describe(`${name} client: ${title}`, () => {
       useClient(name)
       body()
     })
