@@ -8,13 +8,14 @@ const memoryControllers = [
   {
     membership: /^0::(.*)$/m,
     mount: 'sys/fs/cgroup',
-    limitFile: 'memory.max',
+    // Above memory.high, which is MemoryHigh in systemd, the kernel nearly stops the processes.
+    limitFiles: ['memory.max', 'memory.high'],
     held: /^(?:anon|shmem|sock|kernel_stack|pagetables|slab_unreclaimable) (\d+)$/gm,
   },
   {
     membership: /^\d+:(?:\w+,)*memory(?:,\w+)*:(.*)$/m,
     mount: 'sys/fs/cgroup/memory',
-    limitFile: 'memory.limit_in_bytes',
+    limitFiles: ['memory.limit_in_bytes'],
     held: /^total_(?:rss|shmem) (\d+)$/gm,
   },
 ]
@@ -78,12 +79,13 @@ export function machineMemory(root = '/'): MemoryUse | undefined {
 
 function limitedGroups(root: string, pid?: number) {
   const groups = readIfPresent(join(root, `proc/${pid ?? 'self'}/cgroup`))
-  return memoryControllers.flatMap(({ membership, mount, limitFile, held }) =>
+  return memoryControllers.flatMap(({ membership, mount, limitFiles, held }) =>
     ancestorsOf(membership.exec(groups)?.[1]).flatMap((path) => {
       const folder = join(root, mount, path)
       // No limit is `max` in cgroup v2, and nearly 2^63 in v1.
-      const limitBytes = Number(readIfPresent(join(folder, limitFile)))
-      return limitBytes > 0 && Number.isSafeInteger(limitBytes) ? { folder, limitBytes, held } : []
+      const limits = limitFiles.map((name) => Number(readIfPresent(join(folder, name))))
+      const limitBytes = Math.min(...limits.filter((bytes) => bytes > 0))
+      return Number.isSafeInteger(limitBytes) ? { folder, limitBytes, held } : []
     }),
   )
 }

@@ -23,6 +23,7 @@ const stat = 'anon 300\nfile 600\nshmem 20\nanon_thp 100\nactive_anon 300\n'
 
 test.each([
   ['a container', '0::/\n', { 'memory.max': '1000\n', 'memory.stat': stat }],
+  ['a throttled unit', '0::/\n', { 'memory.max': 'max\n', 'memory.high': '1000\n', 'memory.stat': stat }],
   ['a slice', '0::/a/b\n', { 'a/memory.max': '1000\n', 'a/memory.stat': stat, 'a/b/memory.max': 'max\n' }],
   [
     'cgroup v1',

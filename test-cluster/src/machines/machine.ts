@@ -135,5 +135,9 @@ export class Machine {
 }
 
 function environmentWith(env: Environment): NodeJS.ProcessEnv {
-  return { PATH: process.env['PATH'], ...env }
+  return {
+    PATH: process.env['PATH'],
+    BACKPACK_LIMIT_WARNINGS: process.env['BACKPACK_LIMIT_WARNINGS'],
+    ...env,
+  }
 }

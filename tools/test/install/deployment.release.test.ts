@@ -78,7 +78,8 @@ async function build(): Promise<ScratchImage> {
   const path = [join(await installNode(26), 'bin'), programsWithout(compilers)].join(delimiter)
   // npm still finds its registry and its cache.
   const inherited = Object.entries(process.env).filter(
-    ([name]) => !/^(?:npm_(?!config_registry$)|BACKPACK_|INIT_CWD|NODE_(?:ENV|PATH))/i.test(name),
+    ([name]) =>
+      !/^(?:npm_(?!config_registry$)|BACKPACK_(?!LIMIT_WARNINGS$)|INIT_CWD|NODE_(?:ENV|PATH))/i.test(name),
   )
   const context = join(folder, service.build.context)
   const env = { ...Object.fromEntries(inherited), PATH: path, TMPDIR: scratch }

@@ -36,7 +36,8 @@ export class UserProject {
     this.#program = join(scratch, 'manager', 'node_modules', manager.program)
     // Leaves out what npm tells the scripts that it runs, such as these tests. The caches are removed with the project.
     const inherited = Object.entries(process.env).filter(
-      ([name]) => !/^(npm_|AWS_|BACKPACK_|INIT_CWD|NODE_ENV|NODE_OPTIONS|NODE_PATH)/i.test(name),
+      ([name]) =>
+        !/^(npm_|AWS_|BACKPACK_(?!LIMIT_WARNINGS$)|INIT_CWD|NODE_ENV|NODE_OPTIONS|NODE_PATH)/i.test(name),
     )
     this.#env = {
       ...Object.fromEntries(inherited),

@@ -41,6 +41,6 @@ export async function describeTraffic({ core, signature, query }: ConsoleCall): 
     damagedDays: [...summary.damagedDays].sort(),
     isStored: core.status.dailyTraffic.isStored,
     machines,
-    space: await describeSpace({ tree: core.tree, snapshot }, atMs),
+    space: await describeSpace({ tree: core.tree, snapshot }, atMs, (id) => core.status.nodeFigures(id)),
   }
 }

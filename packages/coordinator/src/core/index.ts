@@ -142,7 +142,7 @@ export type { NodeTrash } from './history/trash/empty-trash.js'
 // For a command that writes to a running server.
 export type { TaskSink } from './queue/queue-link.js'
 export { signTasks } from './queue/signed-tasks.js'
-export { shareRoom } from './nodes/share-room.js'
+export { shareRoom } from '../disks/share-room.js'
 export { canUploadElsewhere } from './alarms/disk-alarms.js'
 
 // The history of a bucket, for the console

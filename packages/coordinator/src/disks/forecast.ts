@@ -39,8 +39,12 @@ interface Interval {
 }
 
 /** Undefined until a sample is a day old. `samples` are in order of time. */
-export function forecastOf(samples: readonly GrowthSample[], now: Space): Forecast | undefined {
-  const growth = steadyGrowthOf(samples) ?? provisionalGrowthOf(samples, now)
+export function forecastOf(
+  samples: readonly GrowthSample[],
+  now: Space,
+  hasWarned = false,
+): Forecast | undefined {
+  const growth = steadyGrowthOf(samples, hasWarned) ?? provisionalGrowthOf(samples, now)
   if (growth === undefined) return undefined
   const days = Math.max(0, now.capacityBytes - now.usedBytes) / growth.bytesPerDay
   return { ...growth, fullAtMs: growth.bytesPerDay > 0 ? Math.round(now.atMs + days * dayMs) : null }
@@ -61,11 +65,21 @@ export function daysToWarnOf(
 type Growth = Omit<Forecast, 'fullAtMs'>
 
 /** It does not depend on the present time, which may be wrong. */
-function steadyGrowthOf(samples: readonly GrowthSample[]): Growth | undefined {
+function steadyGrowthOf(samples: readonly GrowthSample[], hasWarned: boolean): Growth | undefined {
   const intervals = samples
     .map((sample, at) => between(samples[at - 1] ?? sample, sample))
     .filter(({ ms }) => ms > 0 && ms <= intervalMsMax)
     .slice(-intervalsMax)
+  const growth = growthWithoutImport(intervals)
+  // An owner who deletes photos after the warning gains room, but the uploads go on. Repeated deletions do slow the growth.
+  const shrinks = ({ bytes }: Interval) => bytes < 0
+  const isRepeated = intervals.findLastIndex(shrinks) - intervals.findIndex(shrinks) >= importIntervals
+  if (growth === undefined || !hasWarned || isRepeated) return growth
+  const rest = growthWithoutImport(intervals.filter((interval) => !shrinks(interval))) ?? growth
+  return rest.bytesPerDay > growth.bytesPerDay ? rest : growth
+}
+
+function growthWithoutImport(intervals: readonly Interval[]): Growth | undefined {
   if (intervals.length <= importIntervals) return undefined
   const all = sumOf(intervals)
   const mean = meanOf(all)

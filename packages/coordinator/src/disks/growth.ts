@@ -1,11 +1,18 @@
 // The daily samples of how much the shards hold. They are in the data directory. Separate daemons have none, and use the tree.
-import { type ClusterSnapshot, type ClusterTree, treePaths, writeNode } from '@backpack/cluster-model'
+import {
+  type ClusterSnapshot,
+  type ClusterTree,
+  type Shard,
+  treePaths,
+  writeNode,
+} from '@backpack/cluster-model'
 import { isShortage } from '@backpack/protocol'
 import { parseJson, replacePrivateFile } from '@backpack/system'
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import * as z from 'zod'
 import { dayMs, type Forecast, forecastOf, type GrowthSample, type Space } from './forecast.js'
+import { type FiguresOf, roomsOf } from './share-room.js'
 
 export const growthFile = 'growth.json'
 const daysKept = 90
@@ -56,30 +63,50 @@ export function withSample(samples: readonly GrowthSample[], sample: GrowthSampl
   return earlier.length === 0 ? [sample, ...samples.slice(-daysKept)] : [...earlier.slice(-daysKept), sample]
 }
 
-/** Only the shards that take uploads have room. Pure. */
-export function spaceOfShards({ shards }: Pick<ClusterSnapshot, 'shards'>, atMs: number): Space {
+/** Only the shards that take uploads have room. A capacity that the owner has set may be more than the disks can hold. Pure. */
+export function spaceOfShards(
+  { shards }: Pick<ClusterSnapshot, 'shards'>,
+  atMs: number,
+  figuresOf?: FiguresOf,
+): Space {
+  const takesUploads = ({ readOnly, isWaiting }: Shard) => !readOnly && isWaiting !== true
+  const shared = figuresOf && roomsOf([...shards.values()], figuresOf, takesUploads)
   let usedBytes = 0
-  let roomBytes = 0
-  for (const { readOnly, isWaiting, currentBytes, capacityBytes = 0 } of shards.values()) {
-    usedBytes += currentBytes
-    if (!readOnly && !isWaiting) roomBytes += Math.max(0, capacityBytes - currentBytes)
+  // What each shard could take alone, and what all can take together if they share disks.
+  let aloneBytes = 0
+  let togetherBytes = 0
+  for (const shard of shards.values()) {
+    usedBytes += shard.currentBytes
+    if (!takesUploads(shard)) continue
+    const allowedBytes = Math.max(0, (shard.capacityBytes ?? 0) - shard.currentBytes)
+    aloneBytes += Math.min(
+      allowedBytes,
+      ...shard.nodes.flatMap(({ id }) => figuresOf?.(id)?.availableBytes ?? []),
+    )
+    togetherBytes += shared?.get(shard.id) ?? allowedBytes
   }
-  return { atMs, usedBytes, capacityBytes: usedBytes + roomBytes }
+  return { atMs, usedBytes, capacityBytes: usedBytes + Math.min(aloneBytes, togetherBytes) }
 }
 
 /** Throws like readGrowth(). */
-export async function forecastFor(source: GrowthSource, atMs: number): Promise<Forecast | undefined> {
-  return forecastOf((await readGrowth(source)).samples, spaceOfShards(source.snapshot, atMs))
+export async function forecastFor(
+  source: GrowthSource,
+  atMs: number,
+  figuresOf: FiguresOf,
+): Promise<Forecast | undefined> {
+  const { samples, isFullSoon } = await readGrowth(source)
+  return forecastOf(samples, spaceOfShards(source.snapshot, atMs, figuresOf), isFullSoon)
 }
 
 /** For a chart. The last sample is the present. Throws like readGrowth(). */
 export async function describeSpace(
   source: GrowthSource,
   atMs: number,
+  figuresOf?: FiguresOf,
 ): Promise<{ samples: GrowthSample[]; capacityBytes: number; fullAtMs?: number }> {
-  const { samples } = await readGrowth(source)
-  const now = spaceOfShards(source.snapshot, atMs)
-  const { fullAtMs = null } = forecastOf(samples, now) ?? {}
+  const { samples, isFullSoon } = await readGrowth(source)
+  const now = spaceOfShards(source.snapshot, atMs, figuresOf)
+  const { fullAtMs = null } = forecastOf(samples, now, isFullSoon) ?? {}
   const shown = samples.filter((sample) => sample.atMs < atMs && sample.atMs >= atMs - daysKept * dayMs)
   return {
     samples: [...shown, { atMs, usedBytes: now.usedBytes }],

@@ -83,6 +83,7 @@ test('the usage page shows which bucket grows and what was sent last month, on a
   const directory = await directoryWithHistory()
   const { page, open, ask, press, complaints } = await openConsole({
     directory,
+    store: { reserveBytes: 0 },
     timeZone: 'America/Los_Angeles',
   })
   await expect

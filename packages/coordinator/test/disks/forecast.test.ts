@@ -4,7 +4,7 @@ import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import fc from 'fast-check'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
-import { GrowthWatch, usedBytesIn } from '../../src/core/alarms/growth-watch.js'
+import { alarmsOfGrowth, GrowthWatch, usedBytesIn } from '../../src/core/alarms/growth-watch.js'
 import { dayMs, daysToWarnOf, forecastOf, type GrowthSample } from '../../src/disks/forecast.js'
 import { describeSpace, readGrowth, withSample, writeGrowth } from '../../src/disks/growth.js'
 import { someFacts } from '../core/alarms/some-facts.js'
@@ -23,7 +23,7 @@ function changesOf({ usedAt, capacityBytes, clockAt = (day) => day }: Site): num
     const now = { atMs: clockAt(day) * dayMs, usedBytes: usedAt(day), capacityBytes }
     samples = withSample(samples, now)
     const hasBegun = changes.length % 2 === 1
-    const warns = daysToWarnOf(forecastOf(samples, now), now.atMs, hasBegun) !== undefined
+    const warns = daysToWarnOf(forecastOf(samples, now, hasBegun), now.atMs, hasBegun) !== undefined
     if (warns !== hasBegun) changes.push(day)
   }
   return changes
@@ -66,6 +66,29 @@ test('an import of up to four days causes no warning, whenever it begins', () =>
     }),
     { numRuns: 20 },
   )
+})
+
+test('a deletion ends the warning only if it gains enough time', () => {
+  const changesAfter = (deletedAt: Site['usedAt']) =>
+    changesOf({ usedAt: (day) => steady(day) - deletedAt(day), capacityBytes: 90_000 })
+  expect(changesAfter((day) => 10_000 * ramp(day, 85, 2))).toEqual([68.5])
+  expect(changesAfter((day) => 50_000 * ramp(day, 85, 2))).toHaveLength(2)
+  expect(changesAfter((day) => 7_000 * Math.max(0, Math.floor(day / 7) - 10))).toHaveLength(2)
+})
+
+test('the fullest disk of a shard limits its room, and its failure does not end the warning', () => {
+  const samples = [0, 1, 2, 3, 4, 5, 6].map((day) => ({ atMs: day * dayMs, usedBytes: steady(day) }))
+  const messagesOf = (isFullSoon: boolean, changes: Parameters<typeof someFacts>[0]) => {
+    const facts = someFacts(changes)
+    return alarmsOfGrowth({ samples, isFullSoon }, facts, (id) => facts.node(id).figures)
+      .map(({ message }) => message)
+      .join()
+  }
+  const tight = { availableBytes: 5_000 }
+  expect(messagesOf(false, { nodes: { 1: tight, 3: tight } })).toContain('in about 10 days')
+  expect(messagesOf(true, { nodes: { 1: 'down', 3: tight } })).toContain('last responded')
+  expect(messagesOf(false, { nodes: { 1: 'down', 3: tight } })).toBe('')
+  expect(messagesOf(true, { nodes: { 1: 'down' } })).toBe('')
 })
 
 test('a restore of what was lost causes no warning', () => {

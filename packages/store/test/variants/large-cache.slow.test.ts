@@ -135,7 +135,7 @@ test('both needles of a renewed variant are erased', async () => {
   await expect.poll(() => onDisk(path, variants)).toEqual(namesOf(variants).slice(1))
 })
 
-test('the newest variants are served while older ones load, and those yield their space first', async () => {
+test('the newest variants are served while older ones load, which still yield their space and are erased', async () => {
   const path = temporaryDirectory()
   const before = await openStore({ path, sizesBytesMax: 120_000 })
   const variants = await addVariants(before, 4)
@@ -158,7 +158,8 @@ test('the newest variants are served while older ones load, and those yield thei
     },
     space: async () => ({ freeBytes: 2 ** 30 - lackingBytes, totalBytes: 1e12 }),
   }
-  const store = await openStore({ path, files })
+  const store = await openStore({ path, files, eraseAfterMs: 800 })
+  await store.delete('1.jpg')
   expect(await served(store, variants)).toEqual(['3.jpg'])
   expect(store.sizes.stats(0).diskBytes).toBeGreaterThan(20_000)
   lackingBytes = 1
@@ -166,7 +167,9 @@ test('the newest variants are served while older ones load, and those yield thei
   lackingBytes = 0
   loading.open()
   await freed
-  await expect.poll(() => served(store, variants)).toEqual(['1.jpg', '2.jpg', '3.jpg'])
+  await expect.poll(() => served(store, variants)).toEqual(['2.jpg', '3.jpg'])
+  await expect.poll(() => onDisk(path, variants)).toEqual(['2.jpg', '3.jpg'])
+  expect(countOf(store)).toBe(1_000_002)
 })
 
 test('automatic compaction looks up only a sample of the originals, and still finds garbage', async () => {

@@ -69,7 +69,9 @@ async function describeShards(
     advice.push({ says: found.says, command: onServer(found.command, directory) })
   const atMs = Date.now()
   // An unreachable tree has an alarm.
-  const forecast = await forecastFor({ tree: core.tree, snapshot }, atMs).catch(() => undefined)
+  const forecast = await forecastFor({ tree: core.tree, snapshot }, atMs, (id) =>
+    core.status.nodeFigures(id),
+  ).catch(() => undefined)
   const isSoonFull =
     forecast?.isProvisional !== true && (forecast?.fullAtMs ?? Number.POSITIVE_INFINITY) < atMs + growAheadMs
   const grow = {

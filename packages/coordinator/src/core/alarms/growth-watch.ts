@@ -4,6 +4,7 @@ import { codeOf } from '@backpack/protocol'
 import { countOf, formatBytes, isDiskFull, type Jobs, type PeriodicJob } from '@backpack/system'
 import { daysToWarnOf, forecastOf } from '../../disks/forecast.js'
 import { type GrowthRecord, readGrowth, spaceOfShards, withSample, writeGrowth } from '../../disks/growth.js'
+import type { FiguresOf } from '../../disks/share-room.js'
 import { raise, type RaisedAlarm } from './alarm.js'
 import type { ClusterFacts } from './cluster-facts.js'
 
@@ -45,7 +46,7 @@ export class GrowthWatch {
       return []
     }
     this.#usedBytes = usedBytesIn(facts)
-    const alarms = alarmsOfGrowth(this.#record, facts)
+    const alarms = alarmsOfGrowth(this.#record, facts, (id) => facts.node(id).figures)
     const isFullSoon = alarms.length > 0
     if (isFullSoon !== (this.#record.isFullSoon ?? false)) {
       this.#record = { ...this.#record, isFullSoon }
@@ -75,18 +76,28 @@ export class GrowthWatch {
   }
 }
 
-/** Pure. */
+/** A stopped server has no `figuresOf`. Pure. */
 export function alarmsOfGrowth(
   { samples, isFullSoon = false }: GrowthRecord,
   { model, atMs }: Pick<ClusterFacts, 'model' | 'atMs'>,
+  figuresOf?: FiguresOf,
 ): RaisedAlarm[] {
   const writable = [...model.shards.values()].filter(({ readOnly }) => !readOnly)
   // Other alarms report these, and more disks would not help.
   if (writable.length === 0 || writable.some(({ capacityBytes }) => capacityBytes === undefined)) return []
-  const space = spaceOfShards(model, atMs)
-  const forecast = forecastOf(samples, space)
+  const space = spaceOfShards(model, atMs, figuresOf)
+  const forecast = forecastOf(samples, space, isFullSoon)
   const days = daysToWarnOf(forecast, atMs, isFullSoon)
-  if (forecast === undefined || days === undefined) return []
+  if (forecast === undefined || days === undefined) {
+    if (!isFullSoon || figuresOf === undefined) return []
+    // A disk that does not respond may be the fullest of its shard. So only the other shards can end the warning.
+    const measured = [...model.shards].filter(([, { nodes }]) =>
+      nodes.every(({ id }) => figuresOf(id) !== undefined),
+    )
+    const certain = forecastOf(samples, spaceOfShards({ shards: new Map(measured) }, atMs, figuresOf), true)
+    if (daysToWarnOf(certain, atMs, true) === undefined) return []
+    return [raise('FULL_SOON', 'The space was running out when all disks last responded')]
+  }
   const when = days === 0 ? 'within a day' : `in about ${countOf(days, 'day')}`
   const left = formatBytes(space.capacityBytes - space.usedBytes)
   const message = `The space will run out ${when}: ${left} remain, and the photos grow by ${formatBytes(forecast.bytesPerDay)} a day`

@@ -10,8 +10,8 @@ import {
 } from '@backpack/cluster-model'
 import type { Leadership } from '../leadership.js'
 import type { NodeFigures } from './measurements.js'
-import { shareRoom } from './share-room.js'
-import { type DaemonLog, locateDisks } from '@backpack/system'
+import { roomsOf } from '../../disks/share-room.js'
+import type { DaemonLog } from '@backpack/system'
 
 /**
  * While a size changes all the time, it is published when it differs by this fraction. Each edit stays in ZooKeeper's log permanently.
@@ -46,7 +46,11 @@ export class ShardSizes {
     const last = this.#last
     const present = new Map<string, number>()
     this.#last = present
-    const rooms = roomsOf([...watch.snapshot.shards.values()], responded)
+    const rooms = roomsOf(
+      [...watch.snapshot.shards.values()],
+      (id) => responded.get(id),
+      ({ followsDisks }) => followsDisks === true,
+    )
     for (const shard of watch.snapshot.shards.values()) {
       const known = shard.nodes.flatMap(({ id }) => responded.get(id)?.usedBytes ?? [])
       if (known.length === 0 || signal.aborted) continue
@@ -77,27 +81,6 @@ export class ShardSizes {
       return { ...size, capacity, current: currentBytes }
     })
   }
-}
-
-/** What each shard whose capacity follows its disks can still take. */
-function roomsOf(shards: readonly Shard[], responded: ReadonlyMap<string, NodeFigures>): Map<string, number> {
-  const disks = locateDisks(
-    shards.flatMap(({ nodes }) =>
-      nodes.map(({ id, host, localDirectory }) => ({
-        id,
-        host: localDirectory === undefined ? host : undefined,
-        disk: responded.get(id)?.disk,
-      })),
-    ),
-  )
-  const pools = new Map(disks.map(({ id, pool }) => [id, pool]))
-  const copiesOf = ({ nodes }: Shard) =>
-    nodes.flatMap(({ id }) => {
-      const { availableBytes } = responded.get(id) ?? {}
-      return availableBytes === undefined ? [] : { fileSystem: pools.get(id) ?? id, availableBytes }
-    })
-  const following = shards.filter(({ followsDisks }) => followsDisks === true)
-  return shareRoom(new Map(following.map((shard) => [shard.id, copiesOf(shard)])))
 }
 
 /** Undefined if the capacity is fixed, or close enough to what the disks can hold. */

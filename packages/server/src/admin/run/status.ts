@@ -7,7 +7,7 @@ import {
   redisAccessArguments,
   usageError,
 } from '@backpack/command-line'
-import { describeCopies, forecastFor, layoutOf } from '@backpack/coordinator/internal'
+import { describeCopies, layoutOf } from '@backpack/coordinator/internal'
 import { sleep } from '@backpack/system'
 import { dirname } from 'node:path'
 import * as z from 'zod'
@@ -42,14 +42,9 @@ export async function runStatus(given: unknown, signal: AbortSignal): Promise<nu
     const watch = await server.watch()
     let hasProblems = false
     const show = async () => {
-      const collected = await collectStatus(server, signal)
+      const status = await collectStatus(server, signal)
       const { snapshot } = watch
       const directory = 'file' in address && snapshot.setup !== 'daemons' ? dirname(address.file) : undefined
-      // An unreachable tree has an alarm.
-      const forecast = await forecastFor({ tree: server.tree, snapshot }, collected.atMs).catch(
-        () => undefined,
-      )
-      const status = { ...collected, forecast }
       const isRunning = (await server.stoppedDirectory()) === undefined
       const owner =
         directory !== undefined && args.program === 'backpack' && (check ? isRunning : !json)

@@ -11,7 +11,7 @@ import {
   readOriginReports,
   type ShownRepair,
 } from '@backpack/coordinator/core'
-import type { Forecast } from '@backpack/coordinator/internal'
+import { type Forecast, forecastFor } from '@backpack/coordinator/internal'
 import { dirname } from 'node:path'
 import { readOpening } from '../../directory/opening-report.js'
 import { coordinatorUrls } from '../coordinator-urls.js'
@@ -141,9 +141,14 @@ export async function collectStatus(server: Server, signal: AbortSignal): Promis
     tree.state === 'connected'
       ? []
       : ['The cluster configuration cannot be read: showing its last known state']
+  const atMs = Date.now()
+  // An unreachable tree has an alarm.
+  const forecast = await forecastFor({ tree, snapshot }, atMs, (id) => reports.get(id)?.figures).catch(
+    () => undefined,
+  )
   return {
     cluster: describeAddress(address),
-    atMs: Date.now(),
+    atMs,
     shards: [...shards.values()].map(({ id, readOnly, capacityBytes, currentBytes, nodes }) => ({
       id,
       writable: !readOnly,
@@ -166,6 +171,7 @@ export async function collectStatus(server: Server, signal: AbortSignal): Promis
     events: reported?.events,
     rolledBack: reported?.rolledBack,
     work: [...starting, ...work],
+    forecast,
     queue,
     daemons,
     jobs,

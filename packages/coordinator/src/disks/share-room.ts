@@ -1,4 +1,10 @@
 // Divides the free space of file systems among the shards that have a copy on them, so that it is counted once. Pure.
+import type { Shard } from '@backpack/cluster-model'
+import { type DiskIdentity, locateDisks } from '@backpack/system'
+
+export type FiguresOf = (
+  nodeId: string,
+) => { readonly availableBytes?: number | undefined; readonly disk?: DiskIdentity | undefined } | undefined
 
 export interface CopyRoom {
   /** The same for all copies that share their free space. */
@@ -37,4 +43,28 @@ export function shareRoom(shards: ReadonlyMap<string, readonly CopyRoom[]>): Map
     )
   }
   return rooms
+}
+
+/** What the disks of each chosen shard can still take. A shard is missing if none of its nodes has figures. */
+export function roomsOf(
+  shards: readonly Shard[],
+  figuresOf: FiguresOf,
+  isChosen: (shard: Shard) => boolean,
+): Map<string, number> {
+  const disks = locateDisks(
+    shards.flatMap(({ nodes }) =>
+      nodes.map(({ id, host, localDirectory }) => ({
+        id,
+        host: localDirectory === undefined ? host : undefined,
+        disk: figuresOf(id)?.disk,
+      })),
+    ),
+  )
+  const pools = new Map(disks.map(({ id, pool }) => [id, pool]))
+  const copiesOf = ({ nodes }: Shard) =>
+    nodes.flatMap(({ id }) => {
+      const { availableBytes } = figuresOf(id) ?? {}
+      return availableBytes === undefined ? [] : { fileSystem: pools.get(id) ?? id, availableBytes }
+    })
+  return shareRoom(new Map(shards.filter(isChosen).map((shard) => [shard.id, copiesOf(shard)])))
 }
