@@ -54,14 +54,14 @@ export function App(): VNode {
 }
 
 function Menu({ view }: Route): VNode {
-  const { hasKeys, mayManageKeys, maySeeHealth } = currentSession()
+  const { hasKeys, mayManageKeys, maySeeHealth, maySeeTraffic } = currentSession()
   const key = signedInKey()
   return (
     <>
       <nav aria-label="Main">
         <Link to={{}} label="Buckets" isCurrent={!['keys', 'usage', 'health'].includes(view ?? '')} />
         {mayManageKeys && <Link to={{ view: 'keys' }} label="Keys" isCurrent={view === 'keys'} />}
-        {maySeeHealth && <Link to={{ view: 'usage' }} label="Usage" isCurrent={view === 'usage'} />}
+        {maySeeTraffic && <Link to={{ view: 'usage' }} label="Usage" isCurrent={view === 'usage'} />}
         {maySeeHealth && <Link to={{ view: 'health' }} label="Health" isCurrent={view === 'health'} />}
       </nav>
       <div class="account">

@@ -52,7 +52,7 @@ export function Folder({ bucket, route }: Props): VNode {
     <>
       <Heading title={title} content={[parents, <bdi>{title}</bdi>]}>
         <Exposure bucket={bucket} />
-        {currentSession().maySeeHealth && (
+        {currentSession().maySeeTraffic && (
           <Link to={{ view: 'usage', bucket: name }} label="Usage" kind="button" />
         )}
         {mayManage && <Link to={{ view: 'settings', bucket: name }} label="Settings" kind="button" />}

@@ -11,6 +11,7 @@ export interface Session {
   readonly mayCreateBuckets: boolean
   readonly mayManageKeys: boolean
   readonly maySeeHealth: boolean
+  readonly maySeeTraffic: boolean
   /** The widths of variants that the image configuration allows. Absent: any. */
   readonly imageWidths?: readonly number[] | undefined
   /** The names of the watermarks in the image configuration. */

@@ -129,6 +129,8 @@ function Glance({ report, bucket, period }: Choice & { report: TrafficReport }):
     )
     .sort((a, b) => b.growthBytes - a.growthBytes)
   const growth = fastest && formatGrowth(fastest.growthBytes)
+  // The figures may begin within the period.
+  const growthDays = timesOf(period).filter((atMs) => dayOf(atMs) >= (report.days[0]?.day ?? '')).length
   function sentIn(month: Period, whole: string): VNode {
     const days = daysIn(month, report.days)
     const { length } = timesOf(month)
@@ -150,11 +152,11 @@ function Glance({ report, bucket, period }: Choice & { report: TrafficReport }):
       </Figure>
       {bucket !== '' ? (
         <Figure title="Growth" value={growth}>
-          {period.label}
+          {growth === undefined ? period.label : `In ${countOf(growthDays, 'day')}`}
         </Figure>
       ) : fastest && fastest.growthBytes > 0 ? (
         <Figure title="Grows most" value={<BucketLink name={fastest.name} />}>
-          {growth} in {countOf(timesOf(period).length, 'day')}
+          {growth} in {countOf(growthDays, 'day')}
         </Figure>
       ) : (
         <Figure title="Grows most" value={fastest && 'None'}>

@@ -29,6 +29,7 @@ import {
 } from './call.js'
 import { confirmed } from './confirmed.js'
 import { chooseGrants, chooseObjectAcls, chooseVariants } from './public-access.js'
+import { maySeeTraffic } from './traffic.js'
 
 export async function describeSession(call: ConsoleCall): Promise<Session> {
   const snapshot = call.core.snapshot()
@@ -41,6 +42,7 @@ export async function describeSession(call: ConsoleCall): Promise<Session> {
     mayCreateBuckets,
     mayManageKeys: !hasKeys(snapshot) || isVerifiedAdmin(call),
     maySeeHealth: maySeeHealth(call),
+    maySeeTraffic: maySeeTraffic(call),
     imageWidths: buckets.length === 0 ? undefined : (await call.images()).widths,
     marks: buckets.length === 0 ? [] : call.core.served.marks,
     buckets,

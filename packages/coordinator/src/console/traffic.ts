@@ -7,9 +7,14 @@ import { dayOf, daysUpTo, noCounts, trafficQuerySchema } from '../core/index.js'
 import { describeSpace } from '../disks/growth.js'
 import { type ConsoleCall, requireAdmin } from './call.js'
 
-export async function describeTraffic({ core, signature, query }: ConsoleCall): Promise<TrafficReport> {
+export function maySeeTraffic({ core, signature }: ConsoleCall): boolean {
+  return maySeeAllBuckets(core.snapshot(), isAdmin(core.snapshot(), signature))
+}
+
+export async function describeTraffic(call: ConsoleCall): Promise<TrafficReport> {
+  requireAdmin(maySeeTraffic(call))
+  const { core, query } = call
   const snapshot = core.snapshot()
-  requireAdmin(maySeeAllBuckets(snapshot, isAdmin(snapshot, signature)))
   const atMs = Date.now()
   const today = dayOf(atMs)
   const [from] = daysUpTo(today)

@@ -78,7 +78,8 @@ describe('on a server with an admin key', () => {
     const { ask } = await shared()
     for (const sent of senders.slice(0, 4)) {
       const { text } = await ask('GET /-/ui/session', sent)
-      const { buckets } = JSON.parse(text) as Session
+      const { buckets, maySeeTraffic } = JSON.parse(text) as Session
+      expect(maySeeTraffic).toBe(sent.user === 'root')
       expect(buckets.map(({ name }) => name)).toEqual((await ask('GET /', sent)).all('Name'))
       expect(buckets.some(({ shards }) => shards !== undefined)).toBe(sent.user === 'root')
       expect(text).not.toMatch(/the token|wendy/)
@@ -234,8 +235,14 @@ test('without keys, the edits that S3 lacks need the setup code of that listener
   expect(await post('setting?bucket=open&name=etags', json({ form: 'opaque' }), sent)).toBe('200')
 })
 
-test('without an admin list, a writer changes only the settings that S3 can change', async () => {
-  const { outcome } = await smallS3({ combined: true, buckets: { photos: { wendy: 2, rita: 0 } } })
+test('without an admin list, a writer sees no traffic, and changes only the settings that S3 can change', async () => {
+  const { ask, outcome } = await smallS3({ combined: true, buckets: { photos: { wendy: 2, rita: 0 } } })
+  expect(await outcome('GET /-/ui/traffic')).toBe('403')
+  expect((await ask('GET /-/metrics', anonymous)).text).not.toContain('"photos"')
+  expect(JSON.parse((await ask('GET /-/ui/session')).text)).toMatchObject({
+    maySeeHealth: true,
+    maySeeTraffic: false,
+  })
   const outcomesOf = (user: string) =>
     Promise.all(
       ['allow', 'cors', 'variants', 'accept', 'etags', 'grow'].map((name) =>

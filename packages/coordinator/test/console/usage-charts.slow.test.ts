@@ -166,6 +166,9 @@ test('on the first day, earlier days are unknown, and the page says what its fig
     ] as const
     const json: TrafficReport = {
       ...report,
+      // The upload may have come before midnight.
+      days: report.days.slice(-1).map((day) => ({ ...day, bytesIn: 4 })),
+      buckets: report.buckets.map((bucket) => ({ ...bucket, growthBytes: 4 })),
       machines: { counted: ['a'], missing },
       damagedDays: ['2026-12-31'],
     }
@@ -174,6 +177,8 @@ test('on the first day, earlier days are unknown, and the page says what its fig
   await page.clock.setFixedTime('2020-01-01')
   await open('#view=usage')
   await waitForPaint(page, 'Received', light)
+  expect(await page.getByText('+4 B in').textContent()).toBe('+4 B in 1 day')
+  await page.getByRole('link', { name: 'Usage' }).waitFor()
   await page
     .getByText('The traffic of 2 machines is missing: b is unreachable, c needs an upgrade.')
     .waitFor()

@@ -101,7 +101,10 @@ export class DailyTraffic {
       total.objects += size.objects
       total.bytes += size.bytes
     }
-    if (sizes.size === this.#context.watch.snapshot.buckets.size) set(today.total, total)
+    const { buckets } = this.#context.watch.snapshot
+    for (const [name, row] of today.buckets)
+      if (row.objects !== undefined && !buckets.has(name)) set(row, { objects: 0, bytes: 0 })
+    if (sizes.size === buckets.size) set(today.total, total)
     return sizes
   }
 

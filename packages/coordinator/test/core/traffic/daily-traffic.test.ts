@@ -23,7 +23,8 @@ function started(folder = temporaryDirectory()) {
   const meter = new TrafficMeter(watch)
   const jobs = new Jobs({ info: () => undefined, warn: () => undefined })
   const start = vi.spyOn(jobs, 'start')
-  const readSizes = () => Promise.resolve(new Map([['photos', { objects: 1, bytes: 5 }]]))
+  const readSizes = () =>
+    Promise.resolve(new Map([...buckets.keys()].map((name) => [name, { objects: 1, bytes: 5 }])))
   const daily = new DailyTraffic({ meter, watch, jobs, readSizes })
   daily.storeIn(folder)
   onTestFinished(() => daily.close())
@@ -104,6 +105,15 @@ test('removed buckets leave the memory, and a day has a limited number of bucket
   expect([meter.buckets.size, summary.buckets.size, summary.days.get(today)?.requests]).toEqual([
     0, 10_000, 10_050,
   ])
+})
+
+test('a bucket ends the day of its removal empty', async () => {
+  const { folder, buckets, job } = started()
+  await job.runNow()
+  buckets.clear()
+  await job.runNow()
+  const { sizes } = await started(folder).summary()
+  expect(sizes.get('photos')?.last).toEqual({ day: today, storedBytes: 0, objects: 0 })
 })
 
 test('machines add up their requests, but not their sizes', () => {
