@@ -12,7 +12,7 @@ import { findToolScript, sourceOf } from '../setup/workspace.mjs'
 const rootDir = join(workspaceRoot, 'packages')
 
 /**
- * Writes dist/NAME.d.ts in the working directory.
+ * Writes dist/NAME.d.ts in the working directory, without the members and exports that are marked as internal.
  * @param {readonly [name: string, source: string][]} entries
  */
 export async function bundleDeclarations(entries) {
@@ -23,7 +23,14 @@ export async function bundleDeclarations(entries) {
   mkdirSync(outDir, { recursive: true })
   const config = {
     extends: join(workspaceRoot, 'tsconfig.base.json'),
-    compilerOptions: { rootDir, outDir, emitDeclarationOnly: true, noCheck: true, sourceMap: false },
+    compilerOptions: {
+      rootDir,
+      outDir,
+      emitDeclarationOnly: true,
+      noCheck: true,
+      stripInternal: true,
+      sourceMap: false,
+    },
     files: entries.map(([, source]) => resolve(source)),
   }
   writeFileSync(join(outDir, 'tsconfig.json'), JSON.stringify(config))

@@ -163,6 +163,7 @@ export interface OriginOptions {
   readonly hiddenImages?: boolean | undefined
   readonly layout?: 'rails' | undefined
   readonly acls?: boolean | undefined
+  /** @internal */
   readonly public?: boolean | undefined
   readonly ignoreEtags?: boolean | undefined
 }
@@ -183,9 +184,9 @@ export interface BucketOrigin {
   /** Of the copy in the background. */
   readonly bytesPerSecond: number
   readonly allowsPartialListings: boolean
-  /** How many files the origin has according to the last command. It replaces the highest count so far. */
+  /** @internal How many files the origin has according to the last command. It replaces the highest count so far. */
   readonly expectedFiles?: number | undefined
-  /** Not set for a move that version 1.4.0 has begun. Every upload and delete of such a move supersedes the origin's file, even a later one. */
+  /** @internal Not set for a move that version 1.4.0 has begun. Every upload and delete of such a move supersedes the origin's file, even a later one. */
   readonly comparesDates?: boolean | undefined
   /** Set once the background copy has ended. Reads then fetch only names that the origin may not have listed. */
   readonly copiedAtMs?: number | undefined
@@ -211,9 +212,9 @@ export interface BucketEvents {
 export interface BucketSettings {
   /** Anybody may read the objects whose attribute `acl` is this id. It is random, so no metadata from before the setting has it. */
   readonly objectAcls?: { readonly id: string } | undefined
-  /** Only with `objectAcls`. Anybody may also read the objects that have no ACL and match one of these patterns. */
+  /** @internal Only with `objectAcls`. Anybody may also read the objects that have no ACL and match one of these patterns. */
   readonly keptPublic?: readonly string[] | undefined
-  /** The `versionMs` of the origin that the bucket had when it got `keptPublic`. */
+  /** @internal The `versionMs` of the origin that the bucket had when it got `keptPublic`. */
   readonly keptOriginMs?: number | undefined
   readonly cors: readonly CorsRule[]
   readonly tags?: readonly Tag[] | undefined

@@ -137,7 +137,7 @@ export class Coordinator implements AsyncDisposable {
     return this.#core.served.allowsAnyVariant
   }
 
-  /** @internal For a command that has opened a stopped server. With its type, the declarations would publish the whole core. */
+  /** @internal For a command that has opened a stopped server. */
   get core(): unknown {
     return this.#core
   }

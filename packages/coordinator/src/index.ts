@@ -70,7 +70,6 @@ export {
   type RewindCallbacks,
   type RewindCounts,
   type RewindObject,
-  type LeftPrivate,
   type RewindOptions,
   type RewindOutcome,
   type RewindProgress,

@@ -45,7 +45,7 @@ export interface Retention extends RetentionPeriods {
   readonly emptied: Readonly<Record<string, number>>
   /** The latest time among the entries that were pruned from `emptied`. */
   readonly prunedMs?: number | undefined
-  /** By namespace, for each trash that was last emptied with `--min-garbage`. */
+  /** @internal By namespace, for each trash that was last emptied with `--min-garbage`. */
   readonly thresholds?: Readonly<Record<string, GarbageThreshold>> | undefined
 }
 

@@ -1,6 +1,9 @@
 // `@backpack/coordinator/server`: the whole product in one process.
+/** @internal */
 export { allowListWarning, describeSetupCode } from '@backpack/coordinator/internal'
 export type { Backpack, BackpackOptions, S3Config, StoreSettings } from './backpack-options.js'
+/** @internal */
 export { loadCommand } from './cli/earlier-stores.js'
+/** @internal */
 export { openServer } from './start/open-server.js'
 export { startBackpack } from './start/start-backpack.js'

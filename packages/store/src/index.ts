@@ -1,3 +1,4 @@
+/** @internal */
 export { backupInternals } from './earlier-coordinators.js'
 export type {
   CompactedVolume,

@@ -1,5 +1,4 @@
 // The store. Its methods are in this order: open, put, get, delete, scan, list, close.
-import type { LossPage } from '@backpack/protocol'
 import { followDisk, type IdentifiedDisk, type Jobs, type SpaceGuard } from '@backpack/system'
 import type { Readable } from 'node:stream'
 import { BlobHandle } from './engine/blob/blob-handle.js'
@@ -59,24 +58,24 @@ import type { StoreDisk } from './engine/disk/store-disk.js'
 /** A server asks all of its stores for the same name in a row. */
 let lastLookup: { name: string | undefined; bytes: Buffer } = { name: undefined, bytes: Buffer.alloc(0) }
 
-/** See StoreLosses. Naming that class here would add its dependencies to the published types. */
-interface Losses {
-  page(query?: { after?: string | undefined; limit?: number | undefined }): Promise<LossPage>
-  record(name: string, version: bigint, expirySeconds?: number): Promise<boolean>
-}
-
 export class Store implements AsyncDisposable {
   /** What recovery did to each volume when the store was opened. */
   readonly recovery: readonly RecoveryReport[]
-  /** Reads blobs from the page cache without waiting. Undefined if the key map is not the embedded one. */
+  /** @internal Reads blobs from the page cache without waiting. Undefined if the key map is not the embedded one. */
   readonly hotReader: HotReader | undefined
   readonly gets = new OperationStats()
   readonly puts = new OperationStats()
+  /** @internal */
   readonly batches: StoreBatches
+  /** @internal */
   readonly bodies: BodyReceiver
+  /** @internal */
   readonly downloads: DownloadMemory
+  /** @internal */
   readonly digests: StoreDigests
+  /** @internal */
   readonly tombstones: Tombstones
+  /** @internal */
   readonly lineage: Lineage
   /** @internal */
   readonly historyBounds: HistoryBounds
@@ -84,7 +83,9 @@ export class Store implements AsyncDisposable {
   readonly clock: StoreClock
   /** @internal */
   readonly retention: StoreRetention
+  /** @internal */
   readonly names: NameLists
+  /** @internal */
   readonly sizes: Sizes
   /** @internal The directory, unless the store was opened for reading. */
   readonly writablePath: string | undefined
@@ -97,7 +98,7 @@ export class Store implements AsyncDisposable {
   /** @internal */
   readonly trash: StoreTrash
   /** @internal */
-  readonly losses: Losses
+  readonly losses: StoreLosses
   /** @internal */
   readonly disk: StoreDisk
   /** @internal */

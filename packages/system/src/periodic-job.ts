@@ -19,9 +19,9 @@ export interface JobOptions {
   readonly name: string
   /** What a failed run means. It is logged and shown in the status, so it must not contain paths or other private data. */
   readonly failure: string
-  /** Says what hangs if a run makes no progress, or throws the code NO_RESPONSE. The status then has that code, and this text. */
+  /** @internal Says what hangs if a run makes no progress, or throws the code NO_RESPONSE. The status then has that code, and this text. */
   readonly hang?: string
-  /** See PeriodicJob.stalledMsMax. Default: 30 minutes. */
+  /** @internal See PeriodicJob.stalledMsMax. Default: 30 minutes. */
   readonly stalledMsMax?: number
   /**
    * Returns 'skipped' if the work was not due or not possible. Then the status still describes the run before. Returns 'idle' if there is
@@ -29,7 +29,7 @@ export interface JobOptions {
    * the signal.
    */
   readonly run: (signal: AbortSignal) => Promise<'skipped' | 'idle' | void> | void
-  /** For important work whose next attempt may be hours away: it keeps failing while it waits for that attempt. */
+  /** @internal For important work whose next attempt may be hours away: it keeps failing while it waits for that attempt. */
   readonly retriesSeldom?: boolean
   /** Runs at this fixed interval, on the timer of shareTick(). A tick during a run is dropped. */
   readonly everyMs?: number
@@ -89,7 +89,7 @@ export class Jobs {
 }
 
 export class PeriodicJob {
-  /** A run that notes no progress for this long is failing until it moves again. It is not aborted. */
+  /** @internal A run that notes no progress for this long is failing until it moves again. It is not aborted. */
   stalledMsMax: number
   readonly #options: JobOptions
   readonly #log: JobLog
@@ -178,6 +178,9 @@ export class PeriodicJob {
   }
 
   /** Records an error after which the run continues. The same error is logged only once, until the job has succeeded again. */
+  noteFailure(err: unknown, details?: object): void
+  /** @internal `failure` replaces the job's own sentence. */
+  noteFailure(err: unknown, details?: object, failure?: string): void
   noteFailure(err: unknown, details: object = {}, failure = this.#options.failure): void {
     const { name, hang = failure } = this.#options
     const { code } = (err ?? {}) as { code?: unknown }
@@ -195,7 +198,7 @@ export class PeriodicJob {
     this.#log.warn({ err, job: name, ...details }, failure)
   }
 
-  /** Ends a failure before the end of a long run. */
+  /** @internal Ends a failure before the end of a long run. */
   noteSuccess(): void {
     if (this.#failed === undefined) return
     this.#failed = undefined

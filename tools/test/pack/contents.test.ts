@@ -45,7 +45,7 @@ test('the declarations compile in a strict project', async () => {
   for (const { name, folder } of published) symlinkSync(folder, join(project, 'node_modules', name))
   symlinkSync(join(workspaceRoot, 'tools', 'node_modules', '@types'), join(project, 'node_modules', '@types'))
   writeFileSync(join(project, 'consumer.ts'), consumer)
-  const { stdout } = await run(findTool('tsc'), [...consumerOptions, '--skipLibCheck', 'consumer.ts'], {
+  const { stdout } = await run(findTool('tsc'), [...consumerOptions, 'consumer.ts'], {
     cwd: project,
   })
   expect(stdout).toBe('')

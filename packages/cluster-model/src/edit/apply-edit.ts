@@ -31,7 +31,7 @@ export interface EditOptions {
   /** Who makes the edit, for the audit log. Default: this process, as a user of the library. */
   readonly actor?: Actor | undefined
   /**
-   * For a caller that can ask the owner: the warnings that they have accepted. An edit that would open anything else without naming
+   * @internal For a caller that can ask the owner: the warnings that they have accepted. An edit that would open anything else without naming
    * it throws EDIT_REFUSED, with those warnings in `details.questions`. Default: the edit goes ahead, and only warns.
    */
   readonly accepted?: readonly string[] | undefined
@@ -43,7 +43,7 @@ export interface EditReport {
   readonly warnings: readonly string[]
   /** Whether anything was written. For a dry run: whether anything would be. */
   readonly changed: boolean
-  /** What opens and closes for strangers. Absent if nothing does. */
+  /** @internal What opens and closes for strangers. Absent if nothing does. */
   readonly access?: readonly AccessChange[]
 }
 

@@ -140,10 +140,10 @@ export interface ReplicationQueue<Item = Task> extends AsyncDisposable {
   /** Records that a node needs a repair since `sinceMs`, unless an earlier need is recorded already. */
   requireRepair?(to: string, sinceMs: number): Promise<void>
 
-  /** Each server that lacks the repair mark `used` gets it, together with the mark `new`. */
+  /** @internal Each server that lacks the repair mark `used` gets it, together with the mark `new`. */
   markUsed?(): Promise<void>
 
-  /** Removes closed tasks from the files of the queue. Redis does that in the background. Throws QUEUE_AWAY. */
+  /** @internal Removes closed tasks from the files of the queue. Redis does that in the background. Throws QUEUE_AWAY. */
   purge?(): Promise<void>
 
   /** Tasks for this node are stored again from now on. Returns since when it needed a repair. Undefined: it needed none. */
@@ -155,7 +155,7 @@ export interface ReplicationQueue<Item = Task> extends AsyncDisposable {
   figures(): Promise<QueueFigures>
 
   /**
-   * Whether the node has every write of this path that was ever queued for it. Only a queue that would notice the loss of a task can
+   * @internal Whether the node has every write of this path that was ever queued for it. Only a queue that would notice the loss of a task can
    * tell.
    */
   isDelivered?(to: string, path: string): Promise<boolean>

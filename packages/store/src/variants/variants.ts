@@ -38,7 +38,6 @@ export interface VariantData {
   readonly checksum: number
 }
 
-/** @internal */
 export interface VariantsWithOriginals {
   readWithOriginal(
     name: string,

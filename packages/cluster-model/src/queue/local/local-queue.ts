@@ -203,11 +203,13 @@ export class LocalQueue<Item extends Addressed = Task> implements ReplicationQue
     return numbers.size
   }
 
+  /** @internal */
   async markUsed(): Promise<void> {
     if (this.#state.needsRepair.has(queueMarks.used)) return
     for (const mark of [queueMarks.new, queueMarks.used]) await this.requireRepair(mark, 1)
   }
 
+  /** @internal */
   async purge(): Promise<void> {
     this.#assertOpen()
     await this.#log.purge()
@@ -246,6 +248,7 @@ export class LocalQueue<Item extends Addressed = Task> implements ReplicationQue
     }
   }
 
+  /** @internal */
   async isDelivered(to: string, path: string): Promise<boolean> {
     this.#assertOpen()
     const { tasks, parked, needsRepair, repairing } = this.#state
@@ -254,7 +257,7 @@ export class LocalQueue<Item extends Addressed = Task> implements ReplicationQue
     return true
   }
 
-  /** False if the log was missing, damaged or cut short when the queue was opened. Tasks may have been lost then. */
+  /** @internal False if the log was missing, damaged or cut short when the queue was opened. Tasks may have been lost then. */
   get wasIntact(): boolean {
     return this.#log.wasIntact
   }

@@ -27,7 +27,7 @@ export interface ZooKeeperTreeOptions {
   /** Only for open(). After that the tree looks for a connection until close(). Default: 10,000. */
   connectTimeoutMs?: number | undefined
   log?: TreeLog | undefined
-  /** Examines ZooKeeper after each loss of the connection, before anybody else can use it. The tree stays away until this returns true. */
+  /** @internal Examines ZooKeeper after each loss of the connection, before anybody else can use it. The tree stays away until this returns true. */
   admits?: ((nodes: Pick<ClusterTree, 'get' | 'set'>) => Promise<boolean>) | undefined
 }
 

@@ -26,7 +26,7 @@ export function hasKeys(snapshot: ClusterSnapshot): boolean {
   return isProtected(snapshot) || creatorOf(snapshot, undefined) === undefined
 }
 
-/** @internal The line for the start message. Undefined if the server has keys. */
+/** The line for the start message. Undefined if the server has keys. */
 export function describeSetupCode(snapshot: ClusterSnapshot, code: string | undefined): string | undefined {
   if (code === undefined || hasKeys(snapshot)) return undefined
   return `Setup code, to create the first key in the console: ${code}`

@@ -3,7 +3,7 @@ import { type ClusterSnapshot, publicRightsOf } from '@backpack/cluster-model'
 
 const namesMax = 10
 
-/** @internal For a server that serves variants without an allow-list. Undefined if no bucket is public. */
+/** For a server that serves variants without an allow-list. Undefined if no bucket is public. */
 export function allowListWarning(
   snapshot: ClusterSnapshot,
   { option = '--images-config', servesOthers = false } = {},

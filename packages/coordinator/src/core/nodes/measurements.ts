@@ -47,7 +47,7 @@ export interface NodeFigures {
   readonly clockAheadMs?: number | undefined
   /** What the node's clock showed, in ms since 1970. Undefined for a 1.0.0 store. */
   readonly clockMs?: number | undefined
-  /** The node may have dropped the tombstones from before this time. */
+  /** @internal The node may have dropped the tombstones from before this time. */
   readonly tombstonesSafeBeforeMs?: number | undefined
   /** The time in the highest version that the node has. Undefined before 1.2.0. */
   readonly highestVersionMs?: number | undefined
@@ -65,17 +65,19 @@ export interface NodeFigures {
   readonly sealedVolumes?: number | undefined
   /** Photos that are known to be damaged. */
   readonly damagedBlobs?: number | undefined
-  /** The stored names of up to 100 of them. Strangers must not see them. */
+  /** @internal The stored names of up to 100 of them. Strangers must not see them. */
   readonly damagedNames?: readonly string[] | undefined
-  /** The incomplete writes that the node has recently discarded at a start. Undefined up to 1.5.0. */
+  /** @internal The incomplete writes that the node has recently discarded at a start. Undefined up to 1.5.0. */
   readonly rolledBack?:
     | { readonly count: number; readonly writes: readonly { readonly name: string }[] }
     | undefined
   /** Undefined unless the node erases. */
   readonly isErasureFailing?: boolean | undefined
+  /** @internal */
   readonly failingJobs?: readonly ReportedJob[] | undefined
+  /** @internal */
   readonly indexBuilds?: readonly IndexBuild[] | undefined
-  /** The present pass. Undefined if the node does not scrub. The last two fields are undefined up to 1.5.0. */
+  /** @internal The present pass. Undefined if the node does not scrub. The last two fields are undefined up to 1.5.0. */
   readonly scrub?:
     | {
         readonly startedAtMs: number

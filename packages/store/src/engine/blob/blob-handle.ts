@@ -46,6 +46,7 @@ export class BlobHandle {
   readonly #onDamage: (entry: NeedleLocation) => void
   readonly #find: () => Promise<FoundNeedle | undefined>
 
+  /** @internal */
   constructor(
     info: BlobInfo,
     found: FoundNeedle,
@@ -70,12 +71,12 @@ export class BlobHandle {
       : undefined
   }
 
-  /** The header and the rest of the prefix before the data. */
+  /** @internal The header and the rest of the prefix before the data. */
   get needle(): NeedleRead {
     return this.#found.needle
   }
 
-  /** Frees the data. Later reads fetch it from disk. */
+  /** @internal Frees the data. Later reads fetch it from disk. */
   dropData(): void {
     const { needle } = this.#found
     const { header, bytes } = needle
@@ -120,7 +121,7 @@ export class BlobHandle {
   }
 
   /**
-   * Returns the verified beginning of a valid range: all of it, or up to the end of a chunk. Unlike read(), it holds nothing
+   * @internal Returns the verified beginning of a valid range: all of it, or up to the end of a chunk. Unlike read(), it holds nothing
    * between two calls, not even the volume. Throws BLOB_DAMAGED, READ_FAILED, STORE_BUSY and STORE_CLOSED.
    */
   async readPart(range: ByteRange): Promise<Buffer> {
@@ -133,12 +134,12 @@ export class BlobHandle {
     })
   }
 
-  /** How much memory readInto() needs for the chunk that begins at `position`. */
+  /** @internal How much memory readInto() needs for the chunk that begins at `position`. */
   partBytes(position: number): number {
     return chunkAt(this.#found.needle.header, position).lengthBytes
   }
 
-  /** Like readPart(), but the caller supplies the buffer: partBytes() for the whole chunk. Only the returned bytes are verified. */
+  /** @internal Like readPart(), but the caller supplies the buffer: partBytes() for the whole chunk. Only the returned bytes are verified. */
   async readInto(range: ByteRange, into: Buffer): Promise<Buffer> {
     const { data } = this
     if (data !== undefined) return data.subarray(range.start, range.end + 1)
@@ -158,7 +159,7 @@ export class BlobHandle {
     if (recent !== true && this.#bytesRead === this.info.sizeBytes) this.#hot?.noteRead(nameOf(needle), entry)
   }
 
-  /** Rereads bytes that readPart() returned earlier and whose checksum is known. Throws the errors of readPart(). */
+  /** @internal Rereads bytes that readPart() returned earlier and whose checksum is known. Throws the errors of readPart(). */
   async readAgain(range: ByteRange, checksum: number): Promise<Buffer> {
     const lengthBytes = range.end - range.start + 1
     return this.#verified((volume) => {

@@ -200,6 +200,7 @@ export class IndexCursor {
     return next
   }
 
+  /** @internal */
   get view(): DataView {
     return this.#view
   }
@@ -212,7 +213,7 @@ export class IndexCursor {
     return this.at + this.#headerBytes + this.#view.getUint16(this.at + 20, true)
   }
 
-  /** The CRC-32 of the name. */
+  /** @internal The CRC-32 of the name. */
   get nameChecksum(): number {
     return rangeCrc32(this.#view, this.nameStart, this.nameEnd)
   }

@@ -47,8 +47,10 @@ export class IndexLog {
   rewrittenAtMs = Number.NEGATIVE_INFINITY
   /** How many records it has, flushed or not. */
   recordCount: number
+  /** @internal */
   readonly markers: LossMarkers
 
+  /** @internal */
   constructor(
     file: DiskFile | undefined,
     { format, sizeBytes, recordCount }: { format: VolumeFormat; sizeBytes: number; recordCount: number },
@@ -178,8 +180,16 @@ export class IndexLog {
 
   /**
    * Calls `visit` for every record in order, flushed or not. The cursor is valid only during the call. Where nothing is wanted, most
-   * records are left out. `window` is from sharedWindow().
+   * records are left out.
    */
+  forEach(visit: (cursor: IndexCursor) => void, volumeId: number, isWanted?: WantedRange): Promise<void>
+  /** @internal `window` is from sharedWindow(). */
+  forEach(
+    visit: (cursor: IndexCursor) => void,
+    volumeId: number,
+    isWanted?: WantedRange,
+    window?: Buffer,
+  ): Promise<void>
   async forEach(
     visit: (cursor: IndexCursor) => void,
     volumeId: number,
@@ -212,6 +222,13 @@ export class IndexLog {
   }
 
   /** Yields the records in pieces, for readers that pause in between. The bytes are valid until the next piece. */
+  pieces(isWanted?: WantedRange): AsyncGenerator<IndexPiece, void, undefined>
+  /** @internal */
+  pieces(
+    isWanted?: WantedRange,
+    share?: DiskShare,
+    window?: Buffer,
+  ): AsyncGenerator<IndexPiece, void, undefined>
   async *pieces(
     isWanted?: WantedRange,
     share?: DiskShare,

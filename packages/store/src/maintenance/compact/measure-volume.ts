@@ -20,9 +20,9 @@ export interface VolumeUse {
   readonly tombstones: number
   /** The part of the garbage that is in a trash that was emptied. Missing if it is zero. */
   readonly emptiedBytes?: number | undefined
-  /** The volume is moved for its `emptiedBytes` only if at least this fraction of it is due. Missing if it is zero. */
+  /** @internal The volume is moved for its `emptiedBytes` only if at least this fraction of it is due. Missing if it is zero. */
   readonly emptiedRatioMin?: number | undefined
-  /** Only in a preview: the part of `emptiedBytes` that is in the namespace of the preview. Missing if it is zero. */
+  /** @internal Only in a preview: the part of `emptiedBytes` that is in the namespace of the preview. Missing if it is zero. */
   readonly previewedBytes?: number | undefined
 }
 

@@ -27,7 +27,7 @@ const needlesAtOnce = { usual: 32, inTurn: 6 }
 
 export interface StoreHistoryContext {
   readonly volumes: VolumeSet
-  /** See StoreChanges. Naming that class here would add its dependencies to the published types. */
+  /** See StoreChanges. */
   readonly changes: {
     readonly index: { prepare(): void }
     readonly isQuickToScan: boolean

@@ -14,7 +14,7 @@ export interface RewindOptions {
   readonly signal?: AbortSignal | undefined
   /** Called once for each object that is not `unchanged`, in no particular order. rewind() calls it when the outcome is final. */
   readonly onObject?: ((object: RewindObject) => void) | undefined
-  /** Called for each object that is counted in `keptPrivate`. rewind() calls it when the outcome is final. */
+  /** @internal Called for each object that is counted in `keptPrivate`. rewind() calls it when the outcome is final. */
   readonly onLeftPrivate?: ((object: LeftPrivate) => void) | undefined
 }
 
