@@ -59,8 +59,8 @@ function freeDiskBytes(path) {
   return bavail * bsize
 }
 
-/** @param {number} pid */
-function heldBytes(pid) {
+/** The anonymous and locked memory of a process. @param {number} pid */
+export function heldBytes(pid) {
   try {
     const fields = readFileSync(`/proc/${pid}/status`, 'latin1').matchAll(
       /^(?:RssAnon|RssShmem|VmLck):\s+(\d+) kB/gm,

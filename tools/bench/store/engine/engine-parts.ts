@@ -12,3 +12,4 @@ export { indexFileName, volumeFileName } from '../../../../packages/store/src/en
 export { encodeSuperblock, superblockBytes } from '../../../../packages/store/src/engine/volume/superblock.js'
 export { Secret, signDaemonRequest } from '@backpack/protocol'
 export * as oldServer from '../../../../test-cluster/src/helpers/old-server.js'
+export { contentOf, VolumeBuilder } from '../../../../test-cluster/src/helpers/volume-builder.js'

@@ -1,6 +1,7 @@
 // A small HTTP/1.1 client on raw sockets, with one request at a time per connection. It is fast enough to fill a store, and to
 // measure latency without taking most of the time itself. It only understands answers with Content-Length.
 import { connect } from 'node:net'
+import { connect as connectTls } from 'node:tls'
 
 const headBytesMax = 65_536
 const answerTimeoutMs = 30_000
@@ -17,9 +18,10 @@ export class HttpConnection {
   /** @type {{ status: number, headBytes: number, totalBytes: number } | undefined} */
   #head
 
-  /** @param {number} port */
-  static async open(port) {
-    const socket = connect({ host: '127.0.0.1', port, noDelay: true })
+  /** @param {number} port @param {import('node:tls').ConnectionOptions} [tls] */
+  static async open(port, tls) {
+    const address = { host: '127.0.0.1', port }
+    const socket = (tls === undefined ? connect(address) : connectTls({ ...address, ...tls })).setNoDelay()
     await new Promise((resolve, reject) => socket.once('connect', resolve).once('error', reject))
     return new HttpConnection(socket)
   }

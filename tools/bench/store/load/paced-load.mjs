@@ -5,39 +5,41 @@ import { blobBytes } from '../blobs.mjs'
 import { HttpConnection, requestHead } from './http-client.mjs'
 
 const connections = 64
-const perSecond = 2_000
+const usualPerSecond = 2_000
 const backlogMax = 10_000
 /** If p99 is above this without any disturbance, other programs decide the latencies. */
 export const calmP99Ms = 10
 export const busyNote = 'no verdict: other programs keep the machine too busy for latencies'
-export const paceNote = `${perSecond} requests/s on ${connections} connections`
+export const paceNote = `${usualPerSecond} requests/s on ${connections} connections`
 
-/** @typedef {{ name: string, body?: Buffer, latenciesMs: number[] }} PacedRequest its latency is appended to `latenciesMs` */
+/** @typedef {{ name: string, status?: number, body?: Buffer, latenciesMs: number[] }} PacedRequest its latency is appended to `latenciesMs` */
 
 /**
  * Throws on a wrong response, or when the server falls far behind.
  * @param {number} port @param {number} seconds @param {(sequence: number) => PacedRequest} next
+ * @param {{ perSecond?: number, signal?: AbortSignal }} options the signal ends the load early, after the requests that are due
  */
-export async function runPacedLoad(port, seconds, next) {
+export async function runPacedLoad(port, seconds, next, { perSecond = usualPerSecond, signal } = {}) {
   const all = await Promise.all(range(connections).map(() => HttpConnection.open(port)))
   const idle = [...all]
   /** @type {(PacedRequest & { dueMs: number })[]} */
   const waiting = []
   const startedMs = performance.now()
-  const total = Math.floor(perSecond * seconds)
+  let total = Math.floor(perSecond * seconds)
   let due = 0
   let answered = 0
   /** @type {NodeJS.Timeout | undefined} */
   let timer
   await new Promise((resolve, reject) => {
     const send = async () => {
-      const [connection, { name, body: wanted, latenciesMs, dueMs }] = [
-        required(idle.pop()),
+      const [connection, { name, status: wantedStatus = 200, body: wanted, latenciesMs, dueMs }] = [
+        required(idle.shift()),
         required(waiting.shift()),
       ]
       const { status, body } = await connection.send(requestHead('GET', port, name))
       const isRight = wanted === undefined ? body.length === blobBytes : body.equals(wanted)
-      if (status !== 200 || !isRight) throw new Error(`GET ${name} answered ${status}`)
+      if (status !== wantedStatus || (status === 200 && !isRight))
+        throw new Error(`GET ${name} answered ${status}`)
       latenciesMs.push(performance.now() - dueMs)
       idle.push(connection)
       if (++answered === total) resolve(undefined)
@@ -47,6 +49,7 @@ export async function runPacedLoad(port, seconds, next) {
       while (idle.length > 0 && waiting.length > 0) send().catch(reject)
     }
     const tick = async () => {
+      if (signal?.aborted) total = Math.min(total, due + 1)
       const dueNow = Math.min(total, Math.floor(((performance.now() - startedMs) / 1000) * perSecond))
       while (due < dueNow) waiting.push({ ...next(due), dueMs: startedMs + (due++ / perSecond) * 1000 })
       if (waiting.length > backlogMax) throw new Error(`${waiting.length} requests wait: too slow`)
