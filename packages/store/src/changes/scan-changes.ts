@@ -8,11 +8,10 @@ import { hasExpired } from '../engine/volume/blob-metadata.js'
 import type { IndexCursor } from '../engine/volume/index-format.js'
 import { type IndexedNeedles, standsAt } from '../engine/index-scan/current-needles.js'
 import { type LogScanContext, scanIndexLogs } from '../engine/index-scan/scan-index-logs.js'
+import { ThreadSlices } from '../engine/index-scan/thread-slices.js'
 import { FirstNames } from './first-names.js'
 import { needleAt, timeOf } from './known-needle.js'
 import { type ChangedName, type Changes, memoryOf, NameRecords } from './name-records.js'
-
-const namesAtOnce = 2_000
 
 /** It ignores `limit` and `latest`, because a smaller page costs the same. Throws what `throwIfStopped` throws, and the errors of the disk and the key map. */
 export async function scanChanges(
@@ -69,8 +68,9 @@ export async function scanChanges(
 async function takeChanged(page: FirstNames<NameRecords>): Promise<Pick<Changes, 'names' | 'next'>> {
   const names: ChangedName[] = []
   let next: string | undefined
+  const slices = new ThreadSlices()
   while (page.size > 0) {
-    if (page.size % namesAtOnce === 0) await new Promise(setImmediate)
+    if (slices.isOver) await slices.next()
     const { name: text, value: records } = page.pop()
     const name = Buffer.from(text, 'latin1').toString('utf8')
     if (page.isTruncated) next ??= name

@@ -2,6 +2,7 @@
 // answer. See docs/design/formats/changes.md.
 import type { HistoryQuery } from '@backpack/store-client'
 import type { LogScanContext } from '../engine/index-scan/scan-index-logs.js'
+import { ThreadSlices } from '../engine/index-scan/thread-slices.js'
 import { StoreError } from '../errors.js'
 import { DerivedIndex, type IndexContext } from '../indexes/derived-index.js'
 import { decodeEntry } from './change-entry.js'
@@ -11,8 +12,10 @@ import type { ChangedName, Changes } from './name-records.js'
 import { NeedleScan } from './needle-scan.js'
 import { scanChanges } from './scan-changes.js'
 
-/** Between so many names, the event loop handles other work. */
+/** In one query of the index. */
 const namesAtOnce = 1_000
+/** Between so many names, the event loop may handle other work. */
+const namesPerStep = 100
 const quickScanBytesMax = 1024 * 1024
 
 /** For each name its needles, the newest first. */
@@ -48,13 +51,17 @@ export class StoreChanges {
     return logBytes <= quickScanBytesMax
   }
 
+  /** Whether work that can wait should wait for the index, instead of scanning. */
+  get isBeingBuilt(): boolean {
+    return this.index.wasBeingBuilt && !this.isQuickToScan
+  }
+
   /** The names for one page of the history. Throws what `throwIfStopped` throws. */
   async page(query: HistoryQuery, throwIfStopped: () => void): Promise<Changes> {
     const found = await this.ask({ kind: 'changes', query, nowMs: Date.now() })
     if (found === undefined) return this.#track(scanChanges(this.#context, query, throwIfStopped))
     const names: ChangedName[] = []
-    for (const sent of found.names)
-      if (names.push(decodeName(sent)) % namesAtOnce === 0) await new Promise(setImmediate)
+    for await (const some of decodeInSlices(found.names)) names.push(...some)
     return { ...found, names }
   }
 
@@ -94,7 +101,7 @@ export class StoreChanges {
         nowMs: Date.now(),
       })
       if (found === undefined) return false
-      await visit(found.names.map(decodeName))
+      for await (const some of decodeInSlices(found.names)) await visit(some)
       from = found.next
     } while (from !== undefined)
     return true
@@ -129,6 +136,14 @@ export class StoreChanges {
 
   #throwIfClosed(): void {
     if (this.#closed) throw new StoreError('STORE_CLOSED', 'The store is closed')
+  }
+}
+
+async function* decodeInSlices(sent: readonly SentName[]): AsyncGenerator<ChangedName[], void, undefined> {
+  const slices = new ThreadSlices()
+  for (let at = 0; at < sent.length; at += namesPerStep) {
+    if (slices.isOver) await slices.next()
+    yield sent.slice(at, at + namesPerStep).map(decodeName)
   }
 }
 

@@ -109,6 +109,11 @@ export class DerivedIndex<Query, Result> {
     return this.#worker?.status.state === 'ready'
   }
 
+  /** Whether the index was being built when its process last responded. */
+  get wasBeingBuilt(): boolean {
+    return this.#worker?.status.state === 'making'
+  }
+
   /** The result covers every write that was acknowledged before the call. Throws STORE_CLOSED, NAME_INDEX_OFF and NAME_INDEX_BEHIND. */
   async query(query: Query): Promise<Result> {
     if (this.#closed) throw new StoreError('STORE_CLOSED', 'The store is closed')

@@ -53,6 +53,7 @@ export class Maintenance {
             .reduce((sum, { file, index }) => sum + file.committedBytes + index.sizeBytes, 0),
         isHeld: () => isHeld(options.path),
         isTrashHeld: () => context.trashHolds.isHeld,
+        isIndexBeingBuilt: () => context.changes.isBeingBuilt,
         volumeBytesMax: options.volumeBytesMax,
         retention: context.retention,
         fullScan: context.fullScan,

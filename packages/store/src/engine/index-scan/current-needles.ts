@@ -6,10 +6,9 @@ import type { DamagedNeedles } from '../volume/damaged-needles.js'
 import type { NeedleLocation } from '../volume/needle-location.js'
 import type { Volume } from '../volume/volume.js'
 import type { DiskShare } from '../disk/disk-share.js'
+import { ThreadSlices } from './thread-slices.js'
 
 const recordsAtOnce = 256
-/** After this long the event loop handles other work. */
-const sliceMsMax = 4
 
 export interface CurrentNeedlesContext {
   readonly keyMap: KeyMap
@@ -81,7 +80,7 @@ export async function* indexedNeedles(
 ): AsyncGenerator<IndexedNeedles, void, undefined> {
   const cursor = new IndexCursor()
   cursor.volumeId = volume.id
-  let sliceStartMs = performance.now()
+  const slices = new ThreadSlices()
   for await (const { format, bytes, start, count } of volume.index.pieces(undefined, share)) {
     let next = start
     for (let done = 0; done < count; done += recordsAtOnce) {
@@ -92,9 +91,7 @@ export async function* indexedNeedles(
         if (!cursor.damage && wanted(cursor)) places.push(cursor.at)
       })
       if (places.length > 0) yield { cursor, places, present: await lookUp(places, { cursor, keyMap }) }
-      if (performance.now() - sliceStartMs < sliceMsMax) continue
-      await new Promise(setImmediate)
-      sliceStartMs = performance.now()
+      if (slices.isOver) await slices.next()
     }
   }
 }

@@ -45,6 +45,8 @@ export interface AutoCompactionContext {
   /** Whether emptied volumes must stay. */
   readonly isHeld: () => Promise<boolean>
   readonly isTrashHeld: () => boolean
+  /** Without the change index, planning takes a scan of all logs for every 131,072 replaced needles. */
+  readonly isIndexBeingBuilt: () => boolean
   readonly jobs: Jobs
   /** From a clean stop. Default: the first run is a full scan. */
   readonly fullScan?: FullScanSchedule | undefined
@@ -122,6 +124,7 @@ export class AutoCompaction {
     const isDue = nowMs >= this.#dueAtMs || (isShort && this.#fullScanAtMs === 0) || wantedBytes > 0
     // During a hold, moving needles would use up the remaining space and free none.
     if (isShort || wantedBytes > 0 ? await isHeld() : !isDue && this.#blocked.size === 0) return 'skipped'
+    if (!isShort && wantedBytes === 0 && this.#context.isIndexBeingBuilt()) return 'skipped'
     if (isDue) this.#dueAtMs = nowMs + everyMs
     const ratio = wantedBytes > 0 ? garbageRatioWhen.full : ratioFor(availableBytes, volumeBytesMax)
     const garbageRatioMin = Math.min(this.#context.garbageRatioMin, ratio)

@@ -7,6 +7,7 @@ import type { KnownNeedle } from '../../changes/known-needle.js'
 import type { StoreChanges } from '../../changes/store-changes.js'
 import { openReplaced } from '../../engine/blob/open-replaced.js'
 import { type CurrentNeedlesContext, replacedNeedles } from '../../engine/index-scan/current-needles.js'
+import { ThreadSlices } from '../../engine/index-scan/thread-slices.js'
 import type { StoreClock } from '../../engine/store-clock.js'
 import { hasExpired } from '../../engine/volume/blob-metadata.js'
 import { versionMs } from '../../engine/volume/blob-version.js'
@@ -173,11 +174,12 @@ export class ReplacementTimes {
     const names = [...presentByName.keys()]
     const lists = await this.#context.changes.needlesOfAll(names, throwIfStopped)
     const found = new Map<string, Replacement | undefined>()
+    const slices = new ThreadSlices()
     for (const [position, name] of names.entries()) {
       const needles = lists[position] ?? []
       const replacements = await this.replacementsOf(name, needles, presentByName.get(name))
       for (const [at, needle] of needles.entries()) found.set(keyOf(needle), replacements[at])
-      if ((position + 1) % searched.indexedNamesMax === 0) await new Promise(setImmediate)
+      if (slices.isOver) await slices.next()
     }
     for (const needle of replaced) {
       const { atMs, hasOlderBlob } = found.get(keyOf(needle)) ?? unknownReplacement

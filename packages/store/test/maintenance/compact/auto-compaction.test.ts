@@ -23,7 +23,11 @@ const hourMs = 3_600_000
 const stepMs = 600_000
 
 /** Starts the job on fake timers. The returned function lets time pass, with one run of the job every ten minutes. */
-function startCompaction(compactor: Partial<AutoCompactionContext['compactor']>, availableBytes: number) {
+function startCompaction(
+  compactor: Partial<AutoCompactionContext['compactor']>,
+  availableBytes: number,
+  isIndexBeingBuilt = () => false,
+) {
   vi.useFakeTimers()
   onTestFinished(() => void vi.useRealTimers())
   const { compactIntervalMs: everyMs, volumeBytesMax } = resolveOptions({ path: 'anywhere' })
@@ -34,6 +38,7 @@ function startCompaction(compactor: Partial<AutoCompactionContext['compactor']>,
     usedBytes: () => 0,
     isHeld: async () => false,
     isTrashHeld: () => false,
+    isIndexBeingBuilt,
     retention: { keepDeletedMs: undefined, yields: false, setting: undefined, isAwaited: false },
   })
   onTestFinished(() => compaction.close())
@@ -62,6 +67,23 @@ test('a constantly overwritten name does not exhaust the volume ids', async () =
   await pass(2 * 24 * hourMs)
   expect(runs.whole).toBeGreaterThan(10)
 })
+
+test.each([
+  { disk: 'has room', availableBytes: 2 ** 50, waits: true },
+  { disk: 'is full', availableBytes: 0, waits: false },
+])(
+  'while the change index is built and the disk $disk, compaction waits: $waits',
+  async ({ availableBytes, waits }) => {
+    const run = vi.fn(() => Promise.resolve({ volumes: [], regainedBytes: 0 }))
+    let isBeingBuilt = true
+    const { pass } = startCompaction({ run }, availableBytes, () => isBeingBuilt)
+    await pass(2 * hourMs)
+    expect(run.mock.calls.length === 0).toBe(waits)
+    isBeingBuilt = false
+    await pass(stepMs)
+    expect(run).toHaveBeenCalled()
+  },
+)
 
 test('a volume that lacked space only during a compaction is tried again at the next check', async () => {
   const volume = { id: 1, usedBytes: 8_000, garbageBytes: 1_000 } as Volume
