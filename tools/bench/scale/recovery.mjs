@@ -97,10 +97,10 @@ async function unmount(site, at) {
 /** @param {Site} site */
 function untilCurrent(site) {
   const isCurrent = async () => {
-    /** @type {{ disks: { state: string }[] }} */
+    /** @type {{ disks: { state: string, copy?: string }[] }} */
     const { disks } = JSON.parse(await site.run('disk', 'list'))
     assert.equal(disks.length, site.disks.length)
-    return disks.every(({ state }) => state === 'up')
+    return disks.every(({ state, copy }) => state === 'up' && copy === 'current')
   }
   return site.until('the disks', isCurrent, 5_000)
 }
