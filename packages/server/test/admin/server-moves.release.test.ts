@@ -8,6 +8,7 @@ import { until } from '@backpack/test-cluster/until'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
+import { readEpochRecord } from '../../src/takeover/server-identity.js'
 import { Coordinator } from '../../../coordinator/src/coordinator.js'
 import { startCluster } from './cli-cluster.js'
 
@@ -37,9 +38,15 @@ test('a new machine replaces a server and gets its photos', async () => {
   await until(async () => (await fresh.read('a')) !== undefined, 'the new machine has the photo')
   expect((await one.read('a'))?.toString()).toBe('a')
 
+  for (const id of ['1', '2'])
+    await until(async () => {
+      const { run: epoch, problem, isReplaced } = (await readEpochRecord(tree, id)) ?? {}
+      return epoch !== undefined && (problem ?? isReplaced) === undefined
+    }, `store ${id} is complete`)
   await two.stop()
   const last = await run('server', 'replace', '2', `http://127.0.0.1:${await freePort()}`)
   expect(last.stderr).toMatch(/No store responds at .* yet/)
+  expect(await readEpochRecord(tree, '2')).toMatchObject({ isReplaced: true })
 })
 
 test('the disk of another server, and the only copy of a shard, are refused', async () => {

@@ -241,4 +241,5 @@ test('both commands that replace a failed disk refuse the same directories, and 
   expect(await replaceServer('1', temporaryDirectory())).toMatchObject(saying(1, /other disks are missing/))
   expect(readFileSync(path, 'utf8')).toBe(before)
   expect(await replaceServer('2', disks[1])).toMatchObject({ code: 0 })
+  expect(readFileSync(path, 'utf8')).toContain('isReplaced')
 })

@@ -1,15 +1,6 @@
 // `backpack disk replace` and `backpack disk remove`. A disk that still works leaves only when the other copies have all of its photos.
 // Neither command deletes a file.
-import {
-  changeNode,
-  epochRecordCodec,
-  ignoreUnreadable,
-  readCluster,
-  replaceDisk,
-  replaceServer,
-  setLocalStores,
-  type Shard,
-} from '@backpack/cluster-model'
+import { readCluster, replaceDisk, replaceServer, setLocalStores, type Shard } from '@backpack/cluster-model'
 import { CliError, parseArguments, pathArgument } from '@backpack/command-line'
 import { findWeakenings, layoutOf, type Place, withShard } from '@backpack/coordinator/internal'
 import { messageOf } from '@backpack/protocol'
@@ -22,7 +13,6 @@ import { parsePlace } from '../../disks/check-places.js'
 import { checkRoom } from '../../disks/check-room.js'
 import { localStoresIn } from '../../disks/local-stores.js'
 import { refuseMovedDisk } from '../../disks/moved-disks.js'
-import { epochRecordPathOf } from '../../takeover/server-identity.js'
 import {
   compareLayouts,
   type DiskContext,
@@ -33,6 +23,7 @@ import {
   refuseUnfinishedDrain,
   whenRunning,
 } from '../disks/disk-commands.js'
+import { expectEmptyStore } from '../disks/expect-empty-store.js'
 import { planReplacement } from '../disks/plan-replacement.js'
 import { promoteCopies } from '../disks/promote-copies.js'
 import { describeLoss } from '../disks/what-only-disk-has.js'
@@ -141,7 +132,7 @@ async function replaceFailed(
   const change = await compareLayouts(context, plan.after)
   const request = { id: node.id, force: true }
   const options = { dryRun: args.dryRun, signal }
-  if (!args.dryRun) await expectEmptyStore(context, node.id, { canBeFilled: !isLost })
+  if (!args.dryRun) await expectEmptyStore(tree, node.id, { canBeFilled: !isLost })
   const report = await (next.isLocal
     ? replaceDisk(tree, { ...request, directory: next.place }, options)
     : replaceServer(tree, { ...request, url: next.place }, options))
@@ -169,20 +160,6 @@ async function replaceFailed(
     ...report.warnings,
   ]
   printChange(change, { shard: shard.id, done, warnings }, args)
-}
-
-/** Keeps the alarms from reporting the new disk as one that has lost its photos, unless no copy can fill it. */
-async function expectEmptyStore(
-  { tree }: DiskContext,
-  id: string,
-  { canBeFilled }: { canBeFilled: boolean },
-): Promise<void> {
-  await changeNode(
-    tree,
-    epochRecordPathOf(id),
-    epochRecordCodec,
-    (record) => record && { ...record, isReplaced: canBeFilled || undefined },
-  ).catch(ignoreUnreadable)
 }
 
 /**

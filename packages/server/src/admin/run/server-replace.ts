@@ -15,6 +15,8 @@ import { dirname, resolve } from 'node:path'
 import { type ClusterArguments, clusterAddress, clusterSecretOf } from '../cluster-options.js'
 import { entriesOf } from '../../directory/data-directory.js'
 import { whyAbsent } from '../../disks/local-stores.js'
+import { readEpochRecord } from '../../takeover/server-identity.js'
+import { expectEmptyStore } from '../disks/expect-empty-store.js'
 import { planReplacement } from '../disks/plan-replacement.js'
 import { findLoss, warnOfTrash } from '../disks/what-only-disk-has.js'
 import { readLeader } from '../repair/find-leader.js'
@@ -101,6 +103,7 @@ async function replaceLocalDisk(
       )
     else warnings.push(...(await warnOfTrash(server, { shard, leavingId: id, survivors })))
   }
+  if (options.dryRun !== true) await expectEmptyStore(tree, id, { canBeFilled: !isLost })
   const report = await replaceDisk(tree, { id, directory }, options)
   return {
     ...report,
@@ -168,8 +171,18 @@ async function replace(
         `No replicator is running, so nothing is copied: ${setup === 'daemons' ? 'start one' : 'run backpack start'}`,
       )
   }
+  if (options.dryRun !== true && planned.changed)
+    await expectEmptyStore(tree, id, { canBeFilled: await hasIntactSibling(tree, shard, id) })
   const report = options.dryRun === true ? planned : await replaceServer(tree, { id, url }, options)
   return { ...report, done: [...report.done, ...done], warnings: [...report.warnings, ...warnings] }
+}
+
+async function hasIntactSibling(tree: ClusterTree, shard: Shard | undefined, id: string): Promise<boolean> {
+  const siblings = shard?.nodes.filter((node) => node.id !== id) ?? []
+  const records = await Promise.all(siblings.map((node) => readEpochRecord(tree, node.id)))
+  return records.some(
+    (record) => record?.run !== undefined && record.problem === undefined && record.isReplaced !== true,
+  )
 }
 
 /** Queries the identity of a store before it joins the cluster. */
