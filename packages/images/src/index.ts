@@ -2,6 +2,7 @@
 export { declaredFrames } from './containers/declared-frames.js'
 export type { Capture, Header, ImageFacts, Picture } from './job.js'
 export { timerMsMax } from './limits.js'
+export { freeOriginal } from './pool/free-original.js'
 export type { Priority, Waiter } from './pool/job-queue.js'
 export type { Worker } from './pool/worker.js'
 export { WorkerPool } from './pool/worker-pool.js'

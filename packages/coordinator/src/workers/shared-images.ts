@@ -1,6 +1,6 @@
 // The image processes belong to the parent, so that their number and the turns of the clients apply to the whole server. A worker borrows
 // one for each job.
-import type { Priority, Worker } from '@backpack/images'
+import { freeOriginal, type Priority, type Worker } from '@backpack/images'
 import { messageOf } from '@backpack/protocol'
 import type { ImagePool } from '../api/images/open-images.js'
 import type { Channel } from './channel.js'
@@ -114,7 +114,13 @@ export class BorrowedPool implements ImagePool {
   }
 
   async use(id: number): Promise<void> {
-    await this.#jobs.get(id)?.use()
+    const job = this.#jobs.get(id)
+    if (job === undefined) return
+    try {
+      await job.use()
+    } finally {
+      await freeOriginal(job.priority)
+    }
   }
 
   schedule(): void {

@@ -4,7 +4,7 @@
 export const originalsDescriptor = 4
 
 /** Memory for a larger original is not kept. */
-const keptBytesMax = 16 * 1024 ** 2
+export const keptBytesMax = 16 * 1024 ** 2
 
 export class OriginalMemory {
   #kept: Buffer | undefined

@@ -4,6 +4,7 @@
 // spare memory, and stops processes before the kernel would kill one.
 import { ClusterError } from '@backpack/protocol'
 import { spareMemoryBytes } from '@backpack/system'
+import { freeOriginal } from './free-original.js'
 import { JobQueue, type Priority } from './job-queue.js'
 import { Worker } from './worker.js'
 import type { Limits } from '../limits.js'
@@ -108,7 +109,9 @@ export class WorkerPool {
     if (neededBytes <= marginBytes || neededBytes + marginBytes <= this.#spareBytes()) return true
     if (running.length > 0 || this.#releaseIdle()) return false
     this.#queue.waiting.delete(job)
-    job.reject(new ClusterError('IMAGE_FAILED', `The original was not read: ${shortageReason}`))
+    job.reject(
+      new ClusterError('IMAGE_FAILED', `The original was not read: ${shortageReason}`, { isUnread: true }),
+    )
     return false
   }
 
@@ -178,7 +181,11 @@ export class WorkerPool {
   async #lend(worker: Worker, job: PoolJob): Promise<void> {
     Object.assign(job, { worker, isInterrupted: false, urgentSinceMs: undefined })
     try {
-      await job.work(worker)
+      try {
+        await job.work(worker)
+      } finally {
+        await freeOriginal(job.priority, this.#spareBytes)
+      }
     } catch (error) {
       if (job.isInterrupted === true && !this.#closed) this.#queue.waiting.add(job)
       else job.reject(error)

@@ -69,6 +69,7 @@ export class Worker {
       pipeOf(child)?.write(original)
     })
     this.#onEnd = undefined
+    this.#onExtension = undefined
     clearTimeout(this.#timer)
     if (outcome === 'out of memory') {
       // Earlier images may have left 400 MiB in the process, so that one of 700 MiB exceeds a limit of 1 GiB through no fault of its own.
@@ -77,7 +78,7 @@ export class Worker {
       throw new ClusterError('IMAGE_TOO_LARGE', `The image needs more than ${memoryBytesMax} bytes of memory`)
     }
     if (outcome.isSpent || ++this.#jobs >= jobsMax) this.stop()
-    else this.#timer = setTimeout(() => this.stop(), idleMs).unref()
+    else this.#stopAfter(idleMs)
     if ('result' in outcome) return outcome.result
     throw new ClusterError(outcome.code, outcome.message, outcome.details)
   }
@@ -86,11 +87,18 @@ export class Worker {
   stop(reason = 'the daemon is stopping', cause?: Error): void {
     clearTimeout(this.#timer)
     if (this.#child?.kill('SIGKILL') === true) this.#killed = this.#child
+    // A write that has not ended holds its original.
+    pipeOf(this.#child ?? {})?.destroy()
     this.#child = undefined
     this.#memory = new OriginalMemory()
     this.#onEnd?.(
       shortageError(cause) ?? new ClusterError('IMAGE_FAILED', `The variant was not generated: ${reason}`),
     )
+  }
+
+  /** A closure in run() would keep the original in memory. */
+  #stopAfter(idleMs: number): void {
+    this.#timer = setTimeout(() => this.stop(), idleMs).unref()
   }
 
   #start(): ChildProcess {

@@ -49,3 +49,20 @@ test('large originals take turns, and one that cannot fit is never read', async 
   expect(pool.waiting).toBe(3)
   expect(await Promise.all(outcomes)).toEqual([60, 60, expect.stringContaining('was not read'), 1])
 })
+
+test('a large original is freed before the next one needs its memory', async () => {
+  const usedMebibytes = () => process.memoryUsage().arrayBuffers / 2 ** 20
+  const limit = usedMebibytes() + 80
+  const pool = poolWith(() => limit - usedMebibytes())
+  const read = () =>
+    pool
+      .run(priorityOf(20), (worker) =>
+        worker.run({
+          original: worker.memoryFor(20 * 2 ** 20),
+          output: 'header',
+          limits: { ...limits, workMs: 1 },
+        }),
+      )
+      .catch(String)
+  for (const outcome of await Promise.all([read(), read()])) expect(outcome).toContain('took longer')
+})

@@ -126,3 +126,27 @@ test('large variants take turns, and what cannot fit is refused', options, async
   expect(kills()).toBe(0)
   await server.process!.printed(/memory limit of the server/)
 })
+
+test.for([
+  ['1', 120],
+  ['2', 35],
+] as const)(
+  'with --workers %s, originals of %i MiB return their memory, and a large video is no failure',
+  options,
+  async ([workers, mebibytes], { skip }) => {
+    const { env, kills } = limitedGroup(skip)
+    const photo = Buffer.concat([await jpegOf(400, 300)], mebibytes * 1024 ** 2)
+    const { unlimited, ...site } = await prepare([photo])
+    const video = { body: Buffer.alloc(2 * photo.length), headers: { 'content-type': 'video/mp4' } }
+    await fetch(`${unlimited.url}/photos/1.jpg`, { method: 'PUT', ...video })
+    await unlimited.stop()
+    const server = await new TestServer({ ...site, env }).start('--workers', workers)
+    await server.untilReady()
+    for (const width of [10, 20, 30, 40])
+      expect(await burst(server.url, 2, `w=${width}`)).toEqual([
+        'ok',
+        expect.stringContaining('IMAGE_UNSUPPORTED'),
+      ])
+    expect(kills()).toBe(0)
+  },
+)

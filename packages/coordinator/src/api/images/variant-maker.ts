@@ -191,9 +191,9 @@ export class VariantMaker {
             'IMAGE_TOO_LARGE',
             `The original has ${sizeBytes} bytes, but the limit is ${limits.originalBytesMax}`,
           )
-        : new ClusterError('IMAGE_UNSUPPORTED', `The content type is ${contentType}, which is not an image`)
+        : notAnImage(contentType)
     }
-    return this.#pool.run(priority, async (worker) => {
+    const making = this.#pool.run(priority, async (worker) => {
       const body = await original.open()
       if (body === undefined) return undefined
       const bytes = await readOriginal(worker, body, sizeBytes)
@@ -201,12 +201,21 @@ export class VariantMaker {
         throw withAdvice(error, limits)
       })
     })
+    return making.catch((error: unknown) => {
+      // More memory would not help a video.
+      const isUnreadVideo = detailOf(error, 'isUnread') === true && contentType.startsWith('video/')
+      throw isUnreadVideo ? notAnImage(contentType) : error
+    })
   }
 
   #recordFailure(id: string, error: Error | undefined): void {
     if (this.#failures.size >= failuresMax) this.#failures.clear()
     this.#failures.set(id, { error, atMs: performance.now() })
   }
+}
+
+function notAnImage(contentType: string): ClusterError {
+  return new ClusterError('IMAGE_UNSUPPORTED', `The content type is ${contentType}, which is not an image`)
 }
 
 /** A worker knows only that an enlargement exceeds the limit. The client also learns how to get the variant. */
