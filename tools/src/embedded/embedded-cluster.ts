@@ -26,7 +26,7 @@ export interface EmbeddedOptions {
   readonly capacityBytes: number | undefined
   readonly store: StoreSettings
   /** The periods to record in the configuration. By default, a new directory gets the trash of `backpack start`. */
-  readonly retention: {
+  readonly retention?: {
     readonly keepDeletedMs: number | undefined
     readonly eraseAfterMs: number | undefined
   }
