@@ -6,6 +6,7 @@ import type { StoreRetention } from '../../engine/store-retention.js'
 import { versionMs } from '../../engine/volume/blob-version.js'
 import { needleKinds } from '../../engine/volume/needle-format.js'
 import type { Volume } from '../../engine/volume/volume.js'
+import type { VolumeSet } from '../../engine/volume/volume-set.js'
 import {
   garbageOf,
   isWorthMoving,
@@ -17,6 +18,12 @@ import {
   type VolumeUse,
 } from './measure-volume.js'
 import type { TrashRules } from './trash-rules.js'
+
+/** A volume is small below this fraction of the full size. */
+const smallRatio = 1 / 16
+const smallVolumesMax = 32
+/** For each compaction, which adds at most one. */
+const mergesMax = 2
 
 export interface ChoiceContext extends CurrentNeedlesContext {
   readonly changes: StoreChanges
@@ -40,6 +47,33 @@ export async function chooseVolumes(context: ChoiceContext, choice: Choice): Pro
   if (choice.wantedBytes <= 0 || lackingBytes <= 0) return plan
   context.trash.yieldBytes(lackingBytes)
   return measure(context, choice)
+}
+
+/**
+ * A needle moves only to a higher id, so compacting a recent volume ends the volume that the last compaction has begun. Without
+ * garbage, these would pile up, each with its open files. Returns the smallest of the excess, to be moved after the plan.
+ */
+export async function chooseSmallVolumes(
+  context: ChoiceContext,
+  volumes: Pick<VolumeSet, 'all' | 'volumeBytesMax'>,
+  plan: readonly VolumeUse[],
+): Promise<VolumeUse[]> {
+  const small = volumes
+    .all()
+    .filter(({ file }) => file.superblock.writer === 'moved')
+    // The newest may still be filled.
+    .slice(0, -1)
+    .filter(({ usedBytes }) => usedBytes < smallRatio * volumes.volumeBytesMax)
+    .filter(({ file, damagedRegions, index }) => !file.retired && damagedRegions === 0 && !index.isDamaged)
+    .filter(({ id }) => !plan.some(({ volumeId }) => volumeId === id))
+    .sort((one, other) => other.usedBytes - one.usedBytes)
+  const { needs, trash } = context
+  const uses: VolumeUse[] = []
+  for (const volume of small.slice(smallVolumesMax).slice(-mergesMax)) {
+    await trash.times.scan(context, [volume])
+    uses.push(await measureVolume(context, volume, { needs, trash }))
+  }
+  return uses
 }
 
 async function measure(context: ChoiceContext, choice: Choice): Promise<VolumeUse[]> {

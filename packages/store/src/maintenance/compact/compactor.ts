@@ -15,7 +15,7 @@ import type { Place } from '../../engine/volume/needle-location.js'
 import type { Volume } from '../../engine/volume/volume.js'
 import type { VolumeSet } from '../../engine/volume/volume-set.js'
 import type { StoreChanges } from '../../changes/store-changes.js'
-import { chooseVolumes } from './choose-volumes.js'
+import { chooseSmallVolumes, chooseVolumes } from './choose-volumes.js'
 import { spareBytesOf } from '../../engine/disk/space-guard.js'
 import { type DeletedSpace, sumDeletedSpace } from './deleted-space.js'
 import { type VolumeUse, garbageOf, isWorthMoving } from './measure-volume.js'
@@ -314,7 +314,14 @@ export class Compactor {
 
   async #plan(
     rules: TrashRules,
-    { garbageRatioMin = 0.25, dryRun, mayBeWorthIt, wantedBytes = 0, signal }: CompactOptions & Selection,
+    {
+      garbageRatioMin = 0.25,
+      dryRun,
+      isErasure,
+      mayBeWorthIt,
+      wantedBytes = 0,
+      signal,
+    }: CompactOptions & Selection,
     share?: DiskShare,
   ): Promise<VolumeUse[]> {
     const { volumes, retired, liveness, keyMap, changes, retention, deletionTimes } = this.#context
@@ -323,18 +330,19 @@ export class Compactor {
     const selected = volumes
       .all()
       .filter((volume) => !retired.has(volume) && mayBeWorthIt?.(volume) !== false)
-    const plan = await chooseVolumes(
-      { ...context, changes, retention, needs: liveness, trash: rules },
-      {
-        volumes: selected,
-        // Only the logs can show that nothing is left of an emptied trash.
-        measuresAll: mayBeWorthIt !== undefined || rules.preview?.assumesEmptied === false,
-        garbageRatioMin,
-        isDamaged: this.#isDamaged,
-        wantedBytes: wantedBytes - this.#retiredBytes,
-      },
-    )
+    const choosing = { ...context, changes, retention, needs: liveness, trash: rules }
+    const plan = await chooseVolumes(choosing, {
+      volumes: selected,
+      // Only the logs can show that nothing is left of an emptied trash.
+      measuresAll: mayBeWorthIt !== undefined || rules.preview?.assumesEmptied === false,
+      garbageRatioMin,
+      isDamaged: this.#isDamaged,
+      wantedBytes: wantedBytes - this.#retiredBytes,
+    })
     if (dryRun === true) return plan
+    // An erasure overrides a hold on the trash, so it moves only what it must.
+    if (plan.length > 0 && isErasure !== true && wantedBytes === 0 && !this.#context.isSpaceShort())
+      plan.push(...(await chooseSmallVolumes(choosing, volumes, plan)))
     await rules.times.scan(
       context,
       plan.flatMap(({ volumeId }) => volumes.get(volumeId) ?? []),
