@@ -47,7 +47,11 @@ export class WebhookConnections {
   routeTo(url: URL): Promise<Route> {
     const present = this.#routes.get(url.origin)
     if (present !== undefined && performance.now() < present.untilMs) return present.opening
-    present?.opening.then(({ dispatcher }) => dispatcher.close()).catch(() => undefined)
+    for (const [origin, route] of this.#routes) {
+      if (performance.now() < route.untilMs) continue
+      this.#routes.delete(origin)
+      route.opening.then(({ dispatcher }) => dispatcher.close()).catch(() => undefined)
+    }
     const opening = openRoute(url, this.#connector())
     this.#routes.set(url.origin, { opening, untilMs: performance.now() + routeMs })
     return opening

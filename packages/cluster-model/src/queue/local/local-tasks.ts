@@ -121,6 +121,9 @@ export class LocalTasks<Item extends Addressed> {
    * rest.
    */
   take({ limit, leaseMs, exceptTo, nowMs, random }: TakeOptions): LocalTask<Item>[] {
+    // A target that was removed gets no further task.
+    for (const [to, { pausedUntilMs }] of this.#targets)
+      if (pausedUntilMs <= nowMs && this.countFor(to) === 0) this.#targets.delete(to)
     const open = [...this.#targets]
       .filter(([to, { pausedUntilMs }]) => pausedUntilMs <= nowMs && !exceptTo.includes(to))
       .map(([, target]) => target)

@@ -102,6 +102,8 @@ export class EventSender {
   async #run(signal: AbortSignal): Promise<void> {
     const queue = await this.#context.events.queue()
     this.#stopListening ??= queue.onTask?.(() => void this.#job?.runNow())
+    for (const [id, { inFlight, waiting }] of this.#receivers)
+      if (!this.#settings.has(id) && inFlight + waiting.length === 0) this.#receivers.delete(id)
     const nowMs = performance.now()
     const exceptTo = [...this.#receivers]
       .filter(([, receiver]) => !wantsClaims(receiver) || receiver.restsUntilMs > nowMs)
