@@ -6,16 +6,25 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect } from 'vitest'
 import { findOperations } from '../growth/operations.js'
-import { administration, requests, requestsWithoutReplica, type Work } from './requests.js'
-import { isOtherBuild, type Setup, Site } from './site.js'
+import type { Work } from './requests.js'
+import { daemons, isOtherBuild, type Setup, Site } from './site.js'
+
+/** Kinds of work that are repeated equally often, and judged together. */
+export interface Stage {
+  readonly kinds: Record<string, Work>
+  /** Of each kind, in the first round. Further rounds only confirm a suspicion, and are shorter. */
+  readonly repetitions: number
+  /** How many repetitions run concurrently. Default: 1. */
+  readonly clients?: number
+  /** Prepares a round, plays it, and cleans up. */
+  readonly around?: (site: Site, play: () => Promise<void>) => Promise<void>
+  /** A count that only this stage makes grow, up to a bound. */
+  readonly bounded?: RegExp
+}
 
 const roundsMax = 10
 /** Later rounds begin with a rest, so that what expires after some seconds levels off on a fast machine too. */
 const rest = { fromRound: 5, ms: 12_000 }
-/** The growth for each repetition from which a count is suspect. */
-const growthMin = { count: 0.7, bytes: 2_000 }
-/** V8 keeps collecting feedback about the code. */
-const warmUpBytes = 1_500_000
 
 /** Counts that grow for longer than the test runs, each with its bound. */
 const bounded: readonly RegExp[] = [
@@ -31,6 +40,8 @@ const bounded: readonly RegExp[] = [
   /\{bytes,endBytes\}|objects: Buffer$/,
   // linesRememberedMax in serve-with-workers.ts.
   /\{worker,atMs\}/,
+  // followedMax in upload-search.ts.
+  /Map of "[0-9a-f]{32}" => number #/,
   // deletesMax in recent-deletes.ts.
   /\{name,atMs\}/,
   // The last 128 errors of the gateway.
@@ -55,88 +66,68 @@ const optionalJobs: Record<string, (setup: Setup) => unknown> = {
 }
 
 /** Returns the growth in each round of every count that leaks. */
-export async function findLeaks(setup: Setup, repetitions: number): Promise<Record<string, number[]>> {
+export async function findLeaks(setup: Setup, stages: readonly Stage[]): Promise<Record<string, number[]>> {
   const site = await Site.start(setup)
-  const rounds = new Rounds(site, { ...requests, ...(setup.isAdministered && administration) })
-  await rounds.play(Math.ceil(repetitions / 5))
-  let before = await censusOf(site)
-  let suspects: Map<string, number[]> | undefined
-  for (let round = 1; round <= roundsMax && suspects?.size !== 0; round++) {
-    if (round >= rest.fromRound) await sleep(rest.ms)
-    await rounds.play(repetitions)
-    const after = await censusOf(site)
-    suspects ??= new Map([...after.keys()].map((name) => [name, []]))
-    for (const [name, growths] of suspects) {
-      const growth = (after.get(name) ?? 0) - (before.get(name) ?? 0)
-      const limit = name.includes(': bytes: ')
-        ? warmUpBytes + growthMin.bytes * repetitions
-        : growthMin.count * repetitions
-      // A day keeps the figures of removed buckets, up to bucketsMax in day-figures.ts.
-      const isExpected = setup.isAdministered === true && name.includes('{requests,clientErrors,')
-      if (growth >= limit && !isExpected) growths.push(growth)
-      else suspects.delete(name)
+  const leaks: Record<string, number[]> = {}
+  for (const stage of stages) if (stage.around === undefined) await play(site, stage, 1)
+  let before = await censusOf(site, setup)
+  for (const stage of stages) {
+    const title = Object.keys(stage.kinds).join(', ')
+    let suspects: Map<string, number[]> | undefined
+    for (let round = 1; round <= roundsMax && suspects?.size !== 0; round++) {
+      if (round >= rest.fromRound) await sleep(rest.ms)
+      const repetitions = Math.min(
+        stage.repetitions,
+        round === 1 ? Infinity : Math.max(10, stage.repetitions / 20),
+      )
+      await play(site, stage, repetitions)
+      const after = await censusOf(site, setup)
+      suspects ??= new Map([...after.keys()].map((name) => [name, []]))
+      for (const [name, growths] of suspects) {
+        const growth = (after.get(name) ?? 0) - (before.get(name) ?? 0)
+        if (growth >= growthMinOf(name, repetitions) && stage.bounded?.test(name) !== true)
+          growths.push(growth)
+        else suspects.delete(name)
+      }
+      const growing = suspects.size > 30 ? `${suspects.size} counts` : Object.fromEntries(suspects)
+      console.log(`${repetitions} times ${title}. Growing after round ${round}:`, growing)
+      before = after
     }
-    if (round > 1)
-      console.log(
-        `Round ${round} of ${repetitions} repetitions; still growing:`,
-        Object.fromEntries(suspects),
-      )
-    before = after
+    for (const [name, growths] of suspects ?? []) leaks[`${title}: ${name}`] = growths
   }
-  if (!isOtherBuild) {
-    const used = new Set([...site.routesUsed, ...rounds.jobsRun])
-    expect
-      .soft(
-        operationsOf(setup).filter((name) => !used.has(name)),
-        'what the test does not repeat',
-      )
-      .toEqual([])
-  }
-  return Object.fromEntries(suspects ?? [])
+  console.log('Requests to peers:', site.peers.counts)
+  const unused = isOtherBuild ? [] : operationsOf(setup).filter((name) => !site.operationsUsed.has(name))
+  expect.soft(unused, 'what the test does not repeat').toEqual([])
+  return leaks
 }
 
-class Rounds {
-  readonly jobsRun = new Set<string>()
-  readonly #site: Site
-  readonly #kinds: Record<string, Work>
-  #lastId = 0
+/** The growth from which a count is suspect. Workers share the repetitions, and so do the four ways in which a peer responds. */
+function growthMinOf(name: string, repetitions: number): number {
+  if (!name.includes(': bytes: ')) return 3 + 0.2 * repetitions
+  // In a short round, the feedback that V8 collects about the code outweighs the rest.
+  return repetitions < 100 ? 1_500_000 : 4_000 * repetitions
+}
 
-  constructor(site: Site, kinds: Record<string, Work>) {
-    this.#site = site
-    this.#kinds = kinds
-  }
-
-  async play(repetitions: number): Promise<void> {
-    const site = this.#site
-    const jobs = () => this.#runJobs()
-    if (site.proxy !== undefined) {
-      site.proxy.cut({ refuse: true })
-      await this.#repeat({ requestsWithoutReplica, jobs }, repetitions)
-      site.proxy.accept()
-      // This gives compaction its work.
-      await this.#repeat({ emptyTrash: () => site.server.run('trash', 'empty', 'photos', '--yes') }, 1)
+/** Work that fails is tried again, because the server may still be recovering from an outage or a census. */
+async function play(site: Site, { kinds, clients = 1, around }: Stage, repetitions: number): Promise<void> {
+  const playAll = async () => {
+    for (const [name, work] of Object.entries(kinds)) {
+      let begun = 0
+      const client = async () => {
+        while (begun++ < repetitions)
+          await until(() => work(site, ++site.lastId).then(() => true), `${name} succeeds`)
+      }
+      await Promise.all(Array.from({ length: clients }, client))
     }
-    const backup = async () => expect([...(await site.order(/^server/, 'backup')).values()]).toEqual([true])
-    await this.#repeat({ ...this.#kinds, jobs, ...(!isOtherBuild && { backup }) }, repetitions)
     await until(() => site.peers.awaitedEvents.size === 0, 'all events are delivered', 300_000)
   }
-
-  /** Work that fails is tried again, because the server may still be recovering from the outage or the census. */
-  async #repeat(kinds: Record<string, Work>, repetitions: number): Promise<void> {
-    for (const [name, work] of Object.entries(kinds)) {
-      for (let done = 0; done < repetitions; done++)
-        await until(() => work(this.#site, ++this.#lastId).then(() => true), `${name} succeeds`)
-    }
-  }
-
-  async #runJobs(): Promise<void> {
-    for (const names of (await this.#site.order<string[]>(/^(?:server|worker|replica) /, 'jobs')).values())
-      for (const name of names) this.jobsRun.add(`job ${name}`)
-  }
+  await (around?.(site, playAll) ?? playAll())
 }
 
-async function censusOf(site: Site): Promise<Map<string, number>> {
-  const byProcess = await site.order<[string, number][]>(/./, 'census')
+async function censusOf(site: Site, setup: Setup): Promise<Map<string, number>> {
+  // The processes for indexes and images are the same in every setup.
+  const names = setup.isBusy === true ? /./ : daemons
+  const byProcess = await site.order<[string, number][]>(names, 'census')
   return new Map(
     [...byProcess].flatMap(([processName, counts]) =>
       counts

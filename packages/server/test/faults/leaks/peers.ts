@@ -16,16 +16,27 @@ export async function startPeers() {
     awaitedEvents: new Set<string>(),
     /** While the origin refuses to be listed, its move never ends. */
     isOriginListed: true,
+    areAlertsHanging: false,
+    /** By the peer and its behaviour. */
+    counts: {} as Record<string, number>,
   }
   /** Only the first attempt fails, so that no queue grows. */
   const tried = new Set<string>()
-  let alerts = 0
+  const turns = { alerts: 0, heartbeat: 0 }
 
   function respond({ url = '', method }: IncomingMessage, body: string, response: ServerResponse): void {
     response.setHeader('Connection', 'close').setHeader('x-amz-request-id', '1')
-    if (url.startsWith('/alerts')) return behave(behaviours[alerts++ % behaviours.length]!, response)
+    const [, peer] = url.split(/[/?]/)
+    const behave = (behaviour: string) => {
+      const key = `${peer} ${behaviour}`
+      state.counts[key] = (state.counts[key] ?? 0) + 1
+      respondAs(behaviour, response)
+    }
+    if (peer === 'alerts' && state.areAlertsHanging) return behave('hangs')
+    if (peer === 'alerts' || peer === 'heartbeat')
+      return behave(behaviours[turns[peer]++ % behaviours.length]!)
     if (/^\/old\/?\?/.test(url)) {
-      if (!state.isOriginListed && !/max-keys=1\b/.test(url)) return behave('refuses', response)
+      if (!state.isOriginListed && !/max-keys=1\b/.test(url)) return behave('refuses')
       const entry = `<Contents><Key>accepts-0</Key><Size>${tinyPhoto.length}</Size></Contents>`
       return void response.end(
         `<ListBucketResult><IsTruncated>false</IsTruncated>${entry}</ListBucketResult>`,
@@ -33,11 +44,11 @@ export async function startPeers() {
     }
     if (url.includes('?tagging')) return void response.end('<Tagging><TagSet/></Tagging>')
     const [name = '', wanted = 'accepts'] =
-      new RegExp(`(${behaviours.join('|')})-\\d+`).exec(url + body) ?? []
+      new RegExp(`(${behaviours.join('|')}|hangs)-\\d+`).exec(url + body) ?? []
     const behaviour = method === 'HEAD' || tried.has(name) ? 'accepts' : wanted
     if (method !== 'HEAD') tried.add(name)
     if (behaviour === 'accepts' || behaviour === 'truncates') state.awaitedEvents.delete(name)
-    behave(behaviour, response)
+    behave(behaviour)
   }
 
   const server = createServer((request, response) => {
@@ -50,10 +61,11 @@ export async function startPeers() {
   await once(statsd.bind(0, '127.0.0.1'), 'listening')
   onTestFinished(() => void statsd.close())
   const url = `http://127.0.0.1:${await listenOnFreePort(server)}`
-  return Object.assign(state, { url, statsdPort: statsd.address().port })
+  return Object.assign(state, { url, turns, statsdPort: statsd.address().port })
 }
 
-function behave(behaviour: string, response: ServerResponse): void {
+function respondAs(behaviour: string, response: ServerResponse): void {
+  if (behaviour === 'hangs') return
   if (behaviour === 'resets') return void response.socket?.resetAndDestroy()
   if (behaviour === 'refuses')
     return void response.writeHead(403).end('<Error><Code>AccessDenied</Code></Error>')

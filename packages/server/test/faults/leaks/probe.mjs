@@ -6,6 +6,7 @@ import { syncBuiltinESMExports } from 'node:module'
 import { createServer } from 'node:net'
 import { basename, join } from 'node:path'
 import { json } from 'node:stream/consumers'
+import { setTimeout } from 'node:timers'
 import { pathToFileURL } from 'node:url'
 import { isMainThread } from 'node:worker_threads'
 import { takeCensus } from './census.mjs'
@@ -23,8 +24,7 @@ const limits = {
 const maintenance = { scrubDays: 0.000_1, compactIntervalMs: 10_000 }
 /** A run of these jobs lasts for seconds, and the next one follows by itself. */
 const continuousJob = /^(?:scrub|epoch-watch)/
-/** A real backup takes a CPU second to start, so the others are replaced by a program that fails at once. */
-const realBackupEvery = 250
+const peerDeadlineMs = 200
 const backupRetryMs = 3_600_000
 
 /** @type {Set<import('@backpack/system').PeriodicJob>} */
@@ -35,8 +35,8 @@ let backups = 0
 /** @type {import('@backpack/coordinator').Coordinator} */
 let coordinator
 
-/** @param {{ directory: string, statsdPort: number, isShort: boolean }} settings */
-export async function startProbe({ directory, statsdPort, isShort }) {
+/** @param {{ directory: string, statsdPort: number, isShort: boolean, isBusy: boolean }} settings */
+export async function startProbe({ directory, statsdPort, isShort, isBusy }) {
   const [, program = '', command] = process.argv
   if (!isMainThread || command === 'backup') return
   const isServer = command === 'start'
@@ -64,6 +64,7 @@ export async function startProbe({ directory, statsdPort, isShort }) {
   }
   if (!isServer) return
   if (isShort) delete process.env['NODE_OPTIONS']
+  if (isBusy) limits.partsSweepEveryMs = 3_600_000
   prepareBackups(isShort)
   const { Coordinator } = await built('coordinator')
   const open = Coordinator.open.bind(Coordinator)
@@ -75,9 +76,11 @@ export async function startProbe({ directory, statsdPort, isShort }) {
 const orders = {
   census: takeCensus,
 
-  /** Runs each job once, and returns their names. */
-  async jobs() {
-    const all = [...jobs].map((job) => ({ job, name: job.status.name }))
+  /** Runs each job once whose name has the prefix, and returns their names. */
+  async jobs(prefix = '') {
+    const all = [...jobs]
+      .map((job) => ({ job, name: job.status.name }))
+      .filter(({ name }) => name.startsWith(prefix))
     await Promise.all(all.filter(({ name }) => !continuousJob.test(name)).map(({ job }) => job.runNow()))
     return all.map(({ name }) => name.split(':')[0])
   },
@@ -91,6 +94,17 @@ const orders = {
     return backups > before
   },
 
+  /** Shortens the deadlines for receivers and origins from now on. Their callbacks are recognized by their messages. */
+  shortenDeadlines() {
+    /** @param {() => void} callback @param {number} ms @param {[]} rest */
+    const shortened = (callback, ms, ...rest) => {
+      const isDeadline = ms >= 20_000 && /did not respond within|It is too slow/.test(String(callback))
+      return setTimeout(callback, isDeadline ? peerDeadlineMs : ms, ...rest)
+    }
+    Object.assign(globalThis, { setTimeout: shortened })
+    return true
+  },
+
   /** Adds the listeners that only separate daemons have, and returns their ports. @param {string} configFile */
   async listen(configFile) {
     const address = { host: '127.0.0.1', port: 0 }
@@ -102,7 +116,7 @@ const orders = {
   },
 }
 
-/** @param {boolean} replacesAll */
+/** A real backup takes a CPU second to start, so later ones are replaced by a program that fails at once. @param {boolean} replacesAll */
 function prepareBackups(replacesAll) {
   const { fork } = childProcess
   const now = performance.now.bind(performance)
@@ -110,7 +124,7 @@ function prepareBackups(replacesAll) {
   Object.assign(childProcess, {
     /** @param {string} program @param {string[]} args @param {object} options */
     fork(program, args, options) {
-      const isReplaced = args[0] === 'backup' && (backups++ % realBackupEvery !== 0 || replacesAll)
+      const isReplaced = args[0] === 'backup' && (backups++ > 0 || replacesAll)
       return fork(program, args, { ...options, ...(isReplaced && { execPath: '/bin/false' }) })
     },
   })

@@ -1,10 +1,11 @@
 // Each kind of request. `id` is new for each call, so that whatever is kept by name grows.
 import type { Versions } from '@backpack/console'
 import { tinyPhoto } from '@backpack/test-cluster/old-server'
+import { until } from '@backpack/test-cluster/until'
 import { hash } from 'node:crypto'
 import { routes } from '../../../../coordinator/src/console/index.js'
 import { behaviours } from './peers.js'
-import { isOtherBuild, largeBody, type Site } from './site.js'
+import { daemons, isOtherBuild, largeBody, type Site } from './site.js'
 
 export type Work = (site: Site, id: number) => Promise<unknown>
 
@@ -29,7 +30,7 @@ export const requests: Record<string, Work> = {
   async objects(site, id) {
     const path = `/photos/object-${id}`
     const { headers } = await site.request(`PUT ${path}`, photo)
-    await site.request('PUT /photos/cat.png', { ...photo, headers: { 'If-Match': headers.etag! } })
+    await site.request(`PUT ${path}`, { ...photo, headers: { 'If-Match': headers.etag! } })
     await site.request(`GET ${path}`, anonymous)
     await site.request(`GET ${path}`, { signature: 'query' })
     await site.request(`GET ${path}`, { headers: { Range: 'bytes=1-5' } })
@@ -146,14 +147,7 @@ export const requests: Record<string, Work> = {
   },
 
   async events(site, id) {
-    for (const behaviour of behaviours) {
-      const name = `${behaviour}-${id}`
-      site.peers.awaitedEvents.add(name)
-      await site.request(`PUT /notified/${name}`, photo).catch((error: unknown) => {
-        site.peers.awaitedEvents.delete(name)
-        throw error
-      })
-    }
+    for (const behaviour of behaviours) await causeEvent(site, 'notified', `${behaviour}-${id}`)
   },
 
   alerts: (site) => Promise.all(behaviours.map(() => site.request('POST /-/alerts/test', { to: 'plain' }))),
@@ -166,30 +160,32 @@ export const requests: Record<string, Work> = {
     ),
 }
 
-/** Each of these costs as much as dozens of other requests. */
-export const administration: Record<string, Work> = {
-  async history(site, id) {
-    const prefix = `history-${id}/`
-    const name = `${prefix}a.png`
-    await site.request(`PUT /photos/${name}`, { ...photo, headers: { 'If-None-Match': '*' } })
-    await site.call('POST move', { moves: [{ key: name, to: `${prefix}b.png` }] })
-    await site.call('POST trash', { prefix })
-    const { current, earlier } = await site.call<Versions>('POST versions', { name })
-    const { version, replacedAtMs } = earlier[0]!
-    await site.call('POST preview', { name, version, replacedAtMs })
-    await site.call('POST restore-version', { name, version, replacedAtMs, current })
-    const toMs = Date.now()
-    await site.call('POST delete', { keys: [name, `${prefix}b.png`] })
-    await site.call('POST restore', { selection: { folder: prefix, keys: [name], prefixes: [] }, fromMs: 0 })
-    await site.call('POST rewind-time', {})
-    for (const route of ['POST rewind-plan', 'POST rewind']) await site.call(route, { prefix, toMs })
-  },
+export const history: Work = async (site, id) => {
+  const prefix = `history-${id}/`
+  const name = `${prefix}a.png`
+  await site.request(`PUT /photos/${name}`, { ...photo, headers: { 'If-None-Match': '*' } })
+  await site.call('POST move', { moves: [{ key: name, to: `${prefix}b.png` }] })
+  await site.call('POST trash', { prefix })
+  const { current, earlier } = await site.call<Versions>('POST versions', { name })
+  const { version, replacedAtMs } = earlier[0]!
+  await site.call('POST preview', { name, version, replacedAtMs })
+  await site.call('POST restore-version', { name, version, replacedAtMs, current })
+  const toMs = Date.now()
+  await site.call('POST delete', { keys: [name, `${prefix}b.png`] })
+  await site.call('POST restore', { selection: { folder: prefix, keys: [name], prefixes: [] }, fromMs: 0 })
+  await site.call('POST rewind-time', {})
+  for (const route of ['POST rewind-plan', 'POST rewind']) await site.call(route, { prefix, toMs })
+}
 
-  async acls(site) {
-    await site.request('PUT /acls/cat.png?acl', { headers: { 'x-amz-acl': 'private' } })
-    await site.call('POST acl', { objects: [{ key: 'cat.png' }], isPublic: true }, { bucket: 'acls' })
-  },
+export const acls: Work = async (site, id) => {
+  const key = `acl-${id}`
+  await site.request(`PUT /acls/${key}`, photo)
+  await site.call('POST acl', { objects: [{ key }], isPublic: true }, { bucket: 'acls' })
+  await site.request(`PUT /acls/${key}?acl`, { headers: { 'x-amz-acl': 'private' } })
+}
 
+/** Each change rewrites the configuration, and waits until the server follows it. */
+export const configuration: Record<string, Work> = {
   async bucketsAndKeys(site, id) {
     const [bucket, accessKey] = [`bucket-${id}`, `key-${id}`]
     await site.request(`PUT /${bucket}`)
@@ -209,10 +205,44 @@ export const administration: Record<string, Work> = {
   },
 }
 
-/** They may fail, and what they write must be copied later. */
-export const requestsWithoutReplica: Work = async (site, id) => {
-  const path = `/photos/outage-${id}`
-  await site.request(`PUT ${path}`, { ...photo, status: 'any' })
-  for (const line of [`GET ${path}`, 'GET /photos?max-keys=1', `DELETE ${path}`])
-    await site.request(line, { status: 'any' })
+export const background = {
+  async jobs(site: Site) {
+    for (const names of (await site.order<string[]>(daemons, 'jobs')).values())
+      for (const name of names) site.operationsUsed.add(`job ${name}`)
+  },
+
+  async backup(site: Site) {
+    if (isOtherBuild) return
+    const [wasMade] = (await site.order<boolean>(/^server/, 'backup')).values()
+    if (wasMade !== true) throw new Error('No backup has begun')
+  },
+}
+
+export const heartbeat: Work = async (site) => {
+  const before = site.peers.turns.heartbeat
+  await site.order(/^server/, 'jobs', 'heartbeat')
+  if (site.peers.turns.heartbeat === before) throw new Error('The heartbeat was withheld')
+}
+
+export const commands: Record<string, Work> = {
+  async eventTargets(site, id) {
+    await site.server.run('bucket', 'notify', 'targets', `${site.peers.url}/events`)
+    await causeEvent(site, 'targets', `accepts-${id}`)
+    await until(() => site.peers.awaitedEvents.size === 0, 'the event is delivered')
+    await site.server.run('bucket', 'notify', 'targets', '--off')
+  },
+
+  async compaction(site, id) {
+    for (const name of ['kept', 'emptied']) await site.request(`PUT /targets/${name}-${id}`, photo)
+    await site.request(`DELETE /targets/emptied-${id}`)
+    await site.server.run('trash', 'empty', 'targets', '--yes')
+  },
+}
+
+export async function causeEvent(site: Site, bucket: string, name: string): Promise<void> {
+  site.peers.awaitedEvents.add(name)
+  await site.request(`PUT /${bucket}/${name}`, photo).catch((error: unknown) => {
+    site.peers.awaitedEvents.delete(name)
+    throw error
+  })
 }

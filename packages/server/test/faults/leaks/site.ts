@@ -25,15 +25,20 @@ import { startPeers } from './peers.js'
 export interface Setup {
   /** Only the main process has a probe, and no backup really starts. */
   readonly isShort?: boolean
-  /** The rounds include the history and changes of the configuration. */
+  /** For thousands of uploads: their parts are swept only hourly. The census includes the processes for indexes and images. */
+  readonly isBusy?: boolean
+  /** The stages must use every route. There is no origin, whose failure would stop the heartbeat. */
   readonly isAdministered?: boolean
-  /** The replica is unreachable for a part of each round. */
+  /** A second store runs in a process of its own. */
   readonly hasReplica?: boolean
   /** Two workers serve HTTPS, and the server has crashed before. */
   readonly hasWorkers?: boolean
   /** The server is a member of a cluster. */
   readonly cluster?: ReturnType<typeof sharedServers>
 }
+
+/** The server reaches these through proxies. */
+export type Link = 'the replica' | 'Redis' | 'ZooKeeper'
 
 interface RequestOptions {
   readonly body?: string | Buffer
@@ -49,17 +54,23 @@ interface RequestOptions {
 export const isOtherBuild = process.env['BACKPACK_MODEL_BUILD'] !== undefined
 /** It needs the spool, and several writes to a socket. */
 export const largeBody = Buffer.alloc(300_000)
+/** The names of the processes that serve requests and run jobs. */
+export const daemons = /^(?:server|worker\.js|replica) /
 const credentials = { accessKeyId: 'app', secretAccessKey: 'the secret of the app' }
 const host = '127.0.0.1'
 
 export class Site {
-  /** Such as `GET acl` for S3, and `console POST trash`. */
-  readonly routesUsed = new Set<string>()
+  /** Such as `GET acl` for S3, `console POST trash` and `job scrub`. */
+  readonly operationsUsed = new Set<string>()
   ports = { main: 0, plain: 0, images: 0, gateway: 0 }
   peers!: Awaited<ReturnType<typeof startPeers>>
   server!: TestServer
-  /** In front of the replica. */
-  proxy: TcpProxy | undefined
+  lastId = 0
+  readonly proxies = new Map<Link, TcpProxy>()
+  /** How many each proxy has passed on. */
+  readonly connections: Record<Link, number> = { 'the replica': 0, Redis: 0, ZooKeeper: 0 }
+  /** Their proxies discard what the server sends. */
+  readonly silentLinks = new Set<Link>()
   readonly #root = temporaryDirectory()
   readonly #probes = temporaryDirectory()
   /** Its connections last for many requests, so that what they collect is counted too. */
@@ -136,6 +147,26 @@ export class Site {
     return (ca === undefined ? connect(options) : connectTls({ ...options, ca })).on('error', () => undefined)
   }
 
+  async untilRecovered(): Promise<void> {
+    const upload = { body: tinyPhoto, headers: { 'If-None-Match': '*' } }
+    const succeeds = () => this.request(`PUT /notified/recovered-${++this.lastId}`, upload).then(() => true)
+    await until(succeeds, 'the server has recovered')
+  }
+
+  /** Takes and returns a host with a port. */
+  async #proxyTo(link: Link, address: string): Promise<string> {
+    const proxy = await TcpProxy.start(
+      () => Number(address.split(':').at(-1)),
+      (client, server) => {
+        this.connections[link]++
+        client.on('data', (bytes) => this.silentLinks.has(link) || server.write(bytes))
+        server.pipe(client)
+      },
+    )
+    this.proxies.set(link, proxy)
+    return `${host}:${proxy.port}`
+  }
+
   #nextClient(): string {
     const number = this.#clients++
     return `127.${1 + (number >> 15)}.${(number >> 7) & 255}.${1 + (number & 127)}`
@@ -144,8 +175,9 @@ export class Site {
   #headOf(line: string, { body, headers: given, to = 'main', signature = 'header' }: RequestOptions) {
     const [method = '', path = ''] = line.split(' ')
     const { pathname, searchParams } = new URL(path, `http://${host}`)
-    for (const word of searchParams.keys()) this.routesUsed.add(`${method} ${word}`)
-    if (pathname.startsWith('/-/ui/')) this.routesUsed.add(pathname.replace('/-/ui/', `console ${method} `))
+    for (const word of searchParams.keys()) this.operationsUsed.add(`${method} ${word}`)
+    if (pathname.startsWith('/-/ui/'))
+      this.operationsUsed.add(pathname.replace('/-/ui/', `console ${method} `))
     const head = { method, path, headers: { Host: `${host}:${this.ports[to]}`, ...given } }
     const content = signature === 'query' ? { signQuery: true } : body && { body }
     const isSigned = to === 'main' && signature !== 'none'
@@ -170,11 +202,12 @@ export class Site {
     return join(this.#root, name)
   }
 
-  async #start({ isShort = false, hasReplica = false, hasWorkers = false, cluster }: Setup): Promise<void> {
+  async #start(setup: Setup): Promise<void> {
+    const { isShort = false, isBusy = false, hasReplica = false, hasWorkers = false, cluster } = setup
     this.peers = await startPeers()
     const { url, statsdPort } = this.peers
     const probe = pathToFileURL(join(import.meta.dirname, 'probe.mjs')).href
-    const settings = JSON.stringify({ directory: this.#probes, statsdPort, isShort })
+    const settings = JSON.stringify({ directory: this.#probes, statsdPort, isShort, isBusy })
     const preload = this.#file('preload.mjs', `await (await import('${probe}')).startProbe(${settings})`)
     const env = {
       BACKPACK_ACCESS_KEY: credentials.accessKeyId,
@@ -213,10 +246,13 @@ export class Site {
         async () => (await fetch(`http://${host}:${port}/-/ready`, { method: 'HEAD' })).ok,
         'the replica is ready',
       )
-      this.proxy = await TcpProxy.start(() => port)
-      further.push(secret, `--replica=${this.proxy.url}`)
+      further.push(secret, `--replica=http://${await this.#proxyTo('the replica', `${host}:${port}`)}`)
     }
-    if (cluster !== undefined) await (await this.server.start()).migrate(cluster)
+    if (cluster !== undefined) {
+      const zooKeeper = { connectString: await this.#proxyTo('ZooKeeper', cluster.zooKeeper.connectString) }
+      const redis = [{ address: await this.#proxyTo('Redis', cluster.redis[0]!.address) }]
+      await (await this.server.start()).migrate({ zooKeeper, redis } as typeof cluster)
+    }
     if (hasWorkers) {
       await (await this.server.start(...further)).stop('SIGKILL')
       const { certFile, keyFile } = makeCertificate(this.#root, 'site')
@@ -229,21 +265,21 @@ export class Site {
     this.ports = { ...ports!, main: Number(new URL(this.server.url).port) }
   }
 
-  async #fill({ isAdministered = false }: Setup): Promise<void> {
+  async #fill({ isAdministered = false, hasReplica = false }: Setup): Promise<void> {
     for (const bucket of ['notified', 'moving']) await this.#put(`/${bucket}`)
     const acl = [{ user: '*', token: 'unused', flags: 3 }]
-    const shards = JSON.stringify({ buckets: { 1: { groups: this.proxy ? [1, 2] : [1], acl } } })
+    const shards = JSON.stringify({ buckets: { 1: { groups: hasReplica ? [1, 2] : [1], acl } } })
     await this.server.run('bucket', 'import', this.#file('shards.json', shards))
     await this.server.run('bucket', 'notify', 'notified', `${this.peers.url}/events`)
     this.peers.isOriginListed = false
-    await this.server.run('bucket', 'origin', 'moving', 's3://old', '--s3-endpoint', this.peers.url)
+    if (!isAdministered)
+      await this.server.run('bucket', 'origin', 'moving', 's3://old', '--s3-endpoint', this.peers.url)
     await this.#put('/photos/cat.png', { body: tinyPhoto })
     await this.#put('/photos/large', { body: largeBody })
     await this.#put('/large', { body: largeBody, to: 'plain' })
     if (!isAdministered) return
-    for (const bucket of ['settings', 'acls']) await this.#put(`/${bucket}`)
+    for (const bucket of ['settings', 'acls', 'targets']) await this.#put(`/${bucket}`)
     await this.server.run('bucket', 'object-acls', 'acls')
-    await this.#put('/acls/cat.png', { body: tinyPhoto })
   }
 }
 
