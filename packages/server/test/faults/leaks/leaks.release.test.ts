@@ -24,7 +24,8 @@ test.each<[string, Setup, Stage[]]>([
     { isBusy: true },
     [
       { kinds: { jobs }, repetitions: 2_000 },
-      { kinds: requests, repetitions: 2_000, clients: 32 },
+      // Under this load, unused parts wait for their removal, up to waitingMax in parts-maintenance.ts.
+      { kinds: requests, repetitions: 2_000, clients: 32, bounded: /\{bucket,name,uploadId\}/ },
     ],
   ],
   [

@@ -55,7 +55,7 @@ export const isOtherBuild = process.env['BACKPACK_MODEL_BUILD'] !== undefined
 /** It needs the spool, and several writes to a socket. */
 export const largeBody = Buffer.alloc(300_000)
 /** The names of the processes that serve requests and run jobs. */
-export const daemons = /^(?:server|worker\.js|replica) /
+export const daemons = /^(?:server|worker|replica) /
 const credentials = { accessKeyId: 'app', secretAccessKey: 'the secret of the app' }
 const host = '127.0.0.1'
 
