@@ -133,6 +133,7 @@ test('a server that refuses correct signatures for their time raises an alarm, a
     expect(await response.text()).toContain('RequestTimeTooSkewed')
     return statusOf(machine).alarms.codes
   }
+  await expect.poll(() => readiness(machine)).toEqual([200])
   await sendLate({ ...key, secretAccessKey: 'the guess of a stranger' })
   outcomes.endRound(limits.failingAfterMs)
   expect(outcomes.hasFailures).toBe(false)

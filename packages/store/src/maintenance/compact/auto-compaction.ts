@@ -150,7 +150,7 @@ export class AutoCompaction {
     }
     const { volumes, regainedBytes } = await compactor.run({
       garbageRatioMin,
-      shortage,
+      shortage: isShort || wantedBytes > 0 ? shortage : undefined,
       signal: this.#job.signal,
       ...selection,
     })

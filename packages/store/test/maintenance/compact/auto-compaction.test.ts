@@ -85,6 +85,12 @@ test.each([
   },
 )
 
+test('a disk with room reports no shortage, because that would keep small volumes from being merged', async () => {
+  const run = vi.fn<Compactor['run']>(() => Promise.resolve({ volumes: [], regainedBytes: 0 }))
+  await startCompaction({ run }, 2 ** 50).pass(stepMs)
+  expect(run.mock.calls.map(([{ shortage }]) => shortage)).toEqual([undefined])
+})
+
 test('a volume that lacked space only during a compaction is tried again at the next check', async () => {
   const volume = { id: 1, usedBytes: 8_000, garbageBytes: 1_000 } as Volume
   const outcomes = ['no-room', 'removed']
