@@ -79,7 +79,6 @@ const exceptions: Record<string, string> = {
   'variantsCommand --no-mark': 'The parser negates an option with a value too',
   'printOverview --all': 'It is an option of the help, not of a command',
   'adviseCommands --endpoint-url': 'It is an option of the AWS CLI',
-  'WorkerGroup --require': 'It is an option of Node',
   'collectGarbage --expose-gc': 'It is an option of Node',
   'planBeginDrain --copies': 'Only `server drain` demands more than one copy',
   'requireCoordinators --coordinator': 'A server gets other advice',
