@@ -1,5 +1,5 @@
 // @module-tag release-1-4-0
-import { FileTree, readCopyRecord } from '@backpack/cluster-model'
+import { changeCopyRecord, FileTree, readCopyRecord } from '@backpack/cluster-model'
 import { runHosted } from '@backpack/test-cluster/command-host'
 import { startCommand } from '@backpack/test-cluster/run-command'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
@@ -64,6 +64,30 @@ test('a disk that has missed writes serves only the unchanged names, while the q
   mount(a)
   await expect.poll(states).toEqual(['current', 'current'])
   expect(await read()).toEqual(['old', 404, 404, 'new', 'new'])
+  await server.stop()
+})
+
+test('a disk that has missed a write before the record of its shard began does not serve alone', async () => {
+  const { directory, a, b, start } = await serverWithTwoDisks()
+  {
+    // A server that stops just after `grow` is in this state.
+    await using tree = await FileTree.open({ path: join(directory, 'cluster.json') })
+    await changeCopyRecord(tree, () => ({}))
+  }
+  unmount(b)
+  let server = await start()
+  for (const name of ['replaced', 'new'])
+    expect(await server.signed.status('PUT', `/photos/${name}`, 'new')).toBe(200)
+  expect(await server.signed.get('/photos/replaced')).toBe('new')
+  await server.stop()
+
+  mount(b)
+  unmount(a)
+  server = await start()
+  const reads = ['unchanged', 'replaced', 'new'].map((name) => server.signed.get(`/photos/${name}`))
+  expect(await Promise.all(reads)).toEqual(['old', 503, 503])
+  mount(a)
+  await expect.poll(() => server.signed.get('/photos/replaced')).toBe('new')
   await server.stop()
 })
 

@@ -23,6 +23,7 @@ import {
   type EpochRecord,
   judgeEpochs,
   lineageReportSchema,
+  type QueueFigures,
   readIncomplete,
   type ServerNode,
   type Shard,
@@ -34,7 +35,10 @@ import type { ConsistencyContext, ConsistencyScope } from './consistency-context
 import { bucketOf } from './current-bucket.js'
 import { noCurrentCopy } from './plan-outage.js'
 
-type ReadEvidence = Pick<ConsistencyContext, 'currentCopies' | 'incompleteNodes' | 'health' | 'limits'>
+type ReadEvidence = Pick<
+  ConsistencyContext,
+  'currentCopies' | 'incompleteNodes' | 'health' | 'limits' | 'queue'
+>
 
 /**
  * The level 'read', for a request to all nodes of `shards`. Returns the shards whose responses cannot be relied on.
@@ -66,19 +70,27 @@ export async function findUnreachable(
 /**
  * For a shard without a record of current copies: whether a node has no known reason to lack anything. For example, B is down while x
  * is written to A. Then B returns, and A fails before x is copied. B reports "not found", but it has failed recently, so the client gets
- * 503 instead of 404.
+ * 503 instead of 404. A restart forgets that failure, but the queue of one server still has the task for B.
  */
 async function hasSteadyNode(
-  { incompleteNodes, health, limits }: ReadEvidence,
+  { incompleteNodes, health, limits, currentCopies, queue }: ReadEvidence,
   nodes: readonly ServerNode[],
 ): Promise<boolean> {
-  const steady = nodes.filter(({ id }) => !health.hasFailedWithin(id, limits.nodeRecoveryMs))
+  let steady = nodes.filter(({ id }) => !health.hasFailedWithin(id, limits.nodeRecoveryMs))
+  if (currentCopies.isKept && nodes.every(({ machine }) => machine === undefined)) {
+    const figures = await queue.queryFigures()
+    steady = steady.filter((node) => !mayAwaitCopies(node, figures))
+  }
   if (steady.length === 0) return false
   const records = await incompleteNodes.records()
   // The store of a member has no epoch record after ZooKeeper has lost its data. It may have been outdated before.
   return steady.some(({ id, machine }) =>
     records.has(id) ? records.get(id)?.problem === undefined : machine === undefined,
   )
+}
+
+function mayAwaitCopies({ id }: ServerNode, figures: QueueFigures | undefined): boolean {
+  return figures?.byTarget === undefined || (figures.byTarget[id] ?? 0) > 0 || id in figures.needsRepair
 }
 
 /**
@@ -129,11 +141,12 @@ export async function requireCaughtUp(
     (shard) => !shard.nodes.every(hasResponded) && currentCopies.of(shard) === undefined,
   )
   if (reduced.length === 0) return
-  const { byTarget, needsRepair = {}, parked = 0, servers, serversUp } = (await queue.queryFigures()) ?? {}
+  const figures = await queue.queryFigures()
+  const { byTarget, parked = 0, servers, serversUp } = figures ?? {}
   for (const { id, nodes } of reduced) {
     if (byTarget === undefined || parked > 0 || serversUp !== servers) throw incompleteError(`Shard ${id}`)
     for (const node of nodes.filter(hasResponded))
-      if ((byTarget[node.id] ?? 0) > 0 || node.id in needsRepair || (await incompleteNodes.has(node.id)))
+      if (mayAwaitCopies(node, figures) || (await incompleteNodes.has(node.id)))
         throw incompleteError(`Node ${node.id}`)
   }
 }

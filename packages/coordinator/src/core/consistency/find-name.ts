@@ -102,7 +102,8 @@ export async function findIn(
   const mayBeOld =
     newest !== undefined &&
     unreachable.length > 0 &&
-    (await mayBeSuperseded(context, newest.shard, unreachable))
+    ((await mayBeSuperseded(context, newest.shard, unreachable)) ||
+      (await hasMissedWrite(context, found, name)))
   const isAllRead = isComplete && responses.every(({ result }) => result !== unread)
   return { responses, unreachable, isComplete: isAllRead, cause, newest, mayBeSuperseded: mayBeOld }
 }
@@ -129,6 +130,19 @@ async function findUnchanged(
     outdated.map(async ({ id }) => queue.isDelivered?.(id, pathOfName(name))),
   )
   return outdated.filter((_, at) => verdicts[at] === true)
+}
+
+/** For a server's shards without a record, whose responses count although they are unreachable: whether the queue knows of a newer write. */
+async function hasMissedWrite(
+  { currentCopies, queue: { queue } }: ConsistencyContext,
+  { responses, unreachable }: ShardResponses<HeadResult>,
+  name: string,
+): Promise<boolean> {
+  if (!currentCopies.isKept) return false
+  for (const { shard, node } of responses)
+    if (unreachable.includes(shard) && (await queue.isDelivered?.(node.id, pathOfName(name))) === false)
+      return true
+  return false
 }
 
 function reveal(

@@ -7,7 +7,7 @@ import type { ConsistencyContext } from './consistency-context.js'
 
 export type LookupContext = Pick<
   ConsistencyContext,
-  'currentCopies' | 'incompleteNodes' | 'health' | 'isUp' | 'limits' | 'model'
+  'currentCopies' | 'incompleteNodes' | 'health' | 'isUp' | 'limits' | 'model' | 'queue'
 >
 
 export interface NodeResponse<Result> {
