@@ -97,12 +97,8 @@ class ReplicaSync {
   }
 
   async run(): Promise<RepairReport> {
-    const { beforeMs } = this.#options
-    let complete = await this.#repair(beforeMs, 0)
-    const future = bucketAfter(Math.max(beforeMs, Date.now()))
-    if (complete && beforeMs < versionMsEnd && (await this.#mayHaveFrom(future))) {
-      complete = await this.#repair(versionMsEnd, future)
-    }
+    // A digest reads all index logs, and that of a lone node could be compared with nothing.
+    const complete = this.#reachable().length < 2 ? !this.#stopped() : await this.#repairAll()
     return {
       shard: this.#options.shard.id,
       compared: this.#compared,
@@ -113,6 +109,15 @@ class ReplicaSync {
       unreachable: [...this.#unreachable].map(([nodeId, reason]) => ({ nodeId, reason })),
       complete: complete && this.#unreachable.size === 0,
     }
+  }
+
+  /** False when the repair ended early. */
+  async #repairAll(): Promise<boolean> {
+    const { beforeMs } = this.#options
+    if (!(await this.#repair(beforeMs, 0))) return false
+    const future = bucketAfter(Math.max(beforeMs, Date.now()))
+    if (beforeMs >= versionMsEnd || !(await this.#mayHaveFrom(future))) return true
+    return this.#repair(versionMsEnd, future)
   }
 
   /** Hardly any node has versions from the future. To find that out takes a fraction of the time of a digest. */
