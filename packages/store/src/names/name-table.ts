@@ -57,7 +57,7 @@ interface Change {
 /** Returns the attributes of these needles, or of the first ones if all would take too long. */
 export type AttributesReader = (records: readonly IndexRecord[]) => Promise<readonly string[]>
 
-const writeBufferBytesMax = 64 * 1024 * 1024
+const writeBufferBytesMax = 32 * 1024 * 1024
 
 export class NameTable {
   readonly checkpoints: Checkpoints
