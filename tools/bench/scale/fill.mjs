@@ -1,7 +1,7 @@
 // Writes five years of uploads and deletes to the disks of a stopped server, with a thread for each shard.
 import { hash } from 'node:crypto'
 import { once } from 'node:events'
-import { rmSync } from 'node:fs'
+import { rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { isMainThread, Worker, workerData } from 'node:worker_threads'
 import { crc32 } from 'node:zlib'
@@ -12,7 +12,7 @@ import { bodyOf, hex16, isDeleted, keyOf, shardOf, uploadCount } from './photos.
 /** @typedef {{ shape: import('./photos.mjs').Shape, disks: string[], partsPath: string }} Target */
 
 const dayMs = 86_400_000
-const ageMs = { firstUpload: 5 * 365 * dayMs, lastUpload: 3 * dayMs }
+const ageMs = { firstUpload: 5 * 365 * dayMs, lastUpload: 3 * dayMs, releasedTombstones: 10 * dayMs }
 /** About as many as a volume has with photos of 200 KB. So the server has as many files as a real site. */
 const volumeNeedles = 18_000
 /** A photo is deleted when this fraction of the site has been uploaded after it. */
@@ -33,8 +33,12 @@ export async function fillDisks({ shape, directory, disks, partsPath }) {
 /** @param {Target & { shard: number, namespace: string, firstAtMs: number }} order */
 function fillShard({ shape, disks, partsPath, shard, namespace, firstAtMs }) {
   const { contentOf, VolumeBuilder } = loadEngineParts(partsPath)
-  for (const disk of disks)
+  const safeBeforeMs = firstAtMs + ageMs.firstUpload - ageMs.releasedTombstones
+  for (const disk of disks) {
     for (const index of ['names', 'changes']) rmSync(join(disk, index), { recursive: true, force: true })
+    // The regular comparisons of an old server have come this far.
+    writeFileSync(join(disk, 'tombstones.json'), JSON.stringify({ safeBeforeMs }))
+  }
   // Uploads that arrive seconds apart get an index block each.
   const begin = () => disks.map((disk) => new VolumeBuilder(disk, 1))
   let volumes = begin()
