@@ -380,8 +380,10 @@ export class HttpNodeClient implements NodeClient {
   }
 
   async getJson(node: StoreNode, target: string, signal?: AbortSignal): Promise<unknown> {
-    const json = await this.#readJson(node, target, await this.getStream(node, target, signal))
-    if (target === '/-/stats') this.#fences.noteStats(node, json)
+    if (target !== '/-/stats') return this.#readJson(node, target, await this.getStream(node, target, signal))
+    const request = { method: 'GET', path: target, headers: { Prefer: 'return=minimal' }, signal } as const
+    const json = await this.#readJson(node, target, await this.#openOwn(node, request))
+    this.#fences.noteStats(node, json)
     return json
   }
 

@@ -113,9 +113,11 @@ export function storeUrls(directory: string): string[] {
   return Object.values(stores).map(({ port }) => `http://127.0.0.1:${port}`)
 }
 
-export function readStoreStats(directory: string): Promise<StoreStats[]> {
+export function readStoreStats(directory: string, init?: RequestInit): Promise<StoreStats[]> {
   return Promise.all(
-    storeUrls(directory).map(async (url) => (await (await fetch(`${url}/-/stats`)).json()) as StoreStats),
+    storeUrls(directory).map(
+      async (url) => (await (await fetch(`${url}/-/stats`, init)).json()) as StoreStats,
+    ),
   )
 }
 

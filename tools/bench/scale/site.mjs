@@ -22,8 +22,8 @@ const goals = { gigabytes: { most: 3 }, p99Ms: { most: 50 } }
 /** A shorter task has too few reads for a percentile. */
 const readsMin = 5_000
 const sampleMs = 500
-/** The statistics of a large store are megabytes of JSON. */
-export const statsPollMs = 10_000
+export const statsPollMs = 5_000
+const shortForm = { headers: { Prefer: 'return=minimal' } }
 
 /** The result is neither filled nor started. @param {Setting} setting @param {string} root @param {import('./photos.mjs').Shape} shape */
 export async function defineSite(setting, root, shape) {
@@ -36,7 +36,7 @@ export async function defineSite(setting, root, shape) {
     root,
     shape,
     disks,
-    stats: () => loadEngineParts(setting.partsPath).oldServer.readStoreStats(server.directory),
+    stats: () => loadEngineParts(setting.partsPath).oldServer.readStoreStats(server.directory, shortForm),
     ensureRunning: async () => (server.isRunning() ? undefined : server.start()),
 
     async fill() {

@@ -45,11 +45,14 @@ export function registerOwnRoutes(
       features: supportedFeatures,
       packageVersion: version,
     }
+    // Daemons poll every few seconds, and a large disk has thousands of volumes.
+    const isShort = request.headers['prefer'] === 'return=minimal'
     return {
       ...stats,
+      volumes: isShort ? stats.volumes.filter(({ sealed }) => sealed) : stats.volumes,
       damagedBlobs: damaged,
       rolledBack: withoutNames ? { count: rolledBack?.count } : rolledBack,
-      recovery: store.recovery,
+      recovery: isShort ? undefined : store.recovery,
       ready: isReady(),
       // `disk`, and `device` for coordinators up to 1.3.0.
       ...(await store.diskIdentity()),

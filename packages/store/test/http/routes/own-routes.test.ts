@@ -1,7 +1,7 @@
 // What the daemon reports about itself: metrics, liveness, readiness, the 2013 /stats.
 import { identifyDisk } from '@backpack/system'
 import { statSync } from 'node:fs'
-import { describe, expect, test } from 'vitest'
+import { describe, expect, test, vi } from 'vitest'
 import { headerOf, requestOnce } from '@backpack/test-cluster/raw-http'
 import { wrongTotals } from '@backpack/test-cluster/wrong-totals'
 import { httpPaths, runDaemon } from '../../helpers/daemon.js'
@@ -111,4 +111,14 @@ describe.each(httpPaths)('through the $httpPath', ({ fastLane }) => {
       disk: { pool: (await identifyDisk(path))?.pool },
     })
   })
+})
+
+test('the short form of /-/stats still lists a sealed volume', async () => {
+  const { port, store } = await runDaemon({})
+  await store.put('a', Buffer.from('hello'))
+  const stats = await store.stats()
+  const volumes = [stats.volumes[0]!, { ...stats.volumes[0]!, id: 2, sealed: true }]
+  vi.spyOn(store, 'stats').mockResolvedValue({ ...stats, volumes })
+  const response = await requestOnce(port, get('/-/stats', 'Prefer: return=minimal'))
+  expect(JSON.parse(response.body.toString())).toMatchObject({ volumes: [{ id: 2 }] })
 })
