@@ -379,9 +379,10 @@ export class HttpNodeClient implements NodeClient {
     return undeletedIn(node, response)
   }
 
-  async getJson(node: StoreNode, target: string, signal?: AbortSignal): Promise<unknown> {
+  async getJson(node: StoreNode, target: string, signal?: AbortSignal, form?: 'full'): Promise<unknown> {
     if (target !== '/-/stats') return this.#readJson(node, target, await this.getStream(node, target, signal))
-    const request = { method: 'GET', path: target, headers: { Prefer: 'return=minimal' }, signal } as const
+    const headers = form === 'full' ? {} : { Prefer: 'return=minimal' }
+    const request = { method: 'GET', path: target, headers, signal } as const
     const json = await this.#readJson(node, target, await this.#openOwn(node, request))
     this.#fences.noteStats(node, json)
     return json

@@ -217,8 +217,8 @@ export interface NodeClient extends AsyncDisposable {
   deletedVersions(node: StoreNode, path: string, signal?: AbortSignal): Promise<NodeVersions>
   /** Restores a deleted or overwritten photo. Throws like deletedVersions(). */
   undelete(node: StoreNode, path: string, options: UndeleteNodeOptions): Promise<UndeleteNodeResult>
-  /** Gets one of the node's own routes, such as `/-/stats` in its short form. Returns the parsed JSON (at most 16 MiB) unchecked. */
-  getJson(node: StoreNode, target: string, signal?: AbortSignal): Promise<unknown>
+  /** Gets one of the node's own routes. `/-/stats` is in its short form by default. Returns the parsed JSON (at most 16 MiB) unchecked. */
+  getJson(node: StoreNode, target: string, signal?: AbortSignal, form?: 'full'): Promise<unknown>
   /** Sends a POST to one of the node's own routes, with `json` as its body. Returns the parsed JSON of its response unchecked. */
   post(node: StoreNode, target: string, signal?: AbortSignal, json?: object): Promise<unknown>
   /** As getJson(), for responses of any length, such as `/-/digest`. The caller must read the stream to its end or destroy it. */

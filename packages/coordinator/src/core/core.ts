@@ -260,7 +260,7 @@ export function coreOf(
       features: () => queryStoreFeatures(nodes, [...watch.snapshot.servers.values()].filter(context.isUp)),
       stats: (node) =>
         queryNode(health, node, () =>
-          nodes.getJson(node, '/-/stats', AbortSignal.timeout(limits.statsAnswerMs)),
+          nodes.getJson(node, '/-/stats', AbortSignal.timeout(limits.statsAnswerMs), 'full'),
         ),
     },
     variants: {

@@ -36,6 +36,8 @@ describe('the statistics', () => {
     expect(Object.keys(Buckets)).toEqual(buckets)
     if (buckets.includes('1')) expect(Object.keys(Buckets['1']?.Group ?? {})).toEqual(['11', '12'])
     expect(response.body.toString()).toContain('"usedBytes"')
+    // The short form of a store's statistics lacks it.
+    expect(response.body.toString()).toContain('"recovery"')
   })
 
   test.each(['/stat/[9]', '/stat/[1,9]', '/stat/[1][2]', '/stat/%ff'])('%s is refused', async (target) => {
