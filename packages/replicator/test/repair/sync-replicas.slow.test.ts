@@ -2,7 +2,6 @@
 import { listenOnFreePort } from '@backpack/test-cluster/listen-on-free-port'
 import type { StoreNode } from '@backpack/test-cluster/store-node'
 import { until } from '@backpack/test-cluster/until'
-import { subscribe, unsubscribe } from 'node:diagnostics_channel'
 import { open } from 'node:fs/promises'
 import { createServer, type RequestListener } from 'node:http'
 import { Readable } from 'node:stream'
@@ -285,12 +284,10 @@ test('an unreachable node is reported; the others are repaired', async () => {
 test('a shard of one node is complete without a scan', async () => {
   const nodes = await startNodes(1)
   const { repair } = setUp(nodes)
-  await putOn(nodes, 'a', 'x', hoursAgo(1))
-  const onVisit = vi.fn()
-  subscribe('backpack:index-records', onVisit)
-  onTestFinished(() => void unsubscribe('backpack:index-records', onVisit))
-  expect(await repair()).toMatchObject({ compared: 0, complete: true })
-  expect(onVisit).not.toHaveBeenCalled()
+  const client = openClient()
+  const getStream = vi.spyOn(client, 'getStream')
+  expect(await repair({ nodes: client })).toMatchObject({ compared: 0, complete: true })
+  expect(getStream).not.toHaveBeenCalled()
 })
 
 test.each([
