@@ -33,14 +33,15 @@ export async function openCommandCore(
 ): Promise<Core> {
   const secret = await clusterSecretOf(args)
   const access = await redisAccessOf(args)
-  const isServer = usesServerQueue && (await readCluster(tree)).setup === 'server'
+  const isServer = (await readCluster(tree)).setup === 'server'
   const sink = isServer && secret !== undefined ? serverQueue(tree, secret) : undefined
   const options = resolveOptions({
     cluster: tree,
     redis: { ...access, password: access.password?.reveal() },
     clusterSecret: secret?.revealAll(),
-    taskSink: sink,
-    eventSink: sink,
+    // Every command needs the figures, to tell whether a disk may stand in for a missing sibling.
+    taskSink: usesServerQueue ? sink : sink && { ...sink, push: refuseTasks },
+    eventSink: usesServerQueue ? sink : undefined,
     spoolDirectory,
     limits,
     isCommand: true,
@@ -48,6 +49,10 @@ export async function openCommandCore(
   const core = await openCore(options, closers)
   inspectWithOwnWorkers(core, closers)
   return core
+}
+
+function refuseTasks(): Promise<void> {
+  return Promise.reject(new ClusterError('QUEUE_AWAY', "This command does not use the server's queue"))
 }
 
 /** Sends tasks and events to the queue in the process of a running server. One of 1.2.0 has no such route, so its queue counts as unreachable. */

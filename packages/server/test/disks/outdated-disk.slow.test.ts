@@ -1,5 +1,5 @@
 // @module-tag release-1-4-0
-import { changeCopyRecord, FileTree, readCopyRecord } from '@backpack/cluster-model'
+import { changeCopyRecord, closeAll, type Closer, FileTree, readCopyRecord } from '@backpack/cluster-model'
 import { runHosted } from '@backpack/test-cluster/command-host'
 import { startCommand } from '@backpack/test-cluster/run-command'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
@@ -7,7 +7,10 @@ import { untilSettled } from '@backpack/test-cluster/until-settled'
 import { mkdirSync, renameSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
+import * as z from 'zod'
 import { releaseFolder } from '../../../../tools/setup/releases.mjs'
+import { coreShape } from '../../src/admin/cluster-options.js'
+import { openCommandCore } from '../../src/admin/command-core.js'
 import { readEpochRecord } from '../../src/takeover/server-identity.js'
 import { s3Client } from '../start/s3-client.js'
 import { key, keyVariables, startedCommand } from '../start/started.js'
@@ -28,6 +31,19 @@ async function serverWithTwoDisks() {
     await first.signed.status('PUT', `/photos/${name}`, 'old')
   await first.stop()
   return { directory, a, b, states, start }
+}
+
+/** A command beside a running server cannot open its queue. */
+async function headAsCommand(directory: string, name: string) {
+  await using tree = await FileTree.open({ path: join(directory, 'cluster.json') })
+  const closers: Closer[] = []
+  try {
+    const args = z.object(coreShape).parse({ file: directory })
+    const core = await openCommandCore(args, { tree, closers, usesServerQueue: false })
+    return await core.bucket('photos').head(name)
+  } finally {
+    await closeAll(closers)
+  }
 }
 
 const unmount = (disk: string) => renameSync(disk, `${disk}.unmounted`)
@@ -79,6 +95,7 @@ test('a disk that has missed a write before the record of its shard began does n
   for (const name of ['replaced', 'new'])
     expect(await server.signed.status('PUT', `/photos/${name}`, 'new')).toBe(200)
   expect(await server.signed.get('/photos/replaced')).toBe('new')
+  expect(await headAsCommand(directory, 'replaced')).toMatchObject({ name: 'replaced' })
   await server.stop()
 
   mount(b)
@@ -86,6 +103,7 @@ test('a disk that has missed a write before the record of its shard began does n
   server = await start()
   const reads = ['unchanged', 'replaced', 'new'].map((name) => server.signed.get(`/photos/${name}`))
   expect(await Promise.all(reads)).toEqual(['old', 503, 503])
+  await expect(headAsCommand(directory, 'replaced')).rejects.toMatchObject({ code: 'NODES_AWAY' })
   mount(a)
   await expect.poll(() => server.signed.get('/photos/replaced')).toBe('new')
   await server.stop()

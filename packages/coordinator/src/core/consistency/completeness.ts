@@ -89,7 +89,7 @@ async function hasSteadyNode(
   )
 }
 
-function mayAwaitCopies({ id }: ServerNode, figures: QueueFigures | undefined): boolean {
+export function mayAwaitCopies({ id }: ServerNode, figures: QueueFigures | undefined): boolean {
   return figures?.byTarget === undefined || (figures.byTarget[id] ?? 0) > 0 || id in figures.needsRepair
 }
 

@@ -6,7 +6,7 @@ import { ClusterError, msOfVersion, pathOfName } from '@backpack/protocol'
 import { foundIfLost, type HeadResult, isLostBlob, isOutrun, type NodeBlob } from '@backpack/store-client'
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import { orderNodes } from '../nodes/node-order.js'
-import { mayBeSuperseded } from './completeness.js'
+import { mayAwaitCopies, mayBeSuperseded } from './completeness.js'
 import type { LeaseUse } from './read-leases.js'
 import {
   collectResponses,
@@ -134,14 +134,19 @@ async function findUnchanged(
 
 /** For a server's shards without a record, whose responses count although they are unreachable: whether the queue knows of a newer write. */
 async function hasMissedWrite(
-  { currentCopies, queue: { queue } }: ConsistencyContext,
+  { currentCopies, queue }: ConsistencyContext,
   { responses, unreachable }: ShardResponses<HeadResult>,
   name: string,
 ): Promise<boolean> {
   if (!currentCopies.isKept) return false
-  for (const { shard, node } of responses)
-    if (unreachable.includes(shard) && (await queue.isDelivered?.(node.id, pathOfName(name))) === false)
-      return true
+  for (const { shard, node } of responses) {
+    if (!unreachable.includes(shard) || node.machine !== undefined) continue
+    // A command beside a running server gets only the figures of its queue.
+    const isDelivered =
+      (await queue.queue.isDelivered?.(node.id, pathOfName(name))) ??
+      !mayAwaitCopies(node, await queue.queryFigures())
+    if (!isDelivered) return true
+  }
   return false
 }
 
