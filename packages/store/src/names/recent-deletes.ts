@@ -1,6 +1,8 @@
 // Remembers the latest deletes that the name index has applied. An object that moves to another shard is deleted in its old one, so
 // a coordinator that lists several shards needs to know whether that has happened meanwhile.
 const deletesMax = 4_096
+/** Only a listing that takes longer than this can depend on older deletes, and it then reads its pages twice. */
+const searchedMs = 60_000
 
 export class RecentDeletes {
   /** The oldest first. Times are on the clock of performance.now(). */
@@ -18,7 +20,10 @@ export class RecentDeletes {
   msSinceLast(range: { readonly from: string; readonly to: string | undefined }): number {
     const from = Buffer.from(range.from).toString('latin1')
     const to = range.to === undefined ? undefined : Buffer.from(range.to).toString('latin1')
-    const last = this.#deletes.findLast(({ name }) => name >= from && (to === undefined || name < to))
-    return performance.now() - (last?.atMs ?? this.#forgottenToMs)
+    const nowMs = performance.now()
+    const last = this.#deletes.findLast(
+      ({ name, atMs }) => nowMs - atMs > searchedMs || (name >= from && (to === undefined || name < to)),
+    )
+    return nowMs - (last?.atMs ?? this.#forgottenToMs)
   }
 }
