@@ -3,12 +3,13 @@ import { required } from '../lists.mjs'
 import { medianOf } from '../store/measure/interleave.mjs'
 import { compare, cpu, single, speed } from '../store/report/row.mjs'
 import { earlierKey, kinds } from './contenders.mjs'
+import { titleOf } from './rows.mjs'
 /** @import { Line, Runs } from '../types.js' */
 
 const goals = { rival: 1.25, bare: { most: 2 }, wide: { most: 2 } }
 const projectedCores = 8
 
-/** @param {string} key @param {import('./rows.mjs').Row} row @param {Record<string, Runs<'perSecond' | 'cpuUs' | 'busiestUs'>>} all */
+/** @param {string} key @param {import('./rows.mjs').Row} row @param {Record<string, Runs<'perSecond' | 'cpuUs' | 'busiestUs' | 'ownDeviceBytes'>>} all */
 export function linesOf(key, row, all) {
   const measured = Object.entries(kinds).flatMap(([name, kind]) => {
     const runs = all[name]
@@ -17,8 +18,10 @@ export function linesOf(key, row, all) {
   const rivals = measured.filter(({ role }) => role === 'rival')
   const [better] = rivals.sort((a, b) => medianOf(b.runs, 'perSecond') - medianOf(a.runs, 'perSecond'))
   return measured.flatMap(({ name, label, role, runs: ours }) => {
-    const heading = { key, work: `${row.work}: ${label}` }
+    const heading = { key, work: `${titleOf(row)}: ${label}` }
     const notes = [`${Math.round(medianOf(ours, 'cpuUs'))} ${cpu.unit}`]
+    if (row.sample !== undefined)
+      notes.push(`${(medianOf(ours, 'ownDeviceBytes') / 1e3).toFixed(1)} KB from the device each`)
     if (row.group !== undefined) notes.push(...projectionOf(ours, role === 'rival'))
     /** @type {Line[]} */
     const lines = []

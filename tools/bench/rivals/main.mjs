@@ -20,6 +20,7 @@ const flags = {
   runs: '2',
   seconds: '2',
   names: '20000',
+  photos: '20000',
   'rest-seconds': '0',
 }
 
@@ -34,11 +35,13 @@ SeaweedFS (weed) and Garage come from PATH, or else micromamba installs them fro
   --runs N          rounds; a figure is the median over them (${flags.runs})
   --seconds N       length of one run; uploads also end after a fixed number (${flags.seconds})
   --names N         objects in the listed folder (${flags.names})
+  --photos N        objects of the uncached row; a run reads at most a tenth of them (${flags.photos})
   --rest-seconds N  also print the memory at the start, after the load, and N seconds later (0: no)`
 
 const footnote = `The servers of the HTTP and HTTPS rows keep one copy, and all others two. Only Backpack syncs them.
 Medians over the runs; ratio: median of the ratios of each round (A B C A B C …) to the rival with the higher median.
 CPU is user and system time of all daemons by /proc, until they are quiet again, divided by requests.
+Uncached: the page cache is emptied before each run, and no run requests an object twice. Mapped files and inodes stay in memory.
 A projection is not measured: it assumes the same CPU per request on 8 cores, and clients on other machines.`
 
 await runBench({
@@ -56,6 +59,7 @@ await runBench({
       runs: wholeNumber(values, 'runs', 1, 40),
       seconds: wholeNumber(values, 'seconds', 1, 60),
       names: wholeNumber(values, 'names', 2 * pageKeys, 200_000),
+      photos: wholeNumber(values, 'photos', 500, 50_000),
       restSeconds: wholeNumber(values, 'rest-seconds', 0, 600),
     }
   },
@@ -96,13 +100,13 @@ await runBench({
       const measureStage = async (scope) => {
         context.say(`\n• Starting ${needed.map(([, { label }]) => label).join(', ')}`)
         const contenders = await startContenders(context, needed, scope)
-        const measure = rowMeter(context, contenders)
+        const { measureRow } = rowMeter(context)
         const sayMemory = (/** @type {string} */ when) =>
           context.restSeconds > 0 && context.say(`  memory ${when}: ${memoryOf(Object.values(contenders))}`)
         sayMemory('at the start')
         /** @type {typeof lines} */
         const measured = []
-        for (const { key, row } of own) measured.push(...linesOf(key, row, await measure(row)))
+        for (const { key, row } of own) measured.push(...linesOf(key, row, await measureRow(contenders, row)))
         sayMemory('after the load')
         await delay(context.restSeconds * 1000)
         sayMemory(`${context.restSeconds} s later`)
@@ -124,10 +128,11 @@ await runBench({
   },
 })
 
-/** The chosen rows, grouped by the servers that they share. @param {{ only: string[], names: number }} options */
-function stagesOf({ only, names }) {
+/** The chosen rows, grouped by the servers that they share. @param {{ only: string[], names: number, photos: number }} options */
+function stagesOf({ only, names, photos }) {
   const chosen = only.map((key) => {
     const row = required(rows[key])
+    if (row.sample !== undefined) return { key, row: { ...row, count: photos } }
     return { key, row: row.mode === 'list' ? { ...row, count: names } : row }
   })
   const stages = new Set(chosen.map(({ row }) => stageOf(row)))

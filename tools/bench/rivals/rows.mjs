@@ -5,18 +5,19 @@ import { required, sum } from '../lists.mjs'
 import { blobBytes } from '../store/blobs.mjs'
 import { runWrk, wrkFaultReason } from '../store/load/wrk.mjs'
 import { interleave } from '../store/measure/interleave.mjs'
-import { syncDisks } from '../store/measure/memory.mjs'
+import { dropCaches, syncDisks } from '../store/measure/memory.mjs'
 import { readCpu, readCpuByProgram, readCpuByThread } from '../store/measure/process-cpu.mjs'
 import { measureLoad } from '../store/measure/run-load.mjs'
-import { isWrite, loadOf } from './loads.mjs'
+import { isWrite, loadOf, pageKeys } from './loads.mjs'
 /** @import { Contender, Kind } from './contenders.mjs' */
 /** @import { Objects, Plan } from './loads.mjs' */
 
 /**
  * `count` objects are read, or at most so many are uploaded in a run. `warmUp` requests come first, for Node's compiler.
  * `warmUpAgain` requests precede each run, if a run has too few to outweigh the code that V8 discards while others are measured.
- * @typedef {Objects & Pick<Plan, 'mode' | 'connections'> & { work: string, warmUp: number, warmUpAgain?: number, least?: number, group?: Contender['group'] }} Row
- * @typedef {import('../types.js').Session & { runs: number, seconds: number, names: number }} Context
+ * A row with `sample` is uncached: the page cache is emptied before each run. `deletedRatio` adds names that are uploaded and deleted first.
+ * @typedef {Objects & Pick<Plan, 'mode' | 'connections' | 'sample'> & { work: string, deletedRatio?: number, warmUp: number, warmUpAgain?: number, least?: number, group?: Contender['group'] }} Row
+ * @typedef {import('../types.js').Session & { runs: number, seconds: number }} Context
  */
 
 const largeBytes = 2 * 2 ** 20
@@ -29,6 +30,14 @@ const get = /** @type {const} */ ({
   warmUp: 12_000,
 })
 const large = { folder: 'large', bytes: largeBytes, connections: 8 }
+const list = /** @type {const} */ ({
+  mode: 'list',
+  folder: 'names',
+  bytes: 64,
+  count: 20_000,
+  warmUp: 3_000,
+  warmUpAgain: 200,
+})
 
 /** @type {Record<string, Row>} */
 export const rows = {
@@ -36,6 +45,14 @@ export const rows = {
   'put-serial': { ...put, work: 'PUT 20 KB, one by one', connections: 1, count: 2_000 },
   delete: { ...put, work: 'DELETE, 32 at once', mode: 'delete', connections: 32, count: 5_000 },
   get: { ...get, work: 'GET 20 KB, 32 at once', connections: 32 },
+  'get-uncached': {
+    ...get,
+    work: 'GET 20 KB, 32 at once',
+    connections: 32,
+    folder: 'uncached',
+    sample: 4_000,
+    warmUpAgain: 2_000,
+  },
   'get-serial': { ...get, work: 'GET 20 KB, one by one', connections: 1 },
   miss: { ...get, work: 'a name that does not exist, 32 at once', mode: 'miss', connections: 32 },
   'large-put': { ...large, work: 'PUT 2 MB, 8 at once', mode: 'put', count: 100, warmUp: 100 },
@@ -47,15 +64,14 @@ export const rows = {
     warmUp: 2_000,
     least: 1,
   },
-  list: {
-    work: 'a page of 1,000 names, 8 at once',
-    mode: 'list',
-    folder: 'names',
-    bytes: 64,
-    connections: 8,
-    count: 20_000,
-    warmUp: 3_000,
-    warmUpAgain: 200,
+  list: { ...list, work: 'a page of 1,000 names, 8 at once', connections: 8 },
+  'list-four': { ...list, work: 'a page of 1,000 names, 4 at once', connections: 4 },
+  'list-deleted': {
+    ...list,
+    work: 'a page of 1,000 names among 100 deleted ones, 4 at once',
+    connections: 4,
+    folder: 'thinned',
+    deletedRatio: 0.1,
   },
   ...serverRows('http'),
   ...serverRows('https'),
@@ -73,8 +89,20 @@ function serverRows(group) {
   }
 }
 
-/** Rows with the same value share their servers. Uploads are removed with them, which bounds the disk space. @param {Row} row */
-export const stageOf = (row) => `${row.group} ${isWrite(row) ? row.folder : 'reads'}`
+/** @param {Omit<Row, 'count'>} row */
+export const titleOf = (row) =>
+  isWrite(row) ? row.work : `${row.work}, ${row.sample === undefined ? 'cached' : 'uncached'}`
+
+/**
+ * Rows with the same value share their servers. Uploads are removed with them, which bounds the disk space. An emptied cache or
+ * deleted names would slow other rows.
+ * @param {Row} row
+ */
+export const stageOf = (row) =>
+  `${row.group} ${isWrite(row) || row.sample || row.deletedRatio ? row.folder : 'reads'}`
+
+/** An uncached row warms up on other objects, so that its own reach no cache inside a server. @param {{ bytes: number }} objects */
+export const warmUpObjectsOf = ({ bytes }) => ({ folder: 'warm-up', bytes, count: 2 * pageKeys })
 
 /** Each worker and each store compiles for itself, and gets only a part of the requests. @param {Row} row @param {Kind} kind */
 const warmUpOf = ({ warmUp, mode, bytes }, { parts = 1 }) =>
@@ -91,12 +119,14 @@ const commandMs = 60_000
 /** A store writes its index up to a second after an upload. */
 const indexDelayMs = 1_100
 const quiet = { windowMs: 100, cpuUsMax: 10_000, windowsMax: 50 }
+/** A window is longer than the interval at which Backpack checks for a mass deletion. */
+const settled = { windowMs: 6_000, cpuUsMax: 600_000, windowsMax: 20 }
 
 /** With TLS, `weed server` sometimes begins to use all cores for nothing. Its figures would flatter Backpack. */
 export class BusyRival extends Error {}
 
-/** Returns a function that measures a row on these servers. @param {Context} context @param {Record<string, Contender>} all */
-export function rowMeter(context, all) {
+/** Returns `measureRow` and its steps, for one set of servers. @param {Context} context */
+export function rowMeter(context) {
   const { work, say, runs, seconds } = context
   /** @type {Set<string>} */
   const filledFolders = new Set()
@@ -109,17 +139,27 @@ export function rowMeter(context, all) {
     const first = uploads.get(contender) ?? 0
     uploads.set(contender, first + objects.count)
     if (plan.mode === 'delete') {
-      await fill(contender, { ...objects, first })
+      await writeAll(contender, { ...objects, first })
       await untilQuiet(contender, indexDelayMs)
     }
     return loadOf(work, contender, { ...objects, first }, plan)
   }
 
-  /** @param {Contender} contender @param {Objects} row */
+  /** @param {Contender} contender @param {Objects} row @param {'put' | 'delete'} mode */
+  async function writeAll(contender, row, mode = 'put') {
+    const plan = { mode, connections: row.bytes === largeBytes ? 8 : 32, seconds: fillSecondsMax }
+    const written = await run(contender, loadOf(work, contender, row, plan))
+    if (written < row.count) throw new Error(`${contender.label} took only ${written} of ${row.count} writes`)
+  }
+
+  /** @param {Contender} contender @param {Row} row */
   async function fill(contender, row) {
-    const plan = { connections: row.bytes === largeBytes ? 8 : 32, seconds: fillSecondsMax }
-    const filled = await run(contender, loadOf(work, contender, row, { ...plan, mode: 'put' }))
-    if (filled < row.count) throw new Error(`${contender.label} took only ${filled} of ${row.count} objects`)
+    await writeAll(contender, row)
+    if (row.sample !== undefined) await writeAll(contender, warmUpObjectsOf(row))
+    if (row.deletedRatio === undefined) return
+    const deleted = { ...row, first: row.count, count: Math.round(row.deletedRatio * row.count) }
+    await writeAll(contender, deleted)
+    await writeAll(contender, deleted, 'delete')
   }
 
   /**
@@ -133,19 +173,21 @@ export function rowMeter(context, all) {
       seconds: warmUpSecondsMax[contender.role],
       requestsMax,
     }
-    const objects = isWrite(row) ? { ...row, count: plan.requestsMax } : row
+    const read = row.sample === undefined ? row : warmUpObjectsOf(row)
+    const objects = isWrite(row) ? { ...row, count: plan.requestsMax } : read
     await run(contender, await nextLoad(contender, objects, plan))
     await untilQuiet(contender)
   }
 
   /** @param {Contender} contender @param {Row} row @param {number} round */
   async function measureRun(contender, row, round) {
-    const { mode, connections, warmUpAgain } = row
+    const { mode, connections, sample, warmUpAgain } = row
     if (warmUpAgain !== undefined) await warmUp(contender, row, warmUpAgain)
     // Thousands of handshakes take seconds.
     const plan = {
       mode,
       connections,
+      sample,
       seconds: connections > 1_000 ? (row.group === 'https' ? 10 : 4) * seconds : seconds,
       ...(mode !== 'put' && { seed: round + 1 }),
     }
@@ -157,6 +199,7 @@ export function rowMeter(context, all) {
       const { args } = await nextLoad(contender, row, plan)
       // What a rival has left unsynced would slow the syncs of the next contender.
       if (isWrite(row)) syncDisks()
+      if (sample !== undefined) dropCaches([contender.folder], { inodes: false })
       before = readCpuByProgram(contender.pids)
       threadsBefore = readCpuByThread(contender.pids)
       return [...args]
@@ -184,13 +227,15 @@ export function rowMeter(context, all) {
     return { ...measured, programs, busiestUs: threadsUs[0] ?? 0 }
   }
 
-  return async (/** @type {Row} */ row) => {
-    say(`\n• ${row.work}`)
+  /** @param {Record<string, Contender>} all @param {Row} row */
+  async function measureRow(all, row) {
+    say(`\n• ${titleOf(row)}`)
     const entries = Object.entries(all).filter(([, contender]) => takesPart(contender, row))
     const contenders = entries.map(([, contender]) => contender)
     if (!isWrite(row) && !filledFolders.has(row.folder)) {
       for (const contender of contenders) await fill(contender, row)
       syncDisks()
+      await Promise.all(contenders.map(untilSettled))
     }
     for (const contender of inWarmUpOrder(contenders)) await warmUp(contender, row)
     syncDisks()
@@ -205,6 +250,8 @@ export function rowMeter(context, all) {
     }
     return measured
   }
+
+  return { measureRow, writeAll, warmUp, measureRun }
 }
 
 /**
@@ -240,12 +287,27 @@ function checkCopies({ folder, copies, label }, bytes) {
 /** Waits for the work that follows the responses, such as copies and indexes. @param {Contender} contender */
 async function untilQuiet({ pids, role, label, group }, delayMs = 0) {
   await delay(delayMs)
-  for (let window = 0; window < quiet.windowsMax; window++) {
-    const beforeUs = readCpu(pids).totalUs
-    await delay(quiet.windowMs)
-    if (readCpu(pids).totalUs - beforeUs <= quiet.cpuUsMax) return
-  }
+  if (await becomesQuiet(pids, quiet)) return
   if (role === 'rival' && group !== undefined) throw new BusyRival(`${label} stays busy without requests`)
-  if (role === 'rival')
-    process.stderr.write(`  Warning: ${label} stays busy without requests, which distorts all figures\n`)
+  if (role === 'rival') warnOfBusy(label)
+}
+
+/** Waits for the longer work that follows a start or many writes. @param {Contender} contender */
+export async function untilSettled({ pids, label }) {
+  if (!(await becomesQuiet(pids, settled))) warnOfBusy(label)
+}
+
+/** @param {number[]} pids @param {typeof quiet} limits */
+async function becomesQuiet(pids, { windowMs, cpuUsMax, windowsMax }) {
+  for (let window = 0; window < windowsMax; window++) {
+    const beforeUs = readCpu(pids).totalUs
+    await delay(windowMs)
+    if (readCpu(pids).totalUs - beforeUs <= cpuUsMax) return true
+  }
+  return false
+}
+
+/** @param {string} label */
+function warnOfBusy(label) {
+  process.stderr.write(`  Warning: ${label} stays busy without requests, which distorts all figures\n`)
 }

@@ -17,6 +17,7 @@ const grpcOffset = 10_000
 /** As many as it creates for a bucket by itself. */
 const volumeCount = 6
 const portAttemptsMax = 100
+const writableMsMax = 120_000
 
 /** Two copies: a master, two volume servers, and a filer with S3. @type {Start} */
 export async function startSeaweedFs({ work }, scope) {
@@ -68,21 +69,44 @@ export async function startSeaweedFs({ work }, scope) {
 export const startWeedServer =
   ({ isTls }) =>
   async ({ work }, scope) => {
-    const [masterPort, port, tlsPort] = [await freePortPair(), await freePortPair(), await freePort()]
+    const [ports, tlsPort] = [await freeWeedPorts(), await freePort()]
     const { certFile, keyFile } = await makeCertificate(work)
-    const child = startServer(required(findProgram('weed')), [
-      ...['-logtostderr=true', 'server', '-ip=127.0.0.1', '-ip.bind=127.0.0.1', `-dir=${work}`],
-      ...[`-master.port=${masterPort}`, '-master.peers=none', '-master.telemetry=false'],
-      ...[`-volume.port=${await freePortPair()}`, '-volume.max=32', `-filer.port=${await freePortPair()}`],
-      `-filer.localSocket=${join(work, 'filer.sock')}`,
-      ...s3Flags(work, port),
-      ...(isTls ? [`-s3.port.https=${tlsPort}`, `-s3.cert.file=${certFile}`, `-s3.key.file=${keyFile}`] : []),
-    ])
+    const flags = isTls
+      ? [`-s3.port.https=${tlsPort}`, `-s3.cert.file=${certFile}`, `-s3.key.file=${keyFile}`]
+      : []
+    const child = launchWeedServer({ work, ports, flags })
     scope.defer(child.kill)
-    await createVolumes(child, masterPort)
-    await createBucket(child, port)
-    return { port: isTls ? tlsPort : port, pids: [child.pid] }
+    await setUpWeedServer(child, ports)
+    return { port: isTls ? tlsPort : ports.s3, pids: [child.pid] }
   }
+
+/** @typedef {Awaited<ReturnType<typeof freeWeedPorts>>} WeedPorts */
+export async function freeWeedPorts() {
+  return {
+    master: await freePortPair(),
+    volume: await freePortPair(),
+    filer: await freePortPair(),
+    s3: await freePortPair(),
+  }
+}
+
+/** It does not wait for the server. @param {{ work: string, ports: WeedPorts, flags: string[], env?: object }} settings */
+export function launchWeedServer({ work, ports, flags, env = {} }) {
+  const args = [
+    ...['-logtostderr=true', 'server', '-ip=127.0.0.1', '-ip.bind=127.0.0.1', `-dir=${work}`],
+    ...[`-master.port=${ports.master}`, '-master.peers=none', '-master.telemetry=false'],
+    ...[`-volume.port=${ports.volume}`, '-volume.max=32', `-filer.port=${ports.filer}`],
+    `-filer.localSocket=${join(work, 'filer.sock')}`,
+    ...s3Flags(work, ports.s3),
+  ]
+  return startServer(required(findProgram('weed')), [...args, ...flags], { env })
+}
+
+/** For the first start. @param {Child} child @param {WeedPorts} ports */
+export async function setUpWeedServer(child, ports) {
+  await createVolumes(child, ports.master)
+  await createBucket(child, ports.s3)
+}
 
 /** Uploads fail while a new master creates volumes on demand. @param {Child} child @param {number} masterPort */
 function createVolumes(child, masterPort) {
@@ -108,16 +132,24 @@ function s3Flags(work, port) {
 
 /** @param {Child} child @param {number} port */
 async function createBucket(child, port) {
-  /** @param {string} path @param {string} body */
-  const put = async (path, body) =>
-    (
-      await fetch(`http://127.0.0.1:${port}${presign({ port, method: 'PUT', path })}`, {
-        method: 'PUT',
-        body,
-      })
-    ).ok
-  await waitUntilReady(child, 'the S3 port of weed', () => put(`/${bucket}`, ''))
-  await waitUntilReady(child, 'the bucket of weed', () => put(`/${bucket}/first`, 'first'))
+  await waitUntilReady(child, 'the S3 port of weed', () => put(port, `/${bucket}`, ''))
+  await untilWritable(child, port)
+}
+
+/** After a restart, uploads fail for some seconds longer than reads. @param {Child} child @param {number} port */
+export function untilWritable(child, port) {
+  return waitUntilReady(
+    child,
+    'the bucket of weed',
+    () => put(port, `/${bucket}/first`, 'first'),
+    writableMsMax,
+  )
+}
+
+/** @param {number} port @param {string} path @param {string} body */
+async function put(port, path, body) {
+  const link = `http://127.0.0.1:${port}${presign({ port, method: 'PUT', path })}`
+  return (await fetch(link, { method: 'PUT', body })).ok
 }
 
 /** Both ports lie below those that the system gives to outgoing connections. */
