@@ -113,16 +113,23 @@ export class TableLoad {
     const namesMax = Math.max(namesMin, source.recordCount * competing.share)
     for (let from = 0; from < segmentCount; ) {
       const to = this.#competingUntil(from, namesMax)
-      const leaders = Array.from({ length: segmentCount }, (_, index) => {
-        const contested = index >= from && index < to ? this.#contested.get(index) : undefined
-        return contested && new Uint32Array(contested.slots * leader.words)
-      })
+      const leaders = this.#leadersFor(from, to)
       const pass: Pass = { source, leaders, winners: new Map() }
       if (leaders.some((words) => words !== undefined))
         await source.forEach((cursor) => this.#compete(cursor, pass), this.#contestedPlaces)
       this.#placeWinners(pass.winners)
       from = to
     }
+  }
+
+  /** They share one allocation. The process returns a large one to the system, but would keep the memory of many small ones. */
+  #leadersFor(from: number, to: number): Pass['leaders'] {
+    const lengths = Array.from({ length: segmentCount }, (_, index) =>
+      index >= from && index < to ? (this.#contested.get(index)?.slots ?? 0) * leader.words : 0,
+    )
+    const words = new Uint32Array(lengths.reduce((sum, length) => sum + length, 0))
+    let end = 0
+    return lengths.map((length) => (length === 0 ? undefined : words.subarray(end, (end += length))))
   }
 
   /**
