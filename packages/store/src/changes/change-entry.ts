@@ -118,7 +118,7 @@ export function keysOf(name: string, entry: ChangeEntry): string[] {
   return keys
 }
 
-/** Whether the value of a key of keysOf() is the entry. Otherwise it is empty. */
+/** Whether the value of a key of keysOf() is the entry. Otherwise it is ignored. */
 export function hasEntry(key: string): boolean {
   const space = key[0]
   return space === keySpaces.name || space === keySpaces.history || space === keySpaces.expiring

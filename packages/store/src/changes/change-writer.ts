@@ -9,7 +9,7 @@ import { IndexCursor, type IndexPiece, isErased } from '../engine/volume/index-f
 import { metadataIn, needlePrefixBytesMax, volumeSeed } from '../engine/volume/needle-format.js'
 import { isSamePlace } from '../engine/volume/needle-location.js'
 import { volumeFileName } from '../engine/volume/volume-file.js'
-import type { Checkpoints, Mark } from '../indexes/checkpoints.js'
+import { type Checkpoints, type Mark, noValue } from '../indexes/checkpoints.js'
 import type { TableWriter } from '../indexes/index-kind.js'
 import {
   type ChangeEntry,
@@ -157,7 +157,7 @@ export class ChangeWriter implements TableWriter {
       for (const key of oldKeys) if (!newKeys.includes(key)) batch.del(key)
       for (const key of newKeys) {
         if (hasEntry(key)) put(key, text)
-        else if (!oldKeys.includes(key)) batch.put(key, '')
+        else if (!oldKeys.includes(key)) batch.put(key, noValue)
       }
       for (const needle of removedOverflow) batch.del(overflowKey(name, needle))
       for (const needle of addedOverflow)

@@ -63,7 +63,7 @@ async function* checkKeys(reader: ChangeReader, note: NoteNeedle): Steps {
   for (const space of Object.values(keySpaces).filter((each) => each !== keySpaces.overflow)) {
     for await (const pairs of reader.pairs(keysFrom(space))) {
       for (const [key, value] of pairs) {
-        const text = hasEntry(key) ? verified(key, value) : value
+        const text = hasEntry(key) ? verified(key, value) : ''
         if (space === keySpaces.count) add(key, -Number(verified(key, value)))
         else add(key + text, -1)
         if (space !== keySpaces.name) continue

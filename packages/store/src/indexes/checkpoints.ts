@@ -20,6 +20,8 @@ const keySpaces = {
 const writeBufferBytes = { min: 4 * 1024 * 1024, share: 1 / 16 }
 const stateKey = Buffer.of(keySpaces.state)
 const checksumBytes = 4
+/** For a key that needs no value. classic-level 3.0 never frees its copy of an empty one, which would cost 32 bytes for each photo. */
+export const noValue = '-'
 export const binary = { keyEncoding: 'buffer', valueEncoding: 'buffer' } as const
 
 type Database = ClassicLevel<Buffer | string, Buffer | string>
@@ -131,9 +133,9 @@ export class Checkpoints {
     const state = { ...this.#state, ...fields, volumeIdMax }
     for (const [id, mark] of marks) batch.put(markKey(id), encodeJson(markKey(id), mark), binary)
     batch.put(stateKey, encodeJson(stateKey, state), binary)
-    if (this.#lastWrite === 0n) batch.put(writeKey(0n), Buffer.alloc(0), binary)
+    if (this.#lastWrite === 0n) batch.put(writeKey(0n), noValue, binary)
     else batch.del(writeKey(this.#lastWrite), binary)
-    batch.put(writeKey(this.#lastWrite + 1n), Buffer.alloc(0), binary)
+    batch.put(writeKey(this.#lastWrite + 1n), noValue, binary)
     await batch.write({ sync })
     this.#lastWrite++
     this.#state = state
