@@ -1,4 +1,5 @@
 // The rates of uncached requests. The page cache is emptied before each round, and no round requests a photo twice.
+// Linux keeps the pages that LevelDB has mapped, so the small server lists from memory. Each row reports the bytes from the disk.
 import assert from 'node:assert/strict'
 import { randomBytes, randomInt, randomUUID } from 'node:crypto'
 import { readFileSync } from 'node:fs'

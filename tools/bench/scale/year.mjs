@@ -73,7 +73,7 @@ async function pages(site) {
     ['the console: the trash', () => call('trash', {}), '.jpg'],
     ['the console: health', () => call('health').then(() => call('safety')), 'copies'],
     ['the console: traffic', () => call('traffic'), 'bytesOut'],
-    ['the console: buckets', () => call('usage'), '{'],
+    ['the console: buckets', () => call('usage'), '['],
     ['status', () => site.run('status'), 'alarms'],
     ['trash list --since 1h', () => site.run('trash', 'list', 'photos', '--since', '1h'), key],
     ['undeleting one photo', () => site.run('undelete', `photos/${key}`), key],
