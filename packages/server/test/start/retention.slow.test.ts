@@ -59,9 +59,10 @@ test('a new server keeps deleted objects for 7 days, says so, and the command ch
   expect(message).toContain(`${sentence}.\n`)
   expect(await anonymous.status('PUT', '/photos/a', Buffer.alloc(50_000, 'a'))).toBe(200)
   expect(await anonymous.status('DELETE', '/photos/a')).toBe(204)
-  expect((await backpack('status', '--verbose', ...file)).stdout).toContain(
-    `Retention\n  ${sentence}\n  Trash: 4`,
-  )
+  // On a busy machine, the command leaves out the figures of a store that responds late.
+  await expect
+    .poll(async () => (await backpack('status', '--verbose', ...file)).stdout)
+    .toContain(`Retention\n  ${sentence}\n  Trash: 4`)
 
   expect(await backpack('retention', '--keep-deleted', '30d', ...file)).toMatchObject({
     stdout: 'Deleted and overwritten objects are kept for 30 days\n',
