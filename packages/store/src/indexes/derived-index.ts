@@ -130,8 +130,7 @@ export class DerivedIndex<Query, Result> {
         const { result } = await worker.request({ kind: 'query', query })
         if (result === undefined) break
         // A needle that was erased or moved meanwhile no longer shadows older ones, and the index may not have its successor yet.
-        if (this.#releasedAtMs >= startedAtMs) continue
-        if (this.#context.volumes.all().every(({ index }) => index.rewrittenAtMs < startedAtMs))
+        if (Math.max(this.#releasedAtMs, this.#context.volumes.rewrittenAtMs) < startedAtMs)
           return result as Result
       }
     } catch (cause) {
@@ -276,7 +275,7 @@ export class DerivedIndex<Query, Result> {
   get #hasNews(): boolean {
     const { volumes, space } = this.#context
     if (this.#reportedIsShort !== space.availableBytes <= 0) return true
-    return volumes.all().some(({ id, index }) => (this.#reportedLogBytes.get(id) ?? 0) < index.sizeBytes)
+    return volumes.growing().some(({ id, index }) => (this.#reportedLogBytes.get(id) ?? 0) < index.sizeBytes)
   }
 
   /** Tells the worker which index logs have grown. Never rejects. */
@@ -284,7 +283,8 @@ export class DerivedIndex<Query, Result> {
     const worker = this.#worker
     if (worker === undefined) return { state: 'behind', progress: 0 }
     const grown: KnownVolume[] = []
-    for (const volume of this.#context.volumes.all()) {
+    const { volumes } = this.#context
+    for (const volume of this.#reportedLogBytes.size === 0 ? volumes.all() : volumes.growing()) {
       if (this.#released.has(volume)) continue
       const { id, index, file } = volume
       const { sizeBytes: logBytes } = index
@@ -327,7 +327,7 @@ async function requestRelease(worker: IndexWorker, volumeId: number): Promise<bo
 
 /** So that the index logs have all that was acknowledged. Throws the errors of the disk. */
 async function flushIndexLogs({ volumes, syncer }: IndexContext): Promise<void> {
-  for (const volume of volumes.all()) {
+  for (const volume of volumes.growing()) {
     const { file, index } = volume
     if (index.pendingBytes === 0) continue
     if (!file.sealed && file.syncedBytes < file.committedBytes) await syncer.sync(volume, file.committedBytes)

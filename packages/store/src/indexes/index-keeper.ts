@@ -65,6 +65,8 @@ export class IndexKeeper<Query, Result> {
   readonly location: IndexLocation
   /** As the store last described them. */
   readonly #volumes = new Map<number, KnownVolume>()
+  /** The ids of the volumes whose last description the follower may lack. */
+  #news = new Set<number>()
   readonly #queries = new OperationQueue({ slots: () => queriesAtOnce })
   #open: OpenIndex<Query, Result> | undefined
   #waiters: Waiter[] = []
@@ -117,7 +119,10 @@ export class IndexKeeper<Query, Result> {
 
   /** Takes volumes that are new or have longer index logs. The first call must name all. */
   follow(volumes: readonly KnownVolume[], { isShort }: { isShort: boolean }): void {
-    for (const volume of volumes) this.#volumes.set(volume.id, volume)
+    for (const volume of volumes) {
+      this.#volumes.set(volume.id, volume)
+      this.#news.add(volume.id)
+    }
     this.#isShort = isShort
     this.#awaitsRoom &&= isShort
     this.#call()
@@ -138,7 +143,7 @@ export class IndexKeeper<Query, Result> {
     if (!isCurrent) {
       await this.#reach([])
       if (this.status.state !== 'ready') return undefined
-      await this.#reach([...this.#volumes.keys()])
+      await this.#reach([...this.#news, ...(this.#open?.follower.behind ?? [])])
     }
     return this.#queries.run(() => this.#answer(query))
   }
@@ -254,7 +259,9 @@ export class IndexKeeper<Query, Result> {
       this.location.returnHome()
     }
     const { follower, table, check } = (this.#open ??= await this.#start())
-    await follower.follow([...this.#volumes.values()])
+    const news = [...this.#news].flatMap((id) => this.#volumes.get(id) ?? [])
+    await follower.follow(news)
+    for (const volume of news) if (this.#volumes.get(volume.id) === volume) this.#news.delete(volume.id)
     if (table.sweeper?.hasWork === true) await table.sweeper.step()
     await this.#settle(follower)
     this.#notePending()
@@ -305,6 +312,7 @@ export class IndexKeeper<Query, Result> {
   async #leave(): Promise<void> {
     const open = this.#open
     this.#open = undefined
+    this.#news = new Set(this.#volumes.keys())
     await open?.table.checkpoints.database.close().catch(() => undefined)
   }
 

@@ -25,6 +25,8 @@ export class LogFollower {
   readonly #volumes = new Map<number, KnownVolume>()
   /** Only this process knows them: after a power cut, the blocks of a log may have other lengths. */
   readonly #places = new Map<number, Place>()
+  /** The volumes whose logs are not fully indexed. */
+  readonly #behind = new Set<number>()
   /** How far forget() has come. */
   readonly #forgotten = new Map<number, Place>()
   #logBytes = 0
@@ -47,6 +49,7 @@ export class LogFollower {
       if (!this.#volumes.has(id) && coversToBytes >= endBytes)
         this.#pass(id, { atBytes: logBytes, coversToBytes })
       this.#volumes.set(id, volume)
+      if (this.isBehind(id)) this.#behind.add(id)
     }
   }
 
@@ -70,8 +73,12 @@ export class LogFollower {
 
   /** The first volume whose log is not fully indexed. */
   next(): number | undefined {
-    for (const id of this.#volumes.keys()) if (this.isBehind(id)) return id
-    return undefined
+    const [first] = this.#behind
+    return first
+  }
+
+  get behind(): ReadonlySet<number> {
+    return this.#behind
   }
 
   /**
@@ -124,6 +131,7 @@ export class LogFollower {
     this.#logBytes -= this.#volumes.get(volumeId)?.logBytes ?? 0
     this.#readBytes -= this.#places.get(volumeId)?.atBytes ?? 0
     this.#volumes.delete(volumeId)
+    this.#behind.delete(volumeId)
     this.#places.delete(volumeId)
     this.#forgotten.delete(volumeId)
     return true
@@ -132,6 +140,7 @@ export class LogFollower {
   #pass(volumeId: number, place: Place): void {
     this.#readBytes += place.atBytes - (this.#places.get(volumeId)?.atBytes ?? 0)
     this.#places.set(volumeId, place)
+    if (!this.isBehind(volumeId)) this.#behind.delete(volumeId)
   }
 
   #pathOf(volumeId: number): string {

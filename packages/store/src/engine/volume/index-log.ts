@@ -43,7 +43,7 @@ export class IndexLog {
   #mayRewrite = true
   /** True once a reader did not reach the end, because some bytes of the log have changed. The next start repairs the log. */
   isDamaged = false
-  /** When the last rewrite() began, on the clock of performance.now(). */
+  /** When the last rewrite() began, on the clock of performance.now(). It is part of the released types. */
   rewrittenAtMs = Number.NEGATIVE_INFINITY
   /** How many records it has, flushed or not. */
   recordCount: number

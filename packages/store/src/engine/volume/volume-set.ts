@@ -33,7 +33,10 @@ export class VolumeSet {
   readonly damaged: DamagedNeedles
   /** The time in the highest version that was written since the start, or that the key map has loaded. */
   highestVersionMs = 0
+  /** When the last rewrite of an index log began, on the clock of performance.now(). */
+  rewrittenAtMs = Number.NEGATIVE_INFINITY
   readonly #volumes = new Map<number, Volume>()
+  readonly #growing = new Set<Volume>()
   /** Empty volumes that no writer has taken yet. The oldest one is last. */
   readonly #spare: Volume[] = []
   /** The volumes that each kind of writer filled when the store was closed. The newest is last. */
@@ -61,6 +64,7 @@ export class VolumeSet {
   adopt(volumes: readonly Volume[]): void {
     for (const volume of volumes) {
       this.#volumes.set(volume.id, volume)
+      if (volume.index.pendingBytes > 0) this.#growing.add(volume)
       this.markersNoted += volume.index.markers.count
       this.#idMax = Math.max(this.#idMax, volume.id)
       const { superblock, committedBytes } = volume.file
@@ -93,6 +97,11 @@ export class VolumeSet {
     return [...this.#volumes.values()]
   }
 
+  /** The volumes that are new or may have grown since the store was opened. An old store has thousands of others. */
+  growing(): Volume[] {
+    return [...this.#growing]
+  }
+
   /** When a writer last began to write, in ms since 1970. 0: not since the store was opened. */
   get changedAtMs(): number {
     let latestMs = 0
@@ -116,11 +125,16 @@ export class VolumeSet {
   async takeWritable(writer: WriterName, lengthBytes: number, aboveId = 0): Promise<Volume> {
     const fits = (volume: Volume) => volume.id > aboveId && this.hasRoom(volume, lengthBytes)
     const last = this.#last.get(writer)?.pop()
-    if (last !== undefined && fits(last)) return last
+    if (last !== undefined && fits(last)) return this.#noteGrowing(last)
     // Compaction must be able to recognize its own volumes later.
     const spareAt = writer === 'moved' || writer === 'bin' ? -1 : this.#spare.findLastIndex(fits)
     const [spare] = spareAt === -1 ? [] : this.#spare.splice(spareAt, 1)
-    return spare ?? this.#create(writer)
+    return spare === undefined ? this.#create(writer) : this.#noteGrowing(spare)
+  }
+
+  #noteGrowing(volume: Volume): Volume {
+    this.#growing.add(volume)
+    return volume
   }
 
   /** Adds an empty volume for the next writer that needs one. */
@@ -143,7 +157,7 @@ export class VolumeSet {
     volume.garbageBytes = 0
     volume.tombstones = 0
     this.#volumes.set(volumeId, volume)
-    return volume
+    return this.#noteGrowing(volume)
   }
 
   /**
@@ -160,6 +174,7 @@ export class VolumeSet {
       await files.syncDirectory(directory)
     }
     this.#volumes.delete(volume.id)
+    this.#growing.delete(volume)
     volume.closeWhenUnread()
     this.damaged.forgetVolume(volume.id)
   }

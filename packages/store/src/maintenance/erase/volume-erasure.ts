@@ -225,6 +225,7 @@ export class VolumeErasure {
     const { files, directory } = this.#context.volumes
     const change = (cursor: IndexCursor) =>
       this.#done.has(cursor.offsetBytes) ? erasedRecord(cursor.record()) : undefined
+    this.#context.volumes.rewrittenAtMs = performance.now()
     if (!(await index.rewrite(files, join(directory, indexFileName(id)), change))) return
     this.#done.clear()
     this.#doneBytes = 0
