@@ -12,6 +12,8 @@ interface Offsets {
 
 export class ContestedPlaces implements SomePlaces {
   readonly #byVolume = new Map<number, Offsets>()
+  #searchedId = -1
+  #searched: Offsets | undefined
 
   add({ volumeId, offsetBytes }: Place): void {
     let offsets = this.#byVolume.get(volumeId)
@@ -33,7 +35,8 @@ export class ContestedPlaces implements SomePlaces {
 
   /** It is exact, and fast if each range is close to the one before. */
   mayBeIn(volumeId: number, fromBytes: number, toBytes: number): boolean {
-    const offsets = this.#byVolume.get(volumeId)
+    if (volumeId !== this.#searchedId) this.#searched = this.#byVolume.get((this.#searchedId = volumeId))
+    const offsets = this.#searched
     if (offsets === undefined) return false
     const { values, count } = offsets
     let { at } = offsets

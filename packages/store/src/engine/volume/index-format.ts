@@ -20,7 +20,7 @@ const recordBytes1 = 24
 const recordBytes2 = 36
 export const recordBytesMin = recordBytes1
 const magics = { 1: 'BPINDEX1', 2: 'BPINDEX2' } as const
-const blockMagic = 0x4b42_5049 // "IPBK"
+export const blockMagic = 0x4b42_5049 // "IPBK"
 const flagTombstone = 1
 const flagDamage = 2
 /** Gets the number of records of each visit, for the growth test. */
@@ -165,7 +165,16 @@ export function viewOf(bytes: Buffer): DataView {
   return new DataView(bytes.buffer, bytes.byteOffset, bytes.length)
 }
 
-/** Records one after another, and where the first one begins. */
+/**
+ * Makes a cursor pass over the bytes from the block header at `start` to the record at `end`. No record has such a length of its name.
+ * Gaps exist only in memory.
+ */
+export function markGap(view: DataView, start: number, end: number): void {
+  view.setInt32(start, end - start, true)
+  view.setInt32(start + 20, -1)
+}
+
+/** Records one after another, perhaps with gaps, and where the first one begins. */
 export interface IndexPiece {
   readonly format: VolumeFormat
   readonly bytes: Buffer
@@ -189,12 +198,13 @@ export class IndexCursor {
   visitAll({ format, bytes, start, count }: IndexPiece, visit: (cursor: IndexCursor) => void): number {
     visits.publish(count)
     this.bytes = bytes
-    this.#view = viewOf(bytes)
-    this.#headerBytes = format === 1 ? recordBytes1 : recordBytes2
+    const view = (this.#view = viewOf(bytes))
+    const headerBytes = (this.#headerBytes = format === 1 ? recordBytes1 : recordBytes2)
     let next = start
     for (let record = 0; record < count; record++) {
+      if (view.getInt32(next + 20) === -1) next += view.getInt32(next, true)
       this.at = next
-      next = this.nameEnd
+      next += headerBytes + view.getUint16(next + 20, true)
       visit(this)
     }
     return next
@@ -236,6 +246,10 @@ export class IndexCursor {
 
   get lengthBytes(): number {
     if (this.#headerBytes === recordBytes2) return this.#view.getUint32(this.at + 24, true) * needleAlignBytes
+    return this.#lengthBytes1
+  }
+
+  get #lengthBytes1(): number {
     if (this.damage) return this.dataLength * needleAlignBytes
     return needleLength1({
       nameLength: this.#view.getUint16(this.at + 20, true),

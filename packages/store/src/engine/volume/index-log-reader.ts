@@ -9,6 +9,7 @@ import {
   IndexCursor,
   indexHeaderBytes,
   type IndexPiece,
+  markGap,
   readBlock,
   readBlockHeader,
   type IndexRecord,
@@ -16,12 +17,15 @@ import {
   viewOf,
 } from './index-format.js'
 import { type Superblock, superblockBytes, type VolumeFormat } from './superblock.js'
+import { verifyBlocks } from './verify-blocks.js'
 
 const blockBytesMax = 8 * 1024 * 1024
 const readWindowBytes = 4 * 1024 * 1024
 /** The largest block that a store writes fits. */
 const sharedWindowBytes = 1280 * 1024
 const joinedRecordsMin = 1_000
+/** So much is verified together. It stays in the CPU's cache until its records are visited. */
+const verifiedBytesMax = 128 * 1024
 
 const searchBytesMax = 64 * 1024 * 1024
 const blockMagic = Buffer.from('IPBK', 'latin1')
@@ -65,6 +69,8 @@ export class IndexLogReader {
   #filledBytes = 0
   /** Where `validBytes` is in the window. After a skipped block, that can be beyond its end. */
   #at = 0
+  /** The blocks of the window before this offset are valid. */
+  #verifiedTo = 0
   readonly superblock: Superblock | undefined
   validBytes: number
   coversToBytes: number
@@ -128,7 +134,7 @@ export class IndexLogReader {
     }
   }
 
-  /** Takes blocks from the window, and moves their records together there. */
+  /** Takes blocks from the window, and marks the gaps between their records there. */
   #join(
     { format }: Superblock,
     { endBytes = Number.POSITIVE_INFINITY, recordsMin = joinedRecordsMin, isWanted }: BlockSelection,
@@ -149,16 +155,26 @@ export class IndexLogReader {
         continue
       }
       isIncomplete = block.end > this.#filledBytes
-      if (isIncomplete || !blockVerifies(this.#view, block)) break
-      if (start === 0) start = end = block.start
-      else bytes.copyWithin(end, block.start, block.end)
-      end += block.end - block.start
+      if (isIncomplete || (block.end > this.#verifiedTo && !this.#verify(isWanted === undefined))) break
+      if (start === 0) start = block.start
+      else markGap(this.#view, end, block.start)
+      end = block.end
       count += block.records
       this.#pass(block)
       if (count >= recordsMin || block.records === 0) break
     }
     if (start > 0) return { format, bytes: bytes.subarray(0, end), start, count }
     return isIncomplete ? 'incomplete' : undefined
+  }
+
+  /** Whether the next block is valid. It must be whole in the window. */
+  #verify(looksAhead: boolean): boolean {
+    if (looksAhead) {
+      const endBytes = Math.min(this.#filledBytes, this.#at + verifiedBytesMax)
+      this.#verifiedTo = verifyBlocks(this.#view, this.#at, endBytes)
+      if (this.#verifiedTo > this.#at) return true
+    }
+    return blockVerifies(this.#view, readBlockHeader(this.#view, this.#at, this.#filledBytes) as IndexBlock)
   }
 
   #pass({ end, coversToBytes, records }: IndexBlock): void {
@@ -178,7 +194,7 @@ export class IndexLogReader {
       this.#view = viewOf(this.#window)
     }
     this.#filledBytes = left.copy(this.#window)
-    this.#at = 0
+    this.#at = this.#verifiedTo = 0
     const readBytes = await readFully(
       this.#file,
       this.#window.subarray(left.length),
