@@ -9,6 +9,7 @@ export default tsupPreset(
     worker: 'src/workers/main.ts',
     'image-child': '../images/src/child/main.ts',
     'names-worker': '../store/src/index-process-main.ts',
+    'opening-thread': '../store/src/opening-thread-main.ts',
     'cli/main': 'src/cli/main.ts',
     'cli/admin': '../server/src/cli/run-admin.ts',
     'cli/server-work': '../server/src/cli/server-work.ts',

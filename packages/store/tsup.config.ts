@@ -5,4 +5,5 @@ export default tsupPreset({
   'cli/main': 'src/cli/main.ts',
   'cli/backpack': '../server/src/cli/run-backpack.ts',
   'names-worker': 'src/index-process-main.ts',
+  'opening-thread': 'src/opening-thread-main.ts',
 })

@@ -11,6 +11,7 @@ export class OpeningProgress {
   #onOpening: StoreOptions['onOpening']
   #recoveredBytes = 0
   #loadedBytes = 0
+  #doneBytesMin = 0
 
   private constructor(totalBytes: number, onOpening: StoreOptions['onOpening']) {
     this.totalBytes = totalBytes
@@ -41,6 +42,12 @@ export class OpeningProgress {
     this.report()
   }
 
+  /** For the progress of another thread. */
+  noteDone(doneBytes: number): void {
+    this.#doneBytesMin = doneBytes
+    this.report()
+  }
+
   finish(): void {
     this.#recoveredBytes = this.#loadedBytes = this.totalBytes
     this.report()
@@ -50,7 +57,8 @@ export class OpeningProgress {
   /** Without new bytes, it shows that other work goes on. */
   report(): void {
     const { totalBytes } = this
-    const doneBytes = recoveryShare * this.#recoveredBytes + (1 - recoveryShare) * this.#loadedBytes
+    const ownBytes = recoveryShare * this.#recoveredBytes + (1 - recoveryShare) * this.#loadedBytes
+    const doneBytes = Math.max(this.#doneBytesMin, ownBytes)
     this.#onOpening?.({ doneBytes: Math.min(totalBytes, Math.round(doneBytes)), totalBytes })
   }
 }

@@ -112,6 +112,8 @@ export interface StoreOptions {
   stalledMsMax?: number | undefined
   /** For tests: how many bits of the name hash the table uses. Fewer bits force collisions. Default: 64. */
   hashBits?: number | undefined
+  /** @internal Index logs of this size are read in a thread when the store opens. Default: 256 MiB. */
+  threadLogBytesMin?: number | undefined
   /** A logger with `info`, `warn` and `error`, such as pino. Default: no logging. */
   log?: DaemonLog | undefined
   /** For tests: replaces the file system. */
@@ -189,6 +191,7 @@ const optionsSchema = z
     waitMsMax: z.int().min(1).default(10_000),
     stalledMsMax: z.int().min(0).default(10_000),
     hashBits: z.int().min(1).max(64).default(64),
+    threadLogBytesMin: z.number().default(256 * 1024 * 1024),
     log: z.custom<DaemonLog>((value) => typeof value === 'object' && value !== null).default(silentLog),
     files: z.custom<DiskFiles>((value) => typeof value === 'object' && value !== null).default(nodeDiskFiles),
     onOpening: z

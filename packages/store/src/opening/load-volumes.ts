@@ -1,15 +1,15 @@
 // Recovers the volumes of a store, and computes from their index logs what the store keeps in memory.
-import { createKeyMap, nameHashOf } from '../engine/key-map/create-key-map.js'
+import { createKeyMap } from '../engine/key-map/create-key-map.js'
 import type { KeyMap } from '../engine/key-map/key-map.js'
 import { LocationIndex } from '../engine/key-map/location-index.js'
 import type { ResolvedOptions } from '../engine/options.js'
-import { recoverVolumes } from '../engine/recovery/open-directory.js'
 import { OpeningProgress } from '../engine/opening-progress.js'
 import type { RecoveryReport } from '../engine/recovery/recover-volume.js'
 import { StoreClock } from '../engine/store-clock.js'
 import type { VolumeSet } from '../engine/volume/volume-set.js'
 import { type CleanStop, type FullScanSchedule, resume } from './clean-stop.js'
-import { OpeningScan } from './opening-scan.js'
+import { scanInThread } from './scan-in-thread.js'
+import { scanVolumes } from './scan-volumes.js'
 import type { VolumeFiles } from '../replication/epochs/volume-files.js'
 import { sumsFromMs, type VersionSums } from '../replication/version-sums.js'
 
@@ -39,33 +39,24 @@ export async function loadVolumes(context: LoadContext): Promise<LoadedVolumes> 
   const progress = await OpeningProgress.open(volumes.directory, options.onOpening)
   const isSound = volumes.damaged.notedCount === 0
   const scanOptions = {
-    hash: nameHashOf(options, hashKey),
+    hashKey,
+    hashBits: options.hashBits,
     progress,
     sumsFromMs:
       isSound && !readOnly && !standalone ? sumsFromMs(StoreClock.passedAtStartMs(options)) : undefined,
     sumsAllNames: cleanStop !== undefined,
   }
-  let scan = options.keyMap.kind === 'table' ? new OpeningScan(scanOptions) : undefined
-  const recovered = await recoverVolumes(path, {
+  const isTable = options.keyMap.kind === 'table'
+  const { scan, reports } = await scanVolumes(volumes, {
+    path,
     files,
     writable: !readOnly,
     log,
     progress,
-    visit: scan?.visit,
+    scanOptions: isTable ? scanOptions : undefined,
+    threadScan: isTable ? await scanInThread(options, scanOptions) : undefined,
   })
-  volumes.adopt(recovered.volumes)
-  const { reports } = recovered
   const source = new LocationIndex(volumes, progress)
-  // The scan may have records of a log that recovery has rejected afterwards.
-  if (
-    scan !== undefined &&
-    (scan.records !== source.recordCount || reports.some((each) => each.indexRewritten))
-  ) {
-    await scan.keyMap.close()
-    scan = new OpeningScan(scanOptions, source.recordCount)
-    await volumes.forEachRecord(scan.visit, undefined, () => progress.report())
-  }
-  await scan?.finish(volumes)
   const keyMap = scan?.keyMap ?? (await createKeyMap({ options, hashKey, source }))
   progress.finish()
   if (isSound && hasSchedule(options)) scan?.measure(volumes)

@@ -1,18 +1,19 @@
 // Lets everything that a store computes from its index logs share the two passes of its opening. In the first pass, recovery verifies the
 // logs, the key map takes the names, and every needle counts as current. In the second, the key map decides between the needles of each
 // name, and the replaced ones are subtracted again. What remains are the version sums and the live bytes of each volume.
+import { nameHashOf } from '../engine/key-map/create-key-map.js'
 import { LocationIndex } from '../engine/key-map/location-index.js'
-import type { NameHash } from '../engine/key-map/name-hash.js'
-import { TableKeyMap } from '../engine/key-map/table-key-map.js'
+import { type TableContents, TableKeyMap } from '../engine/key-map/table-key-map.js'
 import type { LoadedNeedle, TableLoad } from '../engine/key-map/table-load.js'
 import type { OpeningProgress } from '../engine/opening-progress.js'
 import { hasExpired, tombstoneBytesMax } from '../engine/volume/blob-metadata.js'
 import { type IndexCursor, isErased, recordBytesMin } from '../engine/volume/index-format.js'
 import type { VolumeSet } from '../engine/volume/volume-set.js'
-import { hyphen, VersionSums } from '../replication/version-sums.js'
+import { hyphen, type SumValues, VersionSums } from '../replication/version-sums.js'
 
 export interface OpeningScanOptions {
-  readonly hash: NameHash
+  readonly hashKey: string
+  readonly hashBits: number
   readonly progress: OpeningProgress
   /** See VersionSums. Undefined if no sums are needed. */
   readonly sumsFromMs: number | undefined
@@ -26,6 +27,15 @@ interface VolumeTotals {
   tombstones: number
 }
 
+/** A finished scan as plain data, which can be sent to another thread. */
+export interface ScanResult {
+  readonly table: TableContents
+  readonly bucketSums: SumValues | undefined
+  readonly otherSums: SumValues | undefined
+  readonly totals: Map<number, VolumeTotals>
+  readonly highestVersionMs: number
+}
+
 export class OpeningScan {
   readonly keyMap: TableKeyMap
   readonly bucketSums: VersionSums | undefined
@@ -34,15 +44,18 @@ export class OpeningScan {
   readonly #otherSums: VersionSums | undefined
   readonly #progress: OpeningProgress
   readonly #load: TableLoad
-  readonly #totals = new Map<number, VolumeTotals>()
+  #totals = new Map<number, VolumeTotals>()
   /** A needle must not expire between the passes. */
   readonly #nowMs = Date.now()
   #lastTotals: VolumeTotals | undefined
   #highestVersionMs = 0
 
   /** `recordCount` is known only after recovery. Before, it is estimated from the size of the logs. */
-  constructor({ hash, progress, sumsFromMs, sumsAllNames }: OpeningScanOptions, recordCount?: number) {
-    this.keyMap = new TableKeyMap(hash)
+  constructor(
+    { hashKey, hashBits, progress, sumsFromMs, sumsAllNames }: OpeningScanOptions,
+    recordCount?: number,
+  ) {
+    this.keyMap = new TableKeyMap(nameHashOf({ hashBits }, hashKey))
     this.#progress = progress
     this.#load = this.keyMap.beginLoad({
       recordsMax: recordCount ?? progress.totalBytes / recordBytesMin,
@@ -67,6 +80,25 @@ export class OpeningScan {
   async finish(volumes: VolumeSet): Promise<void> {
     volumes.highestVersionMs = this.#highestVersionMs
     await this.keyMap.finishLoad(this.#load, new LocationIndex(volumes, this.#progress))
+  }
+
+  get result(): ScanResult {
+    return {
+      table: this.keyMap.contents,
+      bucketSums: this.bucketSums?.values,
+      otherSums: this.#otherSums?.values,
+      totals: this.#totals,
+      highestVersionMs: this.#highestVersionMs,
+    }
+  }
+
+  /** Instead of both passes. The result must be of a scan with the same options. */
+  adopt({ table, bucketSums, otherSums, totals, highestVersionMs }: ScanResult, volumes: VolumeSet): void {
+    this.keyMap.adopt(table)
+    if (bucketSums) this.bucketSums?.adopt(bucketSums)
+    if (otherSums) this.#otherSums?.adopt(otherSums)
+    this.#totals = totals
+    volumes.highestVersionMs = highestVersionMs
   }
 
   /** Stores with the same text had the same version of every name when they opened. Undefined without `sumsAllNames`. */

@@ -21,9 +21,13 @@ interface Needle {
   readonly expirySeconds: number
 }
 
+export interface SumValues {
+  readonly sums: Float64Array
+  readonly endingSums: ReadonlyMap<number, Float64Array>
+}
+
 /** The first byte of every name in a bucket. */
 export const hyphen = 0x2d
-const modulus = 2 ** 48
 const writesDuringScanMax = 500_000
 const dayMs = 86_400_000
 /** For so many days, the sums can follow the date without another scan. Each takes 32 KiB if a needle ends on it. */
@@ -73,6 +77,16 @@ export class VersionSums {
       this.#endingSums.delete(day)
     }
     return true
+  }
+
+  get values(): SumValues {
+    return { sums: this.#sums, endingSums: this.#endingSums }
+  }
+
+  /** Fills empty sums with the values of others that have the same `fromMs`. */
+  adopt({ sums, endingSums }: SumValues): void {
+    for (const [group, sum] of sums.entries()) this.#change(group, sum)
+    for (const [day, ending] of endingSums) this.#endingSums.set(day, ending)
   }
 
   all(): number[] {
@@ -150,9 +164,10 @@ export class VersionSums {
   }
 }
 
+/** Modulo 2^48. */
 function added(sum: number, change: number): number {
   // The operator % is several times as slow for numbers of this size.
-  return sum + change - Math.floor((sum + change) / modulus) * modulus
+  return sum + change - Math.floor((sum + change) / 2 ** 48) * 2 ** 48
 }
 
 function needleOf(version: bigint, tombstone: boolean, expirySeconds: number): Needle {

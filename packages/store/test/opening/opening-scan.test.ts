@@ -2,9 +2,11 @@
 import { printedRandom } from '@backpack/test-cluster/seeded-random'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { copyFileSync, readdirSync, statSync, truncateSync } from 'node:fs'
+import { readlink } from 'node:fs/promises'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { type DiskFiles, nodeDiskFiles } from '../../src/engine/disk/disk-files.js'
+import { indexHeaderBytes } from '../../src/engine/volume/index-format.js'
 import type { Store } from '../../src/index.js'
 import { openStore } from '../helpers/open-store.js'
 
@@ -41,19 +43,46 @@ const accidents: Record<string, (folder: string) => void> = {
   'a truncated volume': (folder) => truncateSync(join(folder, '00000003.volume'), 9_000),
 }
 
-test.each(Object.keys(accidents).flatMap((accident) => [64, 5].map((bits) => [accident, bits] as const)))(
-  'a store with %s and a hash of %d bits opens with its sums and its garbage',
-  async (accident, hashBits) => {
-    const path = await filled()
-    accidents[accident]?.(join(path, 'volumes'))
-    const store = await openStore({ path, hashBits, compactGarbageRatio: 1 })
-    const opened = await figuresOf(store, false)
-    expect(opened.sums).toBeDefined()
-    const scanning = await openStore({ path, readOnly: true })
-    await expect.poll(() => scanning.leases.totalSum()).toBeDefined()
-    expect(opened).toEqual(await figuresOf(scanning, true))
-  },
-)
+const settings = [{ hashBits: 64 }, { hashBits: 5 }, { hashBits: 5, threadLogBytesMin: 0 }]
+
+test.each(
+  Object.keys(accidents).flatMap((accident) => settings.map((setting) => [accident, setting] as const)),
+)('a store with %s and %j opens with its sums and its garbage', async (accident, setting) => {
+  const path = await filled()
+  accidents[accident]?.(join(path, 'volumes'))
+  const store = await openStore({ path, ...setting, compactGarbageRatio: 1 })
+  const opened = await figuresOf(store, false)
+  expect(opened.sums).toBeDefined()
+  const scanning = await openStore({ path, readOnly: true })
+  await expect.poll(() => scanning.leases.totalSum()).toBeDefined()
+  expect(opened).toEqual(await figuresOf(scanning, true))
+})
+
+test('a store ignores the scan of its thread if a volume has lost data since', async () => {
+  const path = await filled()
+  const open: DiskFiles['open'] = (name, flags) => {
+    if (name.endsWith('00000003.volume')) truncateSync(name, 9_000)
+    return nodeDiskFiles.open(name, flags)
+  }
+  const store = await openStore({
+    path,
+    threadLogBytesMin: 0,
+    compactGarbageRatio: 1,
+    files: { ...nodeDiskFiles, open },
+  })
+  const scanning = await openStore({ path, readOnly: true })
+  await expect.poll(() => scanning.leases.totalSum()).toBeDefined()
+  expect(await figuresOf(store, false)).toEqual(await figuresOf(scanning, true))
+})
+
+test.runIf(process.platform === 'linux')('the thread leaves no file open', async () => {
+  const path = await filled()
+  await (await openStore({ path, threadLogBytesMin: 0 })).close()
+  const links = await Promise.all(
+    readdirSync('/proc/self/fd').map((fd) => readlink(`/proc/self/fd/${fd}`).catch(() => '')),
+  )
+  expect(links.filter((link) => link.startsWith(path))).toEqual([])
+})
 
 test('the sums include the writes before the first lease', async () => {
   const path = await filled()
@@ -64,7 +93,7 @@ test('the sums include the writes before the first lease', async () => {
   expect((await openStore({ path })).leases.totalSum()).toBe(sum ?? 'a sum')
 })
 
-test('opening reads the logs twice, and reports its progress', async () => {
+test.each(['twice', 'in a thread'])('opening reads the logs %s, and reports its progress', async (how) => {
   const path = await filled()
   const logs = readdirSync(join(path, 'volumes')).filter((name) => name.endsWith('.index'))
   const totalBytes = logs.reduce((sum, name) => sum + statSync(join(path, 'volumes', name)).size, 0)
@@ -83,11 +112,14 @@ test('opening reads the logs twice, and reports its progress', async () => {
   const reports: { doneBytes: number }[] = []
   await openStore({
     path,
+    threadLogBytesMin: how === 'twice' ? undefined : 0,
     files: { ...nodeDiskFiles, open },
     onOpening: (report) => void reports.push(report),
   })
-  expect(readBytes).toBe(2 * totalBytes)
+  expect(readBytes).toBe(how === 'twice' ? 2 * totalBytes : logs.length * indexHeaderBytes)
   expect(reports).toEqual(reports.toSorted((one, other) => one.doneBytes - other.doneBytes))
-  expect(new Set(reports.map(({ doneBytes }) => doneBytes)).size).toBeGreaterThan(logs.length)
+  expect(new Set(reports.map(({ doneBytes }) => doneBytes)).size).toBeGreaterThan(
+    how === 'twice' ? logs.length : 1,
+  )
   expect(reports.at(-1)).toEqual({ doneBytes: totalBytes, totalBytes })
 })

@@ -11,6 +11,7 @@ import {
   flagRecent,
   freeSlot,
   isTombstone,
+  type Segment,
   segmentShift,
   slotOf,
   isSlotAt,
@@ -23,10 +24,17 @@ import {
 } from './table-segments.js'
 import type { NeedleLocation, Place } from '../volume/needle-location.js'
 
+export interface TableContents {
+  readonly segments: (Segment | undefined)[]
+  readonly overflow: Map<string, OverflowEntry>
+  readonly names: number
+  readonly tombstones: number
+}
+
 export class TableKeyMap implements KeyMap {
   readonly exact = false
   readonly #hash: NameHash
-  readonly #segments = new TableSegments()
+  #segments = new TableSegments()
   #overflow = new Map<string, OverflowEntry>()
   #names = 0
   #tombstones = 0
@@ -148,9 +156,25 @@ export class TableKeyMap implements KeyMap {
 
   async finishLoad(load: TableLoad, source: LocationSource): Promise<void> {
     await load.finish(source)
-    this.#overflow = load.overflow
-    this.#names = load.names
-    this.#tombstones = load.tombstones
+    const { overflow, names, tombstones } = load
+    this.adopt({ segments: this.#segments.all, overflow, names, tombstones })
+  }
+
+  get contents(): TableContents {
+    return {
+      segments: this.#segments.all,
+      overflow: this.#overflow,
+      names: this.#names,
+      tombstones: this.#tombstones,
+    }
+  }
+
+  /** Instead of load(). The contents must be of a table with the same hash. */
+  adopt({ segments, overflow, names, tombstones }: TableContents): void {
+    this.#segments = new TableSegments(segments)
+    this.#overflow = overflow
+    this.#names = names
+    this.#tombstones = tombstones
   }
 
   ready(): boolean {

@@ -36,11 +36,15 @@ export interface TableEntry extends NeedleLocation {
 }
 
 export class TableSegments {
-  readonly #segments: (Segment | undefined)[] = new Array<Segment | undefined>(segmentCount)
+  readonly all: (Segment | undefined)[]
   #slotsAtFirst = slotsAtFirst
 
+  constructor(all = new Array<Segment | undefined>(segmentCount)) {
+    this.all = all
+  }
+
   get(index: number): Segment | undefined {
-    return this.#segments[index]
+    return this.all[index]
   }
 
   /** Sizes new segments for their share of this many names. */
@@ -51,30 +55,30 @@ export class TableSegments {
   /** Releases the capacity reserved for names that did not appear. */
   endExpecting(): void {
     this.#slotsAtFirst = slotsAtFirst
-    for (const [index, segment] of this.#segments.entries()) {
+    for (const [index, segment] of this.all.entries()) {
       if (segment === undefined) continue
       const slots = Math.max(slotsAtFirst, slotsFor(segment.used * unevenness))
-      if (slots * growthFactor < segment.slots) this.#segments[index] = resized(segment, slots)
+      if (slots * growthFactor < segment.slots) this.all[index] = resized(segment, slots)
     }
   }
 
   /** Returns the segment with room for `more` names. It is made if it does not exist yet. */
   withRoom(index: number, more: number): Segment {
-    const present = this.#segments[index] ?? makeSegment(this.#slotsAtFirst)
+    const present = this.all[index] ?? makeSegment(this.#slotsAtFirst)
     const needed = (present.used + more) / loadMax
     let slots = present.slots
     while (slots < needed) slots = Math.ceil(slots * growthFactor)
     const roomy = slots === present.slots ? present : resized(present, slots)
-    this.#segments[index] = roomy
+    this.all[index] = roomy
     return roomy
   }
 
   memoryBytes(): number {
-    return this.#segments.reduce((sum, segment) => sum + (segment?.words.byteLength ?? 0), 0)
+    return this.all.reduce((sum, segment) => sum + (segment?.words.byteLength ?? 0), 0)
   }
 
   clear(): void {
-    this.#segments.fill(undefined)
+    this.all.fill(undefined)
   }
 }
 

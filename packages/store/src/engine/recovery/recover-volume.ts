@@ -35,6 +35,9 @@ export interface RecoveryReport {
   readonly indexRewritten: boolean
 }
 
+/** The valid part of a log that lists no damage and no loss marker. */
+export type VerifiedLog = Pick<IndexLogReader, 'validBytes' | 'records' | 'coversToBytes'>
+
 export interface RecoverOptions {
   readonly files: DiskFiles
   readonly writable: boolean
@@ -44,6 +47,10 @@ export interface RecoverOptions {
   readonly visit?: ((cursor: IndexCursor) => void) | undefined
   /** Without it, lost needles are forgotten, which suits a cache. */
   readonly losses?: LossRecorder | undefined
+  /** By volume id. They are neither read again nor visited. */
+  readonly verifiedLogs?: ReadonlyMap<number, VerifiedLog> | undefined
+  /** Called before the volume is read. It may throw. */
+  readonly onPlan?: (plan: RecoveryPlan) => void
   /** See sharedWindow(). */
   readonly window?: Buffer | undefined
   /** For tests. */
@@ -75,11 +82,9 @@ export async function recoverVolume(
   options: RecoverOptions,
 ): Promise<{ volume: Volume; report: RecoveryReport }> {
   const { files, writable } = options
-  const indexPath = join(
-    dirname(path),
-    indexFileName(Number.parseInt(path.slice(-'00000000.volume'.length), 10)),
-  )
-  const index = await openIndex(indexPath, options)
+  const volumeId = Number.parseInt(path.slice(-'00000000.volume'.length), 10)
+  const indexPath = join(dirname(path), indexFileName(volumeId))
+  const index = await openIndex(indexPath, options, options.verifiedLogs?.get(volumeId))
   const opened: { close(): Promise<void> }[] = index === undefined ? [] : [index.file]
   try {
     const fallback = index?.contents.superblock
@@ -109,6 +114,7 @@ async function recoverOpened(
     indexCoversToBytes: index?.contents.coversToBytes ?? 0,
     indexBelongs: index !== undefined && belongs(index.contents.superblock, file.superblock),
   })
+  options.onPlan?.(plan)
   file.sealed = sealedAtBytes !== undefined
   // A log that is only read has all records in memory anyway.
   const keptMax = writable ? (options.keptRecordsMax ?? keptRecordsMax) : Number.POSITIVE_INFINITY
@@ -280,11 +286,14 @@ interface OpenedIndex {
 async function openIndex(
   path: string,
   { files, writable, progress, visit, window }: RecoverOptions,
+  verified: VerifiedLog | undefined,
 ): Promise<OpenedIndex | undefined> {
   const file = await files.open(path, writable ? 'r+' : 'r').catch(ifMissing)
   if (file === undefined) return undefined
   try {
-    const contents = await IndexLogReader.open(file, superblockBytes, undefined, window)
+    const { coversToBytes = superblockBytes, validBytes, records = 0 } = verified ?? {}
+    const contents = await IndexLogReader.open(file, coversToBytes, validBytes, window)
+    contents.records = records
     const damage: IndexRecord[] = []
     const markers = new LossMarkers()
     const cursor = new IndexCursor()
