@@ -1,6 +1,7 @@
 // Scans the index logs and finds the needles that the key map points to, or the others. It takes a few hundred records at a time, so
 // that other requests wait for only a few milliseconds.
 import { IndexCursor } from '../volume/index-format.js'
+import { readWindowBytes } from '../volume/index-log-reader.js'
 import type { KeyMap } from '../key-map/key-map.js'
 import type { DamagedNeedles } from '../volume/damaged-needles.js'
 import type { NeedleLocation } from '../volume/needle-location.js'
@@ -9,6 +10,8 @@ import type { DiskShare } from '../disk/disk-share.js'
 import { ThreadSlices } from './thread-slices.js'
 
 const recordsAtOnce = 256
+/** The scan of a log leaves its memory to the next scan. Each 64 MB of new buffers would cause a full garbage collection. */
+let spareWindow: Buffer | undefined
 
 export interface CurrentNeedlesContext {
   readonly keyMap: KeyMap
@@ -81,7 +84,9 @@ export async function* indexedNeedles(
   const cursor = new IndexCursor()
   cursor.volumeId = volume.id
   const slices = new ThreadSlices()
-  for await (const { format, bytes, start, count } of volume.index.pieces(undefined, share)) {
+  const window = spareWindow ?? Buffer.allocUnsafeSlow(readWindowBytes)
+  spareWindow = undefined
+  for await (const { format, bytes, start, count } of volume.index.pieces(undefined, share, window)) {
     let next = start
     for (let done = 0; done < count; done += recordsAtOnce) {
       throwIfStopped()
@@ -94,21 +99,21 @@ export async function* indexedNeedles(
       if (slices.isOver) await slices.next()
     }
   }
+  spareWindow = window
 }
 
 async function lookUp(
   places: readonly number[],
   { cursor, keyMap }: { cursor: IndexCursor; keyMap: KeyMap },
 ): Promise<(NeedleLocation | undefined)[]> {
-  const looked = places.map((place) => {
-    cursor.at = place
-    return keyMap.find(cursor.bytes.subarray(cursor.nameStart, cursor.nameEnd))
-  })
-  // Redis handles all lookups together. The table has already returned its results.
-  const isAsync = looked.some((entry) => entry instanceof Promise)
-  return isAsync
-    ? Promise.all(looked.map(async (entry) => entry))
-    : (looked as (NeedleLocation | undefined)[])
+  if (keyMap.findRecords !== undefined) return keyMap.findRecords(cursor, places)
+  // Redis handles all lookups together.
+  return Promise.all(
+    places.map(async (place) => {
+      cursor.at = place
+      return keyMap.find(Buffer.from(cursor.bytes.subarray(cursor.nameStart, cursor.nameEnd)))
+    }),
+  )
 }
 
 /** Whether the record under the cursor is the one that the key map points to. */

@@ -92,6 +92,8 @@ export interface KeyMap {
   load(source: LocationSource): Promise<void>
   /** Returns where the newest needle of a name is, or undefined if there is none. Throws KEY_MAP_AWAY. */
   find(name: Buffer): NeedleLocation | undefined | Promise<NeedleLocation | undefined>
+  /** Like find() for the records at these places of the cursor, but faster. */
+  findRecords?(cursor: IndexCursor, places: readonly number[]): (NeedleLocation | undefined)[]
   /**
    * Points names to their new needles and moves the position of the map. For each volume, the calls come in order. Throws
    * KEY_MAP_AWAY.

@@ -7,10 +7,13 @@ import type { KeyMap, KeyMapStats, LocationSource, Publication } from './key-map
 import type { NameHash } from './name-hash.js'
 import { type LoadPlan, type OverflowEntry, TableLoad } from './table-load.js'
 import {
+  entryAt,
   flagContested,
   flagRecent,
   freeSlot,
   isTombstone,
+  markSlot,
+  prefetch,
   type Segment,
   segmentShift,
   slotOf,
@@ -20,8 +23,8 @@ import {
   toEntry,
   toPlace,
   toWhere,
-  wordsPerSlot,
 } from './table-segments.js'
+import type { IndexCursor } from '../volume/index-format.js'
 import type { NeedleLocation, Place } from '../volume/needle-location.js'
 
 export interface TableContents {
@@ -63,6 +66,27 @@ export class TableKeyMap implements KeyMap {
       if (other !== undefined) return toEntry(other.place, other.where, false)
     }
     return toEntry(place, where, (place & flagRecent) !== 0 && segment.epoch === this.#epoch)
+  }
+
+  findRecords(cursor: IndexCursor, places: readonly number[]): (TableEntry | undefined)[] {
+    const { bytes, view } = cursor
+    const fingerprints: number[] = []
+    const segments = places.map((place) => {
+      cursor.at = place
+      this.#hash.hash(bytes, cursor.nameStart, cursor.nameEnd, view)
+      fingerprints.push(this.#hash.low)
+      return this.#segments.get(this.#hash.high >>> segmentShift)
+    })
+    segments.forEach((segment, record) => segment && prefetch(segment, fingerprints[record] as number))
+    return segments.map((segment, record) => {
+      if (segment === undefined) return undefined
+      const { words } = segment
+      const at = slotOf(segment, fingerprints[record] as number)
+      if (words[at + 2] === 0) return undefined
+      if (((words[at + 1] as number) & flagContested) === 0) return entryAt(words, at)
+      cursor.at = places[record] as number
+      return this.findBytes(bytes, cursor.nameStart, cursor.nameEnd)
+    })
   }
 
   publish(publications: readonly Publication[]): void {
@@ -123,15 +147,8 @@ export class TableKeyMap implements KeyMap {
     this.#hash.hash(bytes, start, end)
     const segment = this.#segments.get(this.#hash.high >>> segmentShift)
     if (segment === undefined) return
-    const { words } = segment
     const at = slotOf(segment, this.#hash.low)
-    if (!isSlotAt(words, at, entry)) return
-    if (segment.epoch !== this.#epoch) {
-      for (let slot = 1; slot < words.length; slot += wordsPerSlot)
-        words[slot] = (words[slot] as number) & ~flagRecent
-      segment.epoch = this.#epoch
-    }
-    words[at + 1] = (words[at + 1] as number) | flagRecent
+    if (isSlotAt(segment.words, at, entry)) markSlot(segment, at, this.#epoch)
   }
 
   /**

@@ -10,6 +10,7 @@ import {
   entryAt,
   flagContested,
   isTombstone,
+  prefetch,
   segmentCount,
   segmentShift,
   slotOf,
@@ -166,6 +167,8 @@ export class TableLoad {
     const segment = this.#segments.withRoom(index, count)
     const { words } = segment
     const first = index * this.#room
+    for (let record = first; record < first + count; record++)
+      prefetch(segment, this.#words[record * 3] as number)
     for (let record = first; record < first + count; record++) {
       const fingerprint = this.#words[record * 3] as number
       const at = slotOf(segment, fingerprint)

@@ -17,6 +17,7 @@ const growthFactor = 1.25
 const loadMax = 0.87
 /** Some segments get more names than others. */
 const unevenness = 1.03
+const markedRatioMax = 1 / 64
 const offsetMask = 0x1fff_ffff
 export const flagRecent = 0x2000_0000
 export const flagTombstone = 0x4000_0000
@@ -28,6 +29,8 @@ export interface Segment {
   used: number
   /** The recent flags of a segment count only if its epoch is the same as that of the table. */
   epoch: number
+  /** The fingerprints that have got the recent flag. Undefined if they are so many that a pass over all slots is as quick. */
+  marked: number[] | undefined
 }
 
 export interface TableEntry extends NeedleLocation {
@@ -87,11 +90,11 @@ function slotsFor(names: number): number {
 }
 
 function makeSegment(slots: number): Segment {
-  return { words: new Uint32Array(slots * wordsPerSlot), slots, used: 0, epoch: 0 }
+  return { words: new Uint32Array(slots * wordsPerSlot), slots, used: 0, epoch: 0, marked: [] }
 }
 
 function resized(segment: Segment, slots: number): Segment {
-  const grown = { ...makeSegment(slots), used: segment.used, epoch: segment.epoch }
+  const grown = { ...makeSegment(slots), used: segment.used, epoch: segment.epoch, marked: segment.marked }
   const { words } = segment
   for (let from = 0; from < words.length; from += wordsPerSlot) {
     if (words[from + 2] === 0) continue
@@ -103,9 +106,26 @@ function resized(segment: Segment, slots: number): Segment {
   return grown
 }
 
+/** The slot at which the search for a fingerprint begins. */
+function homeOf(slots: number, fingerprint: number): number {
+  return Math.floor((fingerprint * slots) / 2 ** 32)
+}
+
+/** Keeps the compiler from dropping the reads of prefetch(). */
+const prefetched = new Uint32Array(1)
+
+/**
+ * Brings the first slots for a fingerprint into the CPU's cache. In a loop of these calls, the CPU waits for many places of a large table
+ * at once. It cannot do that in a loop of searches.
+ */
+export function prefetch({ words, slots }: Segment, fingerprint: number): void {
+  const at = homeOf(slots, fingerprint) * wordsPerSlot
+  prefetched[0] = (words[at] as number) ^ (words[Math.min(at + 16, words.length - 1)] as number)
+}
+
 /** Returns the slot that has the fingerprint, or the free slot where it belongs, as an index into the words. */
 export function slotOf({ words, slots }: Segment, fingerprint: number): number {
-  let slot = Math.floor((fingerprint * slots) / 2 ** 32)
+  let slot = homeOf(slots, fingerprint)
   let at = slot * wordsPerSlot
   while (words[at + 2] !== 0 && words[at] !== fingerprint) {
     slot = slot + 1 === slots ? 0 : slot + 1
@@ -114,12 +134,27 @@ export function slotOf({ words, slots }: Segment, fingerprint: number): number {
   return at
 }
 
+/** Sets the recent flag of a slot. It first clears the flags of an earlier epoch. */
+export function markSlot(segment: Segment, at: number, epoch: number): void {
+  const { words, slots } = segment
+  if (segment.epoch !== epoch) {
+    const clear = (slot: number) => (words[slot + 1] = (words[slot + 1] as number) & ~flagRecent)
+    if (segment.marked === undefined)
+      for (let slot = 0; slot < words.length; slot += wordsPerSlot) clear(slot)
+    else for (const fingerprint of segment.marked) clear(slotOf(segment, fingerprint))
+    segment.epoch = epoch
+    segment.marked = []
+  }
+  words[at + 1] = (words[at + 1] as number) | flagRecent
+  if ((segment.marked?.push(words[at] as number) ?? 0) > slots * markedRatioMax) segment.marked = undefined
+}
+
 /** Frees a slot. Displaced entries after it are shifted back, so that slotOf() still finds them. */
 export function freeSlot(segment: Segment, at: number): void {
   const { words, slots } = segment
   let free = at / wordsPerSlot
   for (let slot = (free + 1) % slots; words[slot * wordsPerSlot + 2] !== 0; slot = (slot + 1) % slots) {
-    const home = Math.floor(((words[slot * wordsPerSlot] as number) * slots) / 2 ** 32)
+    const home = homeOf(slots, words[slot * wordsPerSlot] as number)
     const displacedBy = (slot - home + slots) % slots
     if (displacedBy < (slot - free + slots) % slots) continue
     words.copyWithin(free * wordsPerSlot, slot * wordsPerSlot, (slot + 1) * wordsPerSlot)

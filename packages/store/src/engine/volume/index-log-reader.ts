@@ -20,7 +20,7 @@ import { type Superblock, superblockBytes, type VolumeFormat } from './superbloc
 import { verifyBlocks } from './verify-blocks.js'
 
 const blockBytesMax = 8 * 1024 * 1024
-const readWindowBytes = 4 * 1024 * 1024
+export const readWindowBytes = 4 * 1024 * 1024
 /** The largest block that a store writes fits. */
 const sharedWindowBytes = 1280 * 1024
 const joinedRecordsMin = 1_000

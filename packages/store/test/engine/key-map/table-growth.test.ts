@@ -71,3 +71,14 @@ test('recently read entries stay marked through other overwrites and table growt
   publish(table, read, entryOf(34))
   expect(table.find(read)?.recent).toBe(false)
 })
+
+test.each([300, 30_000])('%d forgotten entries stay so when their neighbours are marked', (count) => {
+  const table = new TableKeyMap(new NameHash(key))
+  const names = Array.from({ length: 60_000 }, (_, at) => Buffer.from(`n${at}`))
+  const mark = (at: number) => table.markRecent(names[at]!, 0, names[at]!.length, entryOf(at))
+  for (const [at, name] of names.entries()) publish(table, name, entryOf(at))
+  for (let at = 0; at < count; at++) mark(at)
+  table.forgetRecent()
+  for (let at = count; at < names.length; at++) mark(at)
+  expect(names.findIndex((name) => table.find(name)?.recent)).toBe(count)
+})
