@@ -4,7 +4,6 @@ import { parentPort, workerData } from 'node:worker_threads'
 import { nodeDiskFiles as files } from './engine/disk/disk-files.js'
 import { OpeningProgress } from './engine/opening-progress.js'
 import { volumesDirectory } from './engine/recovery/open-directory.js'
-import type { RecoveryPlan } from './engine/recovery/plan-recovery.js'
 import type { RecoveryReport, VerifiedLog } from './engine/recovery/recover-volume.js'
 import { DamagedNeedles } from './engine/volume/damaged-needles.js'
 import type { Volume } from './engine/volume/volume.js'
@@ -15,9 +14,9 @@ import { contentsOf, scanVolumes } from './opening/scan-volumes.js'
 
 const reportEveryMs = 200
 /** The store reads the needles that no log lists a second time, and this thread keeps their records in memory. */
-const unlistedBytesMax = 128 * 1024 * 1024
+const unlistedRecordsMax = 20_000
 
-let unlistedBytes = 0
+let unlistedRecords = 0
 let reportAtMs = 0
 
 function send(message: ThreadMessage, moved: ArrayBuffer[] = []): void {
@@ -30,9 +29,8 @@ function report({ doneBytes }: { doneBytes: number }): void {
   send(doneBytes)
 }
 
-function onPlan({ scanFromBytes, limitBytes }: RecoveryPlan): void {
-  unlistedBytes += limitBytes - scanFromBytes
-  if (unlistedBytes > unlistedBytesMax) throw new Error('The index logs lack a large part of the volumes')
+function onUnlisted(): void {
+  if (++unlistedRecords > unlistedRecordsMax) throw new Error('The index logs lack too many records')
 }
 
 function verifiedLogsOf(volumes: VolumeSet, reports: readonly RecoveryReport[]): Map<number, VerifiedLog> {
@@ -53,7 +51,7 @@ function verifiedLogsOf(volumes: VolumeSet, reports: readonly RecoveryReport[]):
 async function run({ path, ...orders }: ThreadOrders): Promise<void> {
   const directory = volumesDirectory(path)
   const progress = await OpeningProgress.open(directory, report)
-  const reading = { path, files, log, progress, onPlan, writable: false }
+  const reading = { path, files, log, progress, onUnlisted, writable: false }
   const damaged = DamagedNeedles.open(reading)
   // Node closes the files when the thread ends.
   const volumes = new VolumeSet({ files, directory, damaged, storeId: 0, volumeBytesMax: 0 })

@@ -13,6 +13,9 @@ export interface ThreadOrders extends Omit<OpeningScanOptions, 'progress'> {
 /** A number is the progress in bytes. */
 export type ThreadMessage = number | ThreadScan
 
+/** By default, each thread reserves 512 MB of address space for code. Node aborts the process if `ulimit -v` forbids that. */
+const resourceLimits = { codeRangeSizeMb: 16 }
+
 /** Returns undefined if the store is small, or the thread fails. The caller then reads the logs, and reports any error of the disk. */
 export async function scanInThread(
   { path, log, readOnly, threadLogBytesMin }: ResolvedOptions,
@@ -24,7 +27,11 @@ export async function scanInThread(
   try {
     const file = findBuiltFile('opening-thread.js', import.meta.url)
     if (file === undefined) return undefined
-    worker = new Worker(file, { workerData: { path, ...scanOptions } satisfies ThreadOrders, execArgv: [] })
+    worker = new Worker(file, {
+      workerData: { path, ...scanOptions } satisfies ThreadOrders,
+      execArgv: [],
+      resourceLimits,
+    })
     for await (const [message] of on(worker, 'message', { close: ['exit'] }) as AsyncIterable<
       [ThreadMessage]
     >) {

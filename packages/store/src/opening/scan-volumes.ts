@@ -35,6 +35,7 @@ export async function scanVolumes(
     scan.adopt(threadScan.result, volumes)
     return { scan, reports }
   }
+  scanOptions.progress.noteDone(0)
   const { recordCount } = new LocationIndex(volumes)
   // The scan may have records of a log that recovery has rejected afterwards.
   if (scan.records !== recordCount || reports.some((each) => each.indexRewritten)) {

@@ -1,7 +1,7 @@
 // What a store computes while it opens equals what separate scans find.
 import { printedRandom } from '@backpack/test-cluster/seeded-random'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
-import { copyFileSync, readdirSync, statSync, truncateSync } from 'node:fs'
+import { copyFileSync, readdirSync, statSync, truncateSync, writeFileSync } from 'node:fs'
 import { readlink } from 'node:fs/promises'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
@@ -40,6 +40,8 @@ const accidents: Record<string, (folder: string) => void> = {
     truncateSync(join(folder, '00000002.index'), statSync(join(folder, '00000002.index')).size - 1),
   'the log of another volume': (folder) =>
     copyFileSync(join(folder, '00000001.index'), join(folder, '00000002.index')),
+  'a volume that was sealed before its end': (folder) =>
+    writeFileSync(join(folder, '00000003.sealed'), '{"sealedAtBytes":9000}'),
   'a truncated volume': (folder) => truncateSync(join(folder, '00000003.volume'), 9_000),
 }
 

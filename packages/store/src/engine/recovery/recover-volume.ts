@@ -49,8 +49,8 @@ export interface RecoverOptions {
   readonly losses?: LossRecorder | undefined
   /** By volume id. They are neither read again nor visited. */
   readonly verifiedLogs?: ReadonlyMap<number, VerifiedLog> | undefined
-  /** Called before the volume is read. It may throw. */
-  readonly onPlan?: (plan: RecoveryPlan) => void
+  /** Called for each record that the log lacks. It may throw. */
+  readonly onUnlisted?: () => void
   /** See sharedWindow(). */
   readonly window?: Buffer | undefined
   /** For tests. */
@@ -114,7 +114,7 @@ async function recoverOpened(
     indexCoversToBytes: index?.contents.coversToBytes ?? 0,
     indexBelongs: index !== undefined && belongs(index.contents.superblock, file.superblock),
   })
-  options.onPlan?.(plan)
+  options.progress?.report()
   file.sealed = sealedAtBytes !== undefined
   // A log that is only read has all records in memory anyway.
   const keptMax = writable ? (options.keptRecordsMax ?? keptRecordsMax) : Number.POSITIVE_INFINITY
@@ -184,7 +184,7 @@ async function scanTail(
   file: VolumeFile,
   { limitBytes, scanFromBytes, index }: RecoveryPlan,
   keptMax: number,
-  { progress }: RecoverOptions,
+  { progress, onUnlisted }: RecoverOptions,
 ): Promise<Scanned> {
   const endBytes = Math.max(scanFromBytes, superblockBytes)
   const scanned: Scanned = { records: [], damage: [], broken: [], count: 0, endBytes, tornBytes: 0 }
@@ -194,6 +194,7 @@ async function scanTail(
     if (region.kind !== 'needle' && !isKnown) for (const needle of region.needles) scanned.broken.push(needle)
     if (region.kind === 'torn') return { ...scanned, tornBytes: limitBytes - region.offsetBytes }
     const record = recordOf(region)
+    onUnlisted?.()
     if (scanned.count++ < keptMax) scanned.records.push(record)
     if (record.damage) scanned.damage.push(record)
     scanned.endBytes = endOf(record)
