@@ -1,5 +1,5 @@
 // Verifies that the parts of all listed multipart objects exist, for `check` and `repair`.
-import { showName } from '@backpack/command-line'
+import { Progress, showName } from '@backpack/command-line'
 import { codeOf, detailOf, messageOf } from '@backpack/protocol'
 import type { Core } from '@backpack/coordinator/core'
 import { countOf, formatCount } from '@backpack/system'
@@ -20,19 +20,27 @@ export interface BucketCheck {
   readonly needsSecret?: true
 }
 
+interface CheckOptions {
+  readonly signal: AbortSignal
+  readonly json: boolean
+}
+
 /** Yields the result of each bucket. Throws the signal's reason. */
 export async function* checkBuckets(
   core: Core,
   buckets: readonly string[],
-  signal: AbortSignal,
+  options: CheckOptions,
 ): AsyncGenerator<BucketCheck, void, undefined> {
-  for (const bucket of buckets) yield await checkBucket(core, bucket, signal)
+  for (const bucket of buckets) yield await checkBucket(core, bucket, options)
 }
 
-async function checkBucket(core: Core, bucket: string, signal: AbortSignal): Promise<BucketCheck> {
+async function checkBucket(core: Core, bucket: string, { signal, json }: CheckOptions): Promise<BucketCheck> {
   for (let tries = 1; ; tries++) {
+    let progress: Progress | undefined
+    const onListed = () =>
+      (progress ??= new Progress({ label: `names in ${bucket}`, enabled: !json })).advance()
     try {
-      return { bucket, ...(await core.bucket(bucket).verifyParts({ signal })) }
+      return { bucket, ...(await core.bucket(bucket).verifyParts({ signal, onListed })) }
     } catch (error) {
       signal.throwIfAborted()
       if (codeOf(error) === undefined) throw error
@@ -43,6 +51,8 @@ async function checkBucket(core: Core, bucket: string, signal: AbortSignal): Pro
       const advice =
         'Give their secret in BACKPACK_CLUSTER_SECRET, or to `backpack-cluster` with --cluster-secret-file'
       return { ...failed, error: `The stores refused the request. ${advice}`, needsSecret: true }
+    } finally {
+      progress?.stop()
     }
   }
 }

@@ -30,11 +30,10 @@ export function runCheck(given: unknown, signal: AbortSignal): Promise<number> {
     if (buckets.size === 0) printNote('The cluster has no buckets.')
     let areSound = true
     let damaged = 0
-    for await (const result of checkBuckets(
-      core,
-      bucket === undefined ? [...buckets.keys()] : [bucket],
+    for await (const result of checkBuckets(core, bucket === undefined ? [...buckets.keys()] : [bucket], {
       signal,
-    )) {
+      json,
+    })) {
       if (json) printJson(result)
       else for (const line of renderCheck(result)) printLine(line)
       areSound &&= isSound(result)

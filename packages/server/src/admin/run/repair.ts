@@ -70,7 +70,7 @@ async function verifyParts(
 ): Promise<boolean> {
   let areSound = true
   let damaged = 0
-  for await (const check of checkBuckets(core, buckets, signal)) {
+  for await (const check of checkBuckets(core, buckets, { signal, json: args.json })) {
     if (check.needsSecret) {
       printNote(`Warning: the parts of multipart objects were not verified. ${check.error}.`)
       break

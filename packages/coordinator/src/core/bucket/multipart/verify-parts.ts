@@ -22,6 +22,8 @@ export interface VerifyPartsOptions {
   /** These photos are verified in addition to a sample. */
   readonly alsoNames?: readonly string[] | undefined
   readonly signal?: AbortSignal | undefined
+  /** Without a sample, it is called for each name of the bucket. */
+  readonly onListed?: (() => void) | undefined
 }
 
 interface Candidate {
@@ -37,13 +39,15 @@ const sampledNamesMax = 200
 /** Throws NODES_AWAY if a shard is unreachable, and what listings throw. */
 export async function verifyParts(
   scope: BucketScope,
-  { sampleSize, alsoNames = [], signal }: VerifyPartsOptions = {},
+  { sampleSize, alsoNames = [], signal, onListed }: VerifyPartsOptions = {},
 ): Promise<PartsVerification> {
   const damagedNames: string[] = []
   let checked = 0
   let damaged = 0
   const photos =
-    sampleSize === undefined ? listedPhotos(scope, { signal }) : sampledPhotos(scope, sampleSize, alsoNames)
+    sampleSize === undefined
+      ? listedPhotos(scope, { signal, onListed })
+      : sampledPhotos(scope, sampleSize, alsoNames)
   for await (const { name, pointer } of photos) {
     signal?.throwIfAborted()
     checked++
@@ -57,13 +61,14 @@ export async function verifyParts(
 
 async function* listedPhotos(
   scope: BucketScope,
-  { namesMax, signal }: { readonly namesMax?: number; readonly signal?: AbortSignal | undefined },
+  { namesMax, signal, onListed }: VerifyPartsOptions & { readonly namesMax?: number },
 ): AsyncGenerator<Candidate> {
   const prefix = prefixOf(scope, 'photo')
   const lines =
     namesMax === undefined ? walkNames(scope, { prefix }) : await listNames(scope, { prefix }, namesMax)
   for await (const { name, blob } of lines) {
     signal?.throwIfAborted()
+    onListed?.()
     const pointer = blob && pointerIn(blob)
     if (pointer !== undefined) yield { name: name.slice(prefix.length), pointer }
   }
