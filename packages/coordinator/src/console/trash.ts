@@ -47,8 +47,10 @@ const listedVersions = new WeakMap<Core, LRUCache<string, ObjectVersion>>()
 /** For each deleted object below the prefix its last version, the latest deletion first. */
 export function listTrash(call: ConsoleCall): Promise<TrashPage> {
   return withHistory(call, trashSchema, async (bucket, { prefix, after, signal }) => {
-    // Overwrites and restored objects count towards `latest` too, so the first attempt may not fill the page.
-    for (let latest = pageSize + spareNames; ; latest *= 4) {
+    const wanted = pageSize + spareNames
+    const shards = call.core.snapshot().buckets.get(bucket.name)?.shards.length || 1
+    // The first attempt asks each shard for its share. Overwrites and restored objects count too, so an attempt may not fill the page.
+    for (let latest = Math.ceil(wanted / shards); ; latest = latest < wanted ? wanted : 4 * latest) {
       const selection = { isTrashOnly: true, latest, beforeMs: after?.replacedAtMs }
       const history = await bucket.history({ ...selection, prefix, sinceMs: 0, signal })
       const { found, total } = await findDeleted(history, after)

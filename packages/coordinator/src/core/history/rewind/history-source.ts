@@ -58,7 +58,7 @@ export function historySource(
           for await (const object of history) {
             const chosen = choose?.(object)
             const later = laterStatesOf(object, history)
-            if (choose === undefined) yield { ...changeOf(scope, object, signal), ...later }
+            if (choose === undefined) yield Object.assign(changeOf(scope, object, signal), later)
             else if (chosen !== undefined) {
               const change = changeOf(scope, { ...object, earlier: chosen.version, isComplete: true }, signal)
               const current = { ...change.current, isDamaged: choose.isLostOnly }

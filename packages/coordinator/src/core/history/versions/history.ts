@@ -16,6 +16,8 @@ export interface HistoryOptions extends HistorySelection {
   readonly sinceMs: number
   /** Asks for History.unchanged. For a folder, that costs as much as listing it. */
   readonly countsUnchanged?: boolean | undefined
+  /** The most names in the first page of each node. Each name costs the node a read. */
+  readonly firstLimit?: number | undefined
   readonly signal?: AbortSignal | undefined
 }
 

@@ -106,7 +106,7 @@ class MergedHistory implements History {
             shard,
             node,
             page: undefined,
-            limit: pageNames.first,
+            limit: options.firstLimit ?? pageNames.first,
             head: undefined,
             unchanged: 0,
           })
@@ -158,7 +158,14 @@ class MergedHistory implements History {
 
   async #readPage(source: Source): Promise<void> {
     const { model, nodes } = this.#scope.context
-    const { prefix = '', after = '', countsUnchanged = false, signal, ...selection } = this.#options
+    const {
+      prefix = '',
+      after = '',
+      countsUnchanged = false,
+      signal,
+      firstLimit: _,
+      ...selection
+    } = this.#options
     const query = {
       ...selection,
       prefix: this.#namespace + prefix,
