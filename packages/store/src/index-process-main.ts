@@ -10,6 +10,7 @@ import {
   type SentRequest,
 } from './indexes/index-messages.js'
 import type { IndexKind, IndexName } from './indexes/index-kind.js'
+import { lowerPriorityFor } from './indexes/process-priority.js'
 import { nameKind } from './names/name-kind.js'
 import { changeKind } from './changes/change-kind.js'
 
@@ -57,6 +58,7 @@ async function handle(indexId: number, request: IndexRequest): Promise<Outcome> 
     case 'open':
       return {}
     case 'follow':
+      lowerPriorityFor(request.volumes)
       keeper.follow(request.volumes, request)
       return {}
     case 'query':

@@ -15,7 +15,7 @@ import { scanChanges } from './scan-changes.js'
 /** In one query of the index. */
 const namesAtOnce = 1_000
 /** Between so many names, the event loop may handle other work. */
-const namesPerStep = 100
+const namesPerStep = 25
 const quickScanBytesMax = 1024 * 1024
 
 /** For each name its needles, the newest first. */

@@ -18,6 +18,8 @@ const keySpaces = {
 } as const
 /** With names in random order, LevelDB rewrites each entry many times, and less often if it writes more of them at once. */
 const writeBufferBytes = { min: 4 * 1024 * 1024, share: 1 / 16 }
+/** An open table of 2 MB takes about 100 KB of memory. LevelDB's default is 1,000 for each index. */
+const maxOpenFiles = 400
 const stateKey = Buffer.of(keySpaces.state)
 const checksumBytes = 4
 /** For a key that needs no value. classic-level 3.0 never frees its copy of an empty one, which would cost 32 bytes for each photo. */
@@ -85,6 +87,7 @@ export class Checkpoints {
       keyEncoding: encoding,
       valueEncoding: encoding,
       writeBufferSize,
+      maxOpenFiles,
     })
     await database.open().catch(async (error: Error) => {
       if ((error.cause as { code?: unknown } | undefined)?.code !== 'LEVEL_LOCKED') throw error

@@ -1,16 +1,15 @@
 // Verifies the checksums in a table file of LevelDB (its doc/table_format.md). LevelDB writes them, but classic-level cannot make it
 // verify them. No I/O here.
+import { viewOf } from '../engine/volume/index-format.js'
+import { crcTable, rangeCrc } from '../engine/volume/range-crc32.js'
+
 const footerBytes = 48
 const magic = Buffer.from('57fb808b247547db', 'hex')
 /** A block is followed by its type of compression and its checksum. */
 const trailerBytes = 5
 const snappyType = 1
 
-const crc32cTable = Int32Array.from({ length: 256 }, (_, byte) => {
-  let crc = byte
-  for (let bit = 0; bit < 8; bit++) crc = (crc >>> 1) ^ (crc & 1 ? 0x82f6_3b78 : 0)
-  return crc
-})
+const crc32cTable = crcTable(0x82f6_3b78)
 
 /** False for a file that was not written to its end. */
 export function hasFooter(table: Buffer): boolean {
@@ -45,10 +44,8 @@ interface BlockHandle {
 
 function isSoundBlock(table: Buffer, { start, end }: BlockHandle): boolean {
   if (end + trailerBytes > table.length) return false
-  let crc = -1
-  for (let at = start; at <= end; at++)
-    crc = (crc32cTable[(crc ^ (table[at] as number)) & 0xff] as number) ^ (crc >>> 8)
-  const masked = ((~crc >>> 15) | (~crc << 17)) + 0xa282_ead8
+  const crc = rangeCrc(crc32cTable, viewOf(table), start, end + 1)
+  const masked = ((crc >>> 15) | (crc << 17)) + 0xa282_ead8
   return masked >>> 0 === table.readUInt32LE(end + 1)
 }
 

@@ -148,7 +148,8 @@ export class VersionSums {
     const versionMs = versionHigh * 2 ** 16 + (versionLow >>> 16)
     const endMs = isMortal ? Math.max(versionMs, expirySeconds * 1000) : Number.POSITIVE_INFINITY
     if (endMs < this.#fromMs) return
-    const group = checksum % leaseGroupCount
+    // The count is a power of two, and the operator % is slow for unsigned numbers.
+    const group = checksum & (leaseGroupCount - 1)
     const change = sign * hashOf(checksum, versionHigh, versionLow)
     this.#change(group, change)
     if (endMs >= this.#untilMs) return

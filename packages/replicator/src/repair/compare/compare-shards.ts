@@ -12,8 +12,8 @@ import type { DigestQuery } from './query-digests.js'
 
 /** So many needles of a shard are remembered, in 80 MB. Any further ones are looked up once for each node that has them. */
 const rememberedMax = 8_000_000
-/** For each node, this many names are looked up at once. */
-const lookupsAtOnce = 250
+/** For each node, this many names are looked up at once. In a server, the reads of clients wait for them. */
+const lookupsAtOnce = 64
 
 /** A time range of versions: from and to, in ms since 1970. */
 export type Span = readonly [number, number]

@@ -2,18 +2,21 @@
 // iteration of the event loop. A request then waits as briefly beside the scans of 24 disks as beside one scan.
 import { setImmediate } from 'node:timers/promises'
 
-const sliceMs = 4
-let lastTurn: Promise<void> = Promise.resolve()
+/** A read waits for about three slices. If requests keep the thread busy, a slice is longer, so that the work keeps a share of it. */
+const sliceMs = { min: 1, max: 4, ofOtherWork: 1 / 4 }
+let lastTurn: Promise<number> = Promise.resolve(0)
 
 export class ThreadSlices {
-  #endMs = performance.now() + sliceMs
+  #endMs = performance.now() + sliceMs.min
 
   get isOver(): boolean {
     return performance.now() >= this.#endMs
   }
 
   async next(): Promise<void> {
-    await (lastTurn = lastTurn.then(() => setImmediate()))
-    this.#endMs = performance.now() + sliceMs
+    const sinceMs = await (lastTurn = lastTurn.then(() => setImmediate(performance.now())))
+    const nowMs = performance.now()
+    const { min, max, ofOtherWork } = sliceMs
+    this.#endMs = nowMs + Math.min(max, Math.max(min, ofOtherWork * (nowMs - sinceMs)))
   }
 }

@@ -77,9 +77,13 @@ export class TableKeyMap implements KeyMap {
       fingerprints.push(this.#hash.low)
       return this.#segments.get(this.#hash.high >>> segmentShift)
     })
-    segments.forEach((segment, record) => segment && prefetch(segment, fingerprints[record] as number))
+    const homes = new Uint32Array(segments.length)
+    for (let record = 0; record < segments.length; record++) {
+      const segment = segments[record]
+      if (segment !== undefined) homes[record] = prefetch(segment, fingerprints[record] as number)
+    }
     return segments.map((segment, record) => {
-      if (segment === undefined) return undefined
+      if (segment === undefined || homes[record] === 0) return undefined
       const { words } = segment
       const at = slotOf(segment, fingerprints[record] as number)
       if (words[at + 2] === 0) return undefined

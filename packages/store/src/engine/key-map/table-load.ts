@@ -96,6 +96,8 @@ export class TableLoad {
   names = 0
   /** The number of deleted names among them. */
   tombstones = 0
+  /** See prefetch(). */
+  prefetched = 0
 
   constructor(hash: NameHash, segments: TableSegments, plan: LoadPlan) {
     this.#hash = hash
@@ -167,8 +169,7 @@ export class TableLoad {
     const segment = this.#segments.withRoom(index, count)
     const { words } = segment
     const first = index * this.#room
-    for (let record = first; record < first + count; record++)
-      prefetch(segment, this.#words[record * 3] as number)
+    this.prefetched = prefetchAll(segment, this.#words.subarray(first * 3, (first + count) * 3))
     for (let record = first; record < first + count; record++) {
       const fingerprint = this.#words[record * 3] as number
       const at = slotOf(segment, fingerprint)
@@ -263,6 +264,12 @@ export class TableLoad {
       this.names++
     }
   }
+}
+
+function prefetchAll(segment: Segment, records: Uint32Array): number {
+  let bits = 0
+  for (let at = 0; at < records.length; at += 3) bits ^= prefetch(segment, records[at] as number)
+  return bits
 }
 
 /** The needle whose words begin at `at`, and to which the entry points. */

@@ -108,19 +108,15 @@ function resized(segment: Segment, slots: number): Segment {
 
 /** The slot at which the search for a fingerprint begins. */
 function homeOf(slots: number, fingerprint: number): number {
-  return Math.floor((fingerprint * slots) / 2 ** 32)
+  return ((fingerprint * slots) / 2 ** 32) | 0
 }
 
-/** Keeps the compiler from dropping the reads of prefetch(). */
-const prefetched = new Uint32Array(1)
-
 /**
- * Brings the first slots for a fingerprint into the CPU's cache. In a loop of these calls, the CPU waits for many places of a large table
- * at once. It cannot do that in a loop of searches.
+ * Reads the first slot for a fingerprint, which brings it into the CPU's cache. In a short loop of these calls, the CPU waits for many places
+ * of a large table at once. The result is 0 for a free slot. The caller must use it, or the compiler drops the read.
  */
-export function prefetch({ words, slots }: Segment, fingerprint: number): void {
-  const at = homeOf(slots, fingerprint) * wordsPerSlot
-  prefetched[0] = (words[at] as number) ^ (words[Math.min(at + 16, words.length - 1)] as number)
+export function prefetch({ words, slots }: Segment, fingerprint: number): number {
+  return words[homeOf(slots, fingerprint) * wordsPerSlot + 2] as number
 }
 
 /** Returns the slot that has the fingerprint, or the free slot where it belongs, as an index into the words. */

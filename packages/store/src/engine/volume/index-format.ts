@@ -171,7 +171,7 @@ export function viewOf(bytes: Buffer): DataView {
  */
 export function markGap(view: DataView, start: number, end: number): void {
   view.setInt32(start, end - start, true)
-  view.setInt32(start + 20, -1)
+  view.setInt32(start + 20, -1, true)
 }
 
 /** Records one after another, perhaps with gaps, and where the first one begins. */
@@ -202,7 +202,7 @@ export class IndexCursor {
     const headerBytes = (this.#headerBytes = format === 1 ? recordBytes1 : recordBytes2)
     let next = start
     for (let record = 0; record < count; record++) {
-      if (view.getInt32(next + 20) === -1) next += view.getInt32(next, true)
+      if (view.getInt32(next + 20, true) === -1) next += view.getInt32(next, true)
       this.at = next
       next += headerBytes + view.getUint16(next + 20, true)
       visit(this)

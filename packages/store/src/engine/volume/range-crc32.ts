@@ -3,14 +3,16 @@
 import { crc32 } from '@backpack/protocol'
 
 const shortBytesMax = 512
-const polynomial = 0xedb8_8320
-/** Entry `256 * n + byte` is the remainder of that byte followed by `n` zero bytes. */
-const table = makeTable()
+const table = crcTable(0xedb8_8320)
 
 export function rangeCrc32(view: DataView, start: number, end: number): number {
   if (end - start > shortBytesMax)
     return crc32(new Uint8Array(view.buffer, view.byteOffset + start, end - start))
-  const remainders = table
+  return rangeCrc(table, view, start, end) >>> 0
+}
+
+/** `remainders` is from crcTable(). The result is signed. */
+export function rangeCrc(remainders: Int32Array, view: DataView, start: number, end: number): number {
   let crc = -1
   let at = start | 0
   for (; at + 8 <= end; at += 8) {
@@ -27,10 +29,11 @@ export function rangeCrc32(view: DataView, start: number, end: number): number {
       (remainders[high >>> 24] as number)
   }
   for (; at < end; at++) crc = (remainders[(crc ^ view.getUint8(at)) & 0xff] as number) ^ (crc >>> 8)
-  return ~crc >>> 0
+  return ~crc
 }
 
-function makeTable(): Int32Array {
+/** Entry `256 * n + byte` is the remainder of that byte followed by `n` zero bytes. */
+export function crcTable(polynomial: number): Int32Array {
   const remainders = new Int32Array(8 * 256)
   for (let at = 0; at < remainders.length; at++) {
     let crc = at < 256 ? at : (remainders[at - 256] as number)
