@@ -59,7 +59,7 @@ async function outage(site) {
       await untilCurrent(site)
     }),
   )
-  await site.measure({ work: 'comparing the disks afterwards' }, () => site.run('repair', '--watch'))
+  await site.measure({ work: 'comparing the disks afterwards' }, () => site.repair())
 }
 
 /** @param {Site} site */
@@ -69,7 +69,7 @@ async function replace(site) {
   mkdirSync(disk, { mode: 0o700 })
   await site.measure({ work: 'replacing a disk' }, async () => {
     await site.run('disk', 'replace', disk, disk, '--force')
-    await site.run('repair', '--watch')
+    await site.repair()
   })
   await untilCurrent(site)
   const source = await unmount(site, 0)

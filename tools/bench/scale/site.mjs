@@ -1,5 +1,6 @@
 // A server with the photos of a shape, and the measurement of one task on it.
-import { mkdirSync, rmSync } from 'node:fs'
+import assert from 'node:assert/strict'
+import { existsSync, mkdirSync, readdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { range, sum } from '../lists.mjs'
 import { defineServer, usedByChildren } from '../owned-server.mjs'
@@ -8,6 +9,7 @@ import { heldBytes } from '../room.mjs'
 import { loadEngineParts } from '../store/engine/build-parts.mjs'
 import { processTree } from '../store/measure/process-cpu.mjs'
 import { single } from '../store/report/row.mjs'
+import { startServer } from '../store/servers/child.mjs'
 import { readsPerSecond, startClients } from './clients.mjs'
 import { fillDisks } from './fill.mjs'
 /** @import { Goal, Line, Say } from '../types.js' */
@@ -63,13 +65,39 @@ export async function defineSite(setting, root, shape) {
       await server.until('the indexes', isIndexed, statsPollMs)
     },
 
-    /** The work after a start ends with the first compaction, which is due after a minute. */
+    /** After a start, the tables of the indexes are verified, and the first compaction is due after a minute. */
     async untilSettled() {
       const hasCompacted = async () =>
         (await site.stats()).every(({ jobs }) =>
           jobs.some(({ name, lastRunAtMs }) => name === 'compaction' && lastRunAtMs !== undefined),
         )
       await server.until('the first compaction', hasCompacted, statsPollMs)
+      const folders = disks.flatMap((disk) =>
+        ['names', 'changes'].map((index) => join(disk, index, 'unchecked')),
+      )
+      await server.until('the tables', async () =>
+        folders.filter(existsSync).every((folder) => readdirSync(folder).length === 0),
+      )
+    },
+
+    /** Runs `repair --watch` until all shards are equal. It does not wait while the command lists every name, as `check` does. */
+    async repair() {
+      const command = startServer(process.execPath, [
+        setting.bin,
+        'repair',
+        '--watch',
+        '--json',
+        '--file',
+        server.directory,
+      ])
+      const results = () => command.output().match(/"finished":true.*\n/g) ?? []
+      const isDone = async () => results().length === shape.shards || !command.isRunning()
+      await server.until('the repair', isDone).finally(command.stop)
+      assert.equal(
+        results().filter((line) => line.includes('"equal":true')).length,
+        shape.shards,
+        command.output(),
+      )
     },
 
     /**

@@ -113,7 +113,7 @@ export async function jobs(site, { seconds }) {
   await site.ensureRunning()
   await site.request('/-/ui/usage')
   await site.measure({ work: 'counting the bucket' }, () => delay(1e3 * seconds))
-  await site.measure({ work: 'repair --watch' }, () => site.run('repair', '--watch'))
+  await site.measure({ work: 'repair, until the shards are equal' }, () => site.repair())
   await site.measure({ work: 'compact' }, () => site.run('compact'))
   await stopAndDate(0)
   await site.start()
