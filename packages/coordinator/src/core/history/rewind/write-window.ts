@@ -1,5 +1,8 @@
-/** Concurrent writes share their requests to the stores, their syncs and their changes of the configuration file. */
-const writesMax = 512
+/**
+ * Concurrent writes share their requests to the stores, their syncs and their changes of the configuration file. The reads of clients wait
+ * behind them: for seconds with 512 writes, which are only a tenth faster.
+ */
+const writesMax = 64
 const bytesMax = 64 * 1024 * 1024
 /** A larger object counts as this much, so that a few of them are copied at a time. */
 const objectBytesMax = bytesMax / 4
