@@ -9,7 +9,7 @@ export interface HistorySelection {
   readonly untilMs?: number | undefined
   /** Only one name in so many. See isInSample(). */
   readonly sample?: number | undefined
-  /** The history need only reach back as far as this many overwrites and deletes. See HistoryEnd.omittedUntilMs. */
+  /** Only the names that are deleted now are needed, back to this many of their overwrites and deletes. See HistoryEnd.omittedUntilMs. */
   readonly latest?: number | undefined
   /** The overwrites and deletes after this time do not count towards `latest`. */
   readonly beforeMs?: number | undefined

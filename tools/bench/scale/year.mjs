@@ -64,9 +64,9 @@ async function pages(site) {
       body && { method: 'POST', body: JSON.stringify(body) },
     )
   const list = (prefix = '') => site.request(`/photos?list-type=2&max-keys=500&delimiter=/&prefix=${prefix}`)
-  /** @type {[string, () => Promise<string>, string][]} */
+  /** @type {[string, (time: string) => Promise<string>, string][]} */
   const tasks = [
-    ['the console: the top folders', list, folderOf(0)],
+    ['the console: the top folders', () => list(), folderOf(0)],
     ['the console: a folder', () => list(folderOf(0)), keyOf(0)],
     ['the console: the copies of a photo', () => call('copies'), 'disk-'],
     ['the console: the versions of a photo', () => call('versions', { name: key }), 'version'],
@@ -75,13 +75,13 @@ async function pages(site) {
     ['the console: traffic', () => call('traffic'), 'bytesOut'],
     ['the console: buckets', () => call('usage'), '['],
     ['status', () => site.run('status'), 'alarms'],
-    ['trash list --since 1h', () => site.run('trash', 'list', 'photos', '--since', '1h'), key],
+    ['trash list --since', (time) => site.run('trash', 'list', 'photos', '--since', time), key],
     ['undeleting one photo', () => site.run('undelete', `photos/${key}`), key],
   ]
-  await whileDeleted(site, [key], async () => {
+  await whileDeleted(site, [key], async (time) => {
     for (const [work, task, expected] of tasks)
       await site.measure({ work, goal: goals.page }, async () =>
-        assert.ok((await task()).includes(expected), work),
+        assert.ok((await task(time)).includes(expected), work),
       )
   })
 }
@@ -100,6 +100,7 @@ async function wipe(site) {
     await site.measure({ work: `the plan to undo a wipe of ${keys.length}`, goal: goals.plan }, rewind)
     await site.measure({ work: `undoing a wipe of ${keys.length}` }, () => rewind('--yes'))
   })
+  await site.measure({ work: 'the console: the trash after that', goal: goals.page }, () => site.request('/-/ui/trash?bucket=photos', { method: 'POST', body: '{}' }))
 }
 
 /** The count of a bucket and the monthly check of the change index each take hours, so only their beginning is watched. @type {Step} */

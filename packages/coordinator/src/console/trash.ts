@@ -49,7 +49,7 @@ export function listTrash(call: ConsoleCall): Promise<TrashPage> {
   return withHistory(call, trashSchema, async (bucket, { prefix, after, signal }) => {
     const wanted = pageSize + spareNames
     const shards = call.core.snapshot().buckets.get(bucket.name)?.shards.length || 1
-    // The first attempt asks each shard for its share. Overwrites and restored objects count too, so an attempt may not fill the page.
+    // The first attempt asks each shard for its share. Objects that have moved to another shard count too, so an attempt may not fill the page.
     for (let latest = Math.ceil(wanted / shards); ; latest = latest < wanted ? wanted : 4 * latest) {
       const selection = { isTrashOnly: true, latest, beforeMs: after?.replacedAtMs }
       const history = await bucket.history({ ...selection, prefix, sinceMs: 0, signal })

@@ -27,12 +27,14 @@ export const keySpaces = {
   name: 'N',
   /** By name and location: the needles that have left a full entry. */
   overflow: 'O',
-  /** By time: the keys of `replaced` and `written` for a sample of the names. */
+  /** By time: the keys of `deleted`, `overwritten` and `written` for a sample of the names. */
   sampled: 'P',
-  /** By time: overwrites, taggings and deletes. */
-  replaced: 'R',
+  /** By time: overwrites, taggings and deletes of the names for which mayBeDeleted() is true. */
+  deleted: 'R',
   /** By time: current blobs. */
   written: 'T',
+  /** By time: like `deleted`, for the other names. */
+  overwritten: 'U',
   /** By expiry: a copy of each entry whose current blob expires. */
   expiring: 'X',
 } as const
@@ -80,6 +82,11 @@ export function currentBlobOf({ needles }: ChangeEntry): KnownNeedle | undefined
   return current?.tombstone === false ? current : undefined
 }
 
+/** A blob that has expired counts as deleted. The keys of an entry must not depend on the clock. */
+export function mayBeDeleted(entry: ChangeEntry): boolean {
+  return currentBlobOf(entry)?.expirySeconds !== 0
+}
+
 export function hasHistory(entry: ChangeEntry): boolean {
   return entry.hasOverflow || entry.needles.length > (currentBlobOf(entry) === undefined ? 0 : 1)
 }
@@ -114,7 +121,9 @@ export function keysOf(name: string, entry: ChangeEntry): string[] {
     if (isSampled && !keys.includes(keySpaces.sampled + rest)) keys.push(keySpaces.sampled + rest)
   }
   if (current !== undefined) add(keySpaces.written, timeOf(current))
-  if (isChanged) for (const timeMs of replacementTimesOf(entry)) add(keySpaces.replaced, timeMs)
+  if (!isChanged) return keys
+  const space = mayBeDeleted(entry) ? keySpaces.deleted : keySpaces.overwritten
+  for (const timeMs of replacementTimesOf(entry)) add(space, timeMs)
   return keys
 }
 

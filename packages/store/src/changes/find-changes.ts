@@ -8,6 +8,7 @@ import {
   formatTime,
   indexedSample,
   keySpaces,
+  mayBeDeleted,
   nameInKey,
   replacementTimesOf,
   scopeOf,
@@ -89,6 +90,7 @@ async function* changedByName(reader: ChangeReader, query: HistoryQuery, count: 
       const name = nameInKey(key)
       if (!isInSample(name, sample)) continue
       const entry = entryIn(key, value)
+      if (query.latest !== undefined && !mayBeDeleted(entry)) continue
       const current = isTrashOnly ? undefined : currentBlobOf(entry)
       if (
         (current !== undefined && isInPeriod(timeOf(current))) ||
@@ -106,8 +108,9 @@ async function* changedByName(reader: ChangeReader, query: HistoryQuery, count: 
 /** Finds the same names as changedByName(). */
 async function* changedByTime(reader: ChangeReader, query: HistoryQuery, count: number): Search<string[]> {
   const { prefix, after = '', sample = 1, isTrashOnly = false } = query
-  const { overflow, replaced, sampled, written } = keySpaces
-  const spaces = isTrashOnly ? [replaced] : sample >= indexedSample ? [sampled] : [replaced, written]
+  const { deleted, overflow, overwritten, sampled, written } = keySpaces
+  const replaced = query.latest === undefined ? [deleted, overwritten] : [deleted]
+  const spaces = isTrashOnly ? replaced : sample >= indexedSample ? [sampled] : [...replaced, written]
   const scope = scopeOf(prefix)
   const firstOf = (some: string[]) => [...new Set(some)].sort(compareCodePoints).slice(0, count)
   let names: string[] = []
@@ -133,14 +136,14 @@ async function* changedByTime(reader: ChangeReader, query: HistoryQuery, count: 
   yield firstOf(names)
 }
 
-/** Finds the start of a period that has the latest `count` replacements up to `beforeMs`. It is `sinceMs` if there are fewer. */
+/** Finds the start of a period that has the latest `count` changes of deleted names up to `beforeMs`. It is `sinceMs` if there are fewer. */
 async function* latestByName(reader: ChangeReader, query: HistoryQuery, count: number): Search<number> {
   const { prefix, sinceMs, beforeMs = undatedMs - 1 } = query
   const latestOf = (some: number[]) => some.sort((one, other) => other - one).slice(0, count)
   let timesMs: number[] = []
   for await (const pairs of reader.pairs(keysFrom(keySpaces.history + prefix))) {
-    for (const [key, value] of pairs)
-      timesMs.push(...replacementTimesOf(entryIn(key, value)).filter((timeMs) => timeMs <= beforeMs))
+    for (const entry of pairs.map(([key, value]) => entryIn(key, value)).filter(mayBeDeleted))
+      timesMs.push(...replacementTimesOf(entry).filter((timeMs) => timeMs <= beforeMs))
     if (timesMs.length > 2 * count) timesMs = latestOf(timesMs)
     yield
   }
@@ -153,7 +156,7 @@ async function* latestByTime(reader: ChangeReader, query: HistoryQuery, count: n
   const scope = scopeOf(prefix)
   let left = count
   for await (const keys of reader.keys({
-    ...periodIn(keySpaces.replaced, { prefix, sinceMs, untilMs }),
+    ...periodIn(keySpaces.deleted, { prefix, sinceMs, untilMs }),
     reverse: true,
   })) {
     const matching = keys.filter((key) => nameAfterTime(key, scope).startsWith(prefix))

@@ -83,6 +83,12 @@ test('the searches by name and by time find the same pages among many names', as
   for (let ms = 20_000; ms < 20_040; ms++) await store.put(`${scope}hot`, photo, { version: versionAt(ms) })
   for (const prefix of [scope, ''])
     expect(keysIn(await historyOf(store, { prefix, sinceMs: 20_001, untilMs: 20_002 }))).toEqual(['hot'])
+  // Neither overwritten nor restored names crowd out the deleted ones.
+  await store.put(scope + deleted.at(-1)!, photo, { version: versionAt(30_000) })
+  for (const prefix of [scope, '']) {
+    const { names } = await historyOf(store, { prefix, isTrashOnly: true, latest: 2 })
+    expect(names.map(({ name }) => name.slice(scope.length))).toEqual(deleted.slice(-3, -1))
+  }
 })
 
 test('a store whose index cannot be built still lists its whole trash', async () => {

@@ -33,6 +33,8 @@ const sharesMax = 32
 /** The pages of a node grow, so that a caller who stops early has paid for little more than it has read. */
 const pageNames = { first: 1_280, factor: 8, max: 2 ** 20 }
 const namesAtOnce = 256
+/** In a server, nothing else in a reading may have to wait, and other requests must get their turn. */
+const namesPerTurn = 16
 const prefixBytesMax = 1024
 
 /** The position in the history of one node. */
@@ -144,8 +146,9 @@ class MergedHistory implements History {
         noteProgress(this.#options.signal)
         const object = this.#merge(name, completed[at] as Completed)
         if (object !== undefined) yield object
+        if (at % namesPerTurn === namesPerTurn - 1) await new Promise(setImmediate)
       }
-      // With a single node nothing above waits, and other requests must get their turn.
+      await new Promise(setImmediate)
       await new Promise(setImmediate)
     }
   }
