@@ -100,7 +100,9 @@ async function wipe(site) {
     await site.measure({ work: `the plan to undo a wipe of ${keys.length}`, goal: goals.plan }, rewind)
     await site.measure({ work: `undoing a wipe of ${keys.length}` }, () => rewind('--yes'))
   })
-  await site.measure({ work: 'the console: the trash after that', goal: goals.page }, () => site.request('/-/ui/trash?bucket=photos', { method: 'POST', body: '{}' }))
+  await site.measure({ work: 'the console: the trash after that', goal: goals.page }, () =>
+    site.request('/-/ui/trash?bucket=photos', { method: 'POST', body: '{}' }),
+  )
 }
 
 /** The count of a bucket and the monthly check of the change index each take hours, so only their beginning is watched. @type {Step} */
