@@ -1,5 +1,5 @@
 // Keeps an index up to date and answers its queries. It runs in the worker. One loop makes all changes to the index.
-import { isDiskFull } from '@backpack/system'
+import { isDiskFull, sleep } from '@backpack/system'
 import { OperationQueue } from '../engine/disk/operation-queue.js'
 import { LogFollower } from './log-follower.js'
 import {
@@ -25,6 +25,10 @@ const releaseMsMax = 5_000
 const queriesAtOnce = 4
 /** After an error. */
 const retryMs = 10_000
+/** A page of folders takes a thousand steps, and each would wait for a table check. So the check rests while a query takes long. */
+const longQuery = { afterMs: 100, restMs: 250 }
+/** Of all indexes of this process, the oldest first. */
+const runningQueries = new Set<{ readonly sinceMs: number }>()
 
 export interface IndexStatus {
   /** `making`: it is new, or far behind. `behind`: it cannot proceed now, and `reason` says why. */
@@ -145,7 +149,9 @@ export class IndexKeeper<Query, Result> {
       if (this.status.state !== 'ready') return undefined
       await this.#reach([...this.#news, ...(this.#open?.follower.behind ?? [])])
     }
-    return this.#queries.run(() => this.#answer(query))
+    const running = { sinceMs: performance.now() }
+    runningQueries.add(running)
+    return this.#queries.run(() => this.#answer(query)).finally(() => runningQueries.delete(running))
   }
 
   async #answer(query: Query): Promise<Result | undefined> {
@@ -269,6 +275,7 @@ export class IndexKeeper<Query, Result> {
     const isReleasing = this.#waiters.some(({ leavingUntilMs }) => leavingUntilMs !== undefined)
     if (next !== undefined) await follower.read(next, () => !this.#isCalled && !isReleasing)
     else table.checkpoints.seenNames = undefined
+    if (this.#waiters.length === 0 && !check.isDone && hasLongQuery()) await sleep(longQuery.restMs)
     if (this.#waiters.length === 0) await check.verify(1)
     return next === undefined && !isReleasing && table.sweeper?.hasWork !== true && check.isDone
   }
@@ -348,6 +355,11 @@ export class IndexKeeper<Query, Result> {
     const error = new Error(this.#failure?.reason ?? 'The store is closed')
     for (const { reject } of this.#waiters.splice(0)) reject(error)
   }
+}
+
+function hasLongQuery(): boolean {
+  const [oldest] = runningQueries
+  return oldest !== undefined && performance.now() - oldest.sinceMs > longQuery.afterMs
 }
 
 /** LevelDB has one code for all errors of the disk, followed by the text of the operating system. */
