@@ -1,6 +1,6 @@
 /**
  * Concurrent writes share their requests to the stores, their syncs and their changes of the configuration file. The reads of clients wait
- * behind them: for seconds with 512 writes, which are only a tenth faster.
+ * behind them, so a higher limit speeds up the rewind at the cost of those reads.
  */
 const writesMax = 64
 const bytesMax = 64 * 1024 * 1024

@@ -4,7 +4,8 @@ import type { TrashEntry, TrashListing, TrashOptions } from '../../bucket/object
 import type { ObjectHistory } from '../versions/history.js'
 import { readHistory } from '../versions/read-history.js'
 
-const fewNames = 128
+/** For each node. */
+const newNamesMax = 128
 
 /** See Bucket.listTrash(). */
 export async function listTrash(
@@ -14,7 +15,7 @@ export async function listTrash(
   const options = { prefix, after, sinceMs, untilMs, signal }
   // If one node has only the old version and another only the new one, neither has anything in its trash until they are repaired. Only
   // the new names show that overwrite, so they are read too if they are few.
-  const whole = sinceMs === 0 ? undefined : await readHistory(scope, { ...options, firstLimit: fewNames })
+  const whole = sinceMs === 0 ? undefined : await readHistory(scope, { ...options, firstLimit: newNamesMax })
   const history =
     whole?.isShort === true ? whole : await readHistory(scope, { ...options, isTrashOnly: true })
   return {

@@ -33,7 +33,7 @@ const sharesMax = 32
 /** The pages of a node grow, so that a caller who stops early has paid for little more than it has read. */
 const pageNames = { first: 1_280, factor: 8, max: 2 ** 20 }
 const namesAtOnce = 256
-/** In a server, nothing else in a reading may have to wait, and other requests must get their turn. */
+/** Other requests get their turn after so many names. Within one server, a reading may never have to wait. */
 const namesPerTurn = 16
 const prefixBytesMax = 1024
 
@@ -148,7 +148,6 @@ class MergedHistory implements History {
         if (object !== undefined) yield object
         if (at % namesPerTurn === namesPerTurn - 1) await new Promise(setImmediate)
       }
-      await new Promise(setImmediate)
       await new Promise(setImmediate)
     }
   }
