@@ -1,6 +1,7 @@
 // Finds the needles for one page of a store's history without the change index, in two scans of the index logs. The first finds the
 // names that may have changed, and the second collects their needles. A single scan would pass the old needle of a name before it knew
 // that it matters.
+import { ThreadSlices } from '@backpack/system'
 import { isInSample } from '@backpack/protocol'
 import type { HistoryQuery } from '@backpack/store-client'
 import { crc32 } from 'node:zlib'
@@ -8,7 +9,6 @@ import { hasExpired } from '../engine/volume/blob-metadata.js'
 import type { IndexCursor } from '../engine/volume/index-format.js'
 import { type IndexedNeedles, standsAt } from '../engine/index-scan/current-needles.js'
 import { type LogScanContext, scanIndexLogs } from '../engine/index-scan/scan-index-logs.js'
-import { ThreadSlices } from '../engine/index-scan/thread-slices.js'
 import { FirstNames } from './first-names.js'
 import { needleAt, timeOf } from './known-needle.js'
 import { type ChangedName, type Changes, memoryOf, NameRecords } from './name-records.js'

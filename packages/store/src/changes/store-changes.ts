@@ -1,8 +1,8 @@
 // Tells what the writes of a store have replaced. It asks the change index, and scans the index logs whenever that has no complete
 // answer. See docs/design/formats/changes.md.
+import { ThreadSlices } from '@backpack/system'
 import type { HistoryQuery } from '@backpack/store-client'
 import type { LogScanContext } from '../engine/index-scan/scan-index-logs.js'
-import { ThreadSlices } from '../engine/index-scan/thread-slices.js'
 import { StoreError } from '../errors.js'
 import { DerivedIndex, type IndexContext } from '../indexes/derived-index.js'
 import { decodeEntry } from './change-entry.js'

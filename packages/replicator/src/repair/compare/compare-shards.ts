@@ -3,6 +3,7 @@
 import type { ClusterSnapshot, ServerNode, Shard } from '@backpack/cluster-model'
 import { codeOf, messageOf, namespaceInName, pathOfName, versionBefore } from '@backpack/protocol'
 import { foundIfLost, lossPages, type NodeClient } from '@backpack/store-client'
+import { ThreadSlices } from '@backpack/system'
 import pMap from 'p-map'
 import { queryTombstoneTime } from '../../tombstone-time.js'
 import { bucketAfter, type ListedNeedle, slotsPerHour } from './digest-lines.js'
@@ -159,9 +160,12 @@ async function* needlesOf(
 ): AsyncGenerator<ListedNeedle[], void, undefined> {
   const isNew = (needle: ListedNeedle) =>
     listed.size < rememberedMax ? listed.add(fingerprintOf(needle)) : !listed.has(fingerprintOf(needle))
+  // A store of this process reports a missing name without any wait.
+  const slices = new ThreadSlices()
   for (const range of rangesOf(options.spans)) {
     for await (const needles of listNeedles(options, node, range)) {
       for (let at = 0; at < needles.length; at += lookupsAtOnce) {
+        if (slices.isOver) await slices.next()
         options.signal.throwIfAborted()
         yield needles.slice(at, at + lookupsAtOnce).filter(isNew)
       }

@@ -1,5 +1,5 @@
 // Reads digests from a node, line by line. The request is retried if the node is busy with another digest.
-import { parseJson, sleep } from '@backpack/system'
+import { parseJson, sleep, ThreadSlices } from '@backpack/system'
 import type { ServerNode } from '@backpack/cluster-model'
 import type { NodeClient } from '@backpack/store-client'
 import { ClusterError, codeOf, detailOf } from '@backpack/protocol'
@@ -17,6 +17,8 @@ const attemptsMax = 4
 /** Stores up to 1.5.0 refuse a request during another scan, and do not show its progress. Later ones let the request wait. */
 const busyAttemptsMax = 1_200
 const retryMs = 1_000
+/** The caller handles these lines without a pause. */
+const linesAtOnce = 64
 
 export interface DigestQuery {
   readonly nodes: Pick<NodeClient, 'getStream'>
@@ -69,12 +71,16 @@ async function open({ nodes, signal }: DigestQuery, node: ServerNode, target: st
   }
 }
 
-/** The lines as they arrive, without their line feeds. Empty lines are skipped: a store sends them while it is busy reading. */
+/**
+ * The lines as they arrive, without their line feeds. Empty lines are skipped: a store sends them while it is busy reading. A store of
+ * this process can send a whole digest without any wait, so the reads of clients get their turns here.
+ */
 export async function* readLines(
   query: DigestQuery,
   node: ServerNode,
   target: string,
 ): AsyncGenerator<string[], void, undefined> {
+  const slices = new ThreadSlices()
   let rest: Buffer = Buffer.alloc(0)
   for await (const chunk of (await open(query, node, target)) as AsyncIterable<Buffer>) {
     const bytes = rest.length === 0 ? chunk : Buffer.concat([rest, chunk])
@@ -85,7 +91,10 @@ export async function* readLines(
       if (end > at) lines.push(bytes.toString('utf8', at, end))
       at = end + 1
     }
-    yield lines
+    do {
+      if (slices.isOver) await slices.next()
+      yield lines.splice(0, linesAtOnce)
+    } while (lines.length > 0)
     rest = bytes.subarray(at)
     if (rest.length > lineBytesMax) throw damaged(node, 'a line without an end')
   }

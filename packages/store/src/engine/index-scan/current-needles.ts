@@ -1,5 +1,6 @@
 // Scans the index logs and finds the needles that the key map points to, or the others. It takes a few hundred records at a time, so
 // that other requests wait for only a few milliseconds.
+import { ThreadSlices } from '@backpack/system'
 import { IndexCursor } from '../volume/index-format.js'
 import { readWindowBytes } from '../volume/index-log-reader.js'
 import type { KeyMap } from '../key-map/key-map.js'
@@ -7,7 +8,6 @@ import type { DamagedNeedles } from '../volume/damaged-needles.js'
 import type { NeedleLocation } from '../volume/needle-location.js'
 import type { Volume } from '../volume/volume.js'
 import type { DiskShare } from '../disk/disk-share.js'
-import { ThreadSlices } from './thread-slices.js'
 
 const recordsAtOnce = 256
 /** The scan of a log leaves its memory to the next scan. Each 64 MB of new buffers would cause a full garbage collection. */

@@ -1,6 +1,7 @@
 // Serves digests to the other nodes of the shard as NDJSON: all buckets in order, or every needle of a range of buckets. A replicator
 // that has compared them all reports here which tombstones may be dropped.
 import { endUnread } from '@backpack/http-server'
+import { ThreadSlices } from '@backpack/system'
 import type { FastifyInstance, FastifyRequest } from 'fastify'
 import { nameGroupCount } from '../../replication/digest/bucket.js'
 import type { DigestOptions, DigestPage } from '../../replication/digest/store-digests.js'
@@ -133,12 +134,14 @@ async function* totalOf(store: Store, options: DigestOptions): AsyncGenerator<un
 async function* linesOfBuckets(
   buckets: AsyncGenerator<unknown, void, undefined>,
 ): AsyncGenerator<Buffer, void, undefined> {
+  const slices = new ThreadSlices()
   let lines = ''
   for await (const bucket of buckets) {
     lines += `${JSON.stringify(bucket)}\n`
     if (lines.length < linesBytes) continue
     yield Buffer.from(lines)
     lines = ''
+    if (slices.isOver) await slices.next()
   }
   if (lines !== '') yield Buffer.from(lines)
 }

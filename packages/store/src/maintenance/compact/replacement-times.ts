@@ -2,12 +2,12 @@
 // the newest one. If `cat` was written on Monday, Tuesday and Friday, Monday's needle has been in the trash since Tuesday.
 //
 // The change index has the successors. A successor that is missed can only make a time later, so that a needle is retained longer.
+import { ThreadSlices } from '@backpack/system'
 import { headersInLines, writtenAtMs } from '@backpack/protocol'
 import type { KnownNeedle } from '../../changes/known-needle.js'
 import type { StoreChanges } from '../../changes/store-changes.js'
 import { openReplaced } from '../../engine/blob/open-replaced.js'
 import { type CurrentNeedlesContext, replacedNeedles } from '../../engine/index-scan/current-needles.js'
-import { ThreadSlices } from '../../engine/index-scan/thread-slices.js'
 import type { StoreClock } from '../../engine/store-clock.js'
 import { hasExpired } from '../../engine/volume/blob-metadata.js'
 import { versionMs } from '../../engine/volume/blob-version.js'

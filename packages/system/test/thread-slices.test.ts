@@ -1,6 +1,6 @@
 import { setImmediate } from 'node:timers/promises'
 import { expect, test } from 'vitest'
-import { ThreadSlices } from '../../src/engine/index-scan/thread-slices.js'
+import { ThreadSlices } from '../src/thread-slices.js'
 
 test('scans take turns, and the event loop handles other work between any two slices', async () => {
   let order = ''

@@ -1,4 +1,4 @@
-// Divides long work on the main thread into slices. All stores of a process share that thread, so only one waiting slice runs in each
+// Divides long work on the main thread into slices. The stores and the replicator of a server share that thread, so only one waiting slice runs in each
 // iteration of the event loop. A request then waits as briefly beside the scans of 24 disks as beside one scan.
 import { setImmediate } from 'node:timers/promises'
 
