@@ -5,7 +5,7 @@
 // the length. SHA-1 of the crypto module takes ten times as long. The key is fixed and public, because all stores must get the
 // same sums.
 import { storedNameBytesMax } from '@backpack/protocol'
-import type { IndexCursor } from '../../engine/volume/index-format.js'
+import { type IndexCursor, viewOf } from '../../engine/volume/index-format.js'
 import { NameHash } from '../../engine/key-map/name-hash.js'
 import { formatBucket, nameGroupCount, slotOf, slotsPerHour, toBucket } from './bucket.js'
 
@@ -42,41 +42,50 @@ const metadataBytes = 5
 /** A slot has the count, the high sum and the low sum of its live needles, then the same fields of its tombstones. */
 const fieldsPerSum = 3
 const fieldsPerSlot = 2 * fieldsPerSum
+const fieldsPerRow = slotsPerHour * fieldsPerSlot
 const noSum: DigestSum = { count: 0, sum: '0'.repeat(16) }
 
 export class DigestSums {
-  /** The fields of each hour since 1970. An hour takes 384 bytes. */
-  readonly #hours = new Map<number, Uint32Array>()
+  /** By the hour since 1970. */
+  readonly #hours = new Rows()
   /** The same needles by their name groups, which are numbered like buckets. */
-  readonly #nameGroups = new Map<number, Uint32Array>()
+  readonly #nameGroups = new Rows()
   readonly #hash = new NameHash(sumKey)
   readonly #hashed = Buffer.alloc(nameAt + storedNameBytesMax + metadataBytes)
+  readonly #view = viewOf(this.#hashed)
+
+  constructor() {
+    // Then the number of a group gives the place of its fields, without a lookup.
+    for (let row = 0; row < nameGroupCount / slotsPerHour; row++) this.#nameGroups.startOf(row)
+  }
 
   /** `deleted`: the needle is a tombstone, or a blob that has expired. Both count alike. */
   add(
     cursor: IndexCursor,
     { hour, nameHash, deleted }: { hour: number; nameHash: number; deleted: boolean },
   ): void {
-    const { bytes, nameStart, nameEnd } = cursor
-    const hashed = this.#hashed
-    hashed.writeUInt32LE(cursor.versionLow, versionAt)
-    hashed.writeUInt32LE(cursor.versionHigh, versionAt + 4)
-    hashed.writeUInt32LE(deleted ? 0 : cursor.dataChecksum, checksumAt)
+    const { view: source, nameStart, nameEnd, detailsChecksum } = cursor
+    const view = this.#view
+    view.setUint32(versionAt, cursor.versionLow, true)
+    view.setUint32(versionAt + 4, cursor.versionHigh, true)
+    view.setUint32(checksumAt, deleted ? 0 : cursor.dataChecksum, true)
     let end = nameAt
+    let from = nameStart
     // For so few bytes, a loop is faster than Buffer.copy().
-    for (let at = nameStart; at < nameEnd; at++) hashed[end++] = bytes[at] as number
-    const { detailsChecksum } = cursor
+    for (; from + 4 <= nameEnd; from += 4, end += 4) view.setInt32(end, source.getInt32(from, true), true)
+    while (from < nameEnd) view.setUint8(end++, source.getUint8(from++))
     if (detailsChecksum !== 0 && !deleted) {
-      hashed.writeUInt8(0, end)
-      end = hashed.writeUInt32LE(detailsChecksum, end + 1)
+      view.setUint8(end, 0)
+      view.setUint32(end + 1, detailsChecksum, true)
+      end += metadataBytes
     }
-    this.#hash.hash(hashed, 0, end)
-    const at = slotOf(nameHash) * fieldsPerSlot + (deleted ? fieldsPerSum : 0)
-    this.#addHash(fieldsOf(this.#hours, hour), at)
-    this.#addHash(fieldsOf(this.#nameGroups, (nameHash & (nameGroupCount - 1)) >>> 4), at)
+    this.#hash.hash(this.#hashed, 0, end, view)
+    const inSlot = deleted ? fieldsPerSum : 0
+    this.#addHash(this.#hours, this.#hours.startOf(hour) + slotOf(nameHash) * fieldsPerSlot + inSlot)
+    this.#addHash(this.#nameGroups, (nameHash & (nameGroupCount - 1)) * fieldsPerSlot + inSlot)
   }
 
-  #addHash(fields: Uint32Array, at: number): void {
+  #addHash({ fields }: Rows, at: number): void {
     // The additions wrap at 32 bits, because a Uint32Array keeps only the lowest 32 bits of a number.
     fields[at] = (fields[at] as number) + 1
     fields[at + 1] = (fields[at + 1] as number) + this.#hash.high
@@ -86,13 +95,11 @@ export class DigestSums {
   /** Yields every bucket or name group that has a needle, in order of hour and slot. */
   *buckets(by?: 'name'): Generator<DigestBucket, void, undefined> {
     const rows = by === 'name' ? this.#nameGroups : this.#hours
-    const hours = Float64Array.from(rows.keys()).sort()
-    for (const hour of hours) {
-      const fields = fieldsOf(rows, hour)
+    for (const hour of rows.numbers()) {
       for (let slot = 0; slot < slotsPerHour; slot++) {
-        const at = slot * fieldsPerSlot
-        const live = sumAt(fields, at)
-        const tombstones = sumAt(fields, at + fieldsPerSum)
+        const at = rows.startOf(hour) + slot * fieldsPerSlot
+        const live = sumAt(rows.fields, at)
+        const tombstones = sumAt(rows.fields, at + fieldsPerSum)
         if (live.count + tombstones.count === 0) continue
         yield { bucket: formatBucket(toBucket(hour, slot)), live, tombstones }
       }
@@ -100,26 +107,42 @@ export class DigestSums {
   }
 
   total(): DigestTotal {
-    const fields = new Uint32Array(fieldsPerSlot)
+    const hours = this.#hours.fields
     let buckets = 0
-    for (const slots of this.#hours.values()) {
-      for (let at = 0; at < slots.length; at += fieldsPerSlot) {
-        if ((slots[at] as number) + (slots[at + fieldsPerSum] as number) > 0) buckets++
-        for (let field = 0; field < fieldsPerSlot; field++)
-          fields[field] = (fields[field] as number) + (slots[at + field] as number)
-      }
-    }
-    return { buckets, live: sumAt(fields, 0), tombstones: sumAt(fields, fieldsPerSum) }
+    for (let at = 0; at < hours.length; at += fieldsPerSlot)
+      if (hours[at] !== 0 || hours[at + fieldsPerSum] !== 0) buckets++
+    const groups = this.#nameGroups.fields
+    const sums = new Uint32Array(fieldsPerSlot)
+    for (let at = 0; at < groups.length; at++)
+      sums[at % fieldsPerSlot] = (sums[at % fieldsPerSlot] as number) + (groups[at] as number)
+    return { buckets, live: sumAt(sums, 0), tombstones: sumAt(sums, fieldsPerSum) }
   }
 }
 
-function fieldsOf(rows: Map<number, Uint32Array>, row: number): Uint32Array {
-  let fields = rows.get(row)
-  if (fields === undefined) {
-    fields = new Uint32Array(slotsPerHour * fieldsPerSlot)
-    rows.set(row, fields)
+/** Numbered rows of 16 slots, which take 384 bytes each. They share one array, because each array lengthens the garbage collector's pauses. */
+class Rows {
+  /** startOf() may replace it. The fields after the last row are 0. */
+  fields = new Uint32Array(fieldsPerRow)
+  readonly #starts = new Map<number, number>()
+
+  /** Returns the index of the row's first field. Adds the row if it is new. */
+  startOf(row: number): number {
+    const known = this.#starts.get(row)
+    if (known !== undefined) return known
+    const start = this.#starts.size * fieldsPerRow
+    if (start === this.fields.length) {
+      const larger = new Uint32Array(2 * start)
+      larger.set(this.fields)
+      this.fields = larger
+    }
+    this.#starts.set(row, start)
+    return start
   }
-  return fields
+
+  /** In ascending order. */
+  numbers(): Float64Array {
+    return Float64Array.from(this.#starts.keys()).sort()
+  }
 }
 
 function sumAt(fields: Uint32Array, at: number): DigestSum {
