@@ -88,9 +88,9 @@ class Comparison {
     const unreachable = await this.#probe([...own.nodes, ...[...byShard.values()].flat()])
     if (withRetained || Number.isFinite(missedFromMs)) {
       for (const nodes of byShard.values()) {
-        const retainedMs = Math.min(...nodes.map(({ id }) => this.#droppedBeforeMs.get(id) ?? 0))
-        const span: Span = [withRetained ? Math.min(retainedMs, missedFromMs) : missedFromMs, beforeMs]
-        await this.#applyNewer(nodes, [span], (namespace) => (byNamespace.has(namespace) ? own.nodes : []))
+        const fromMs = withRetained ? Math.min(this.#retainedFromMs(nodes), missedFromMs) : missedFromMs
+        const targetsOf = (namespace: string) => (byNamespace.has(namespace) ? own.nodes : [])
+        await this.#applyNewer(nodes, [[fromMs, beforeMs]], targetsOf)
       }
     }
     await this.#applyNewer(own.nodes, spans, (namespace) => byNamespace.get(namespace) ?? [])
@@ -106,6 +106,15 @@ class Comparison {
     }
     await Promise.all(all.map((node) => this.#tryNode(node, () => probe(node))))
     return all.filter(({ id }) => this.#failures.has(id))
+  }
+
+  /**
+   * The time from which some node of a shard has all tombstones. A new disk has no such time yet, but its siblings cannot give it the
+   * tombstones that they have dropped. So it does not count.
+   */
+  #retainedFromMs(nodes: readonly ServerNode[]): number {
+    const timesMs = nodes.flatMap(({ id }) => this.#droppedBeforeMs.get(id) || [])
+    return timesMs.length === 0 ? 0 : Math.min(...timesMs)
   }
 
   /** The sources are the nodes of one shard. They may differ, so each one adds what the ones before it did not have. */

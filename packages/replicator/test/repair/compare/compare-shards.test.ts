@@ -1,0 +1,29 @@
+import { expect, test } from 'vitest'
+import { compareShards } from '../../../src/repair/compare/compare-shards.js'
+import { hourMs, hoursAgo, openClient, startNodes } from '../store-nodes.js'
+
+test('a new disk in another shard does not cause lookups of the names from before its tombstone time', async () => {
+  const [own, sibling, newDisk] = await startNodes(3)
+  // Each name that is looked up counts as superseded.
+  for (const [name, hours] of Object.entries({ '-/b/photos/early': 200, '-/b/photos/late': 50 })) {
+    await own!.store.put(name, Buffer.from('old'), { version: hoursAgo(300) })
+    const version = hoursAgo(hours)
+    for (const { store } of [sibling!, newDisk!]) await store.put(name, Buffer.from('new'), { version })
+  }
+  const shard = { id: 'a', nodes: [own!] }
+  const shards = [shard, { id: 'b', nodes: [sibling!, newDisk!] }]
+  const bucket = { name: 'photos', namespace: 'photos', shards, writableAtMs: new Map() }
+  const options = {
+    nodes: openClient(),
+    snapshot: { buckets: new Map([['photos', bucket as never]]) },
+    spans: [],
+    missedFromMs: Number.POSITIVE_INFINITY,
+    withRetained: true,
+    beforeMs: Date.now(),
+    dryRun: true,
+    signal: new AbortController().signal,
+  }
+  expect(await compareShards(shard, options)).toMatchObject({ superseded: 2, problem: undefined })
+  await sibling!.store.tombstones.raise(Date.now() - 100 * hourMs)
+  expect(await compareShards(shard, options)).toMatchObject({ superseded: 1, problem: undefined })
+})
