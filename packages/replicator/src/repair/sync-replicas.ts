@@ -18,8 +18,8 @@ const inFlightMs = 60_000
 export const repairLimits = {
   /** The most names in a page of differences, which is copied before the listing continues. */
   sliceNamesMax: 80_000,
-  /** The size of the lines of such a page. */
-  pageBytesMax: 2 * 1024 * 1024,
+  /** The size of the lines of such a page. Its names are compared without a pause, so in a server the reads of clients wait for that. */
+  pageBytesMax: 256 * 1024,
   /** The same with a store up to 1.5.0, which must repeat its listing if a page takes long to copy. */
   sliceBytesMax: 8 * 1024 * 1024,
   /** How many needles of the groups that differ are remembered at once, in ten bytes each. More are compared in several parts. */
