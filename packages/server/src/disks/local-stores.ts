@@ -61,6 +61,8 @@ export interface LocalStoresOptions {
   readonly isDevelopment: boolean
   readonly log: DaemonLog
   readonly opening: OpeningReport
+  /** Ends the opening of large stores. */
+  readonly signal: AbortSignal | undefined
   /** Called when the last store cannot go on. */
   readonly onFatal: (error: Error) => void
 }
@@ -164,6 +166,7 @@ export class LocalStores {
       ...settings,
       log: withStoreId(log, wanted.id),
       onFatal: (error) => this.#fail(wanted.id, error),
+      openingSignal: this.#options.signal,
       onOpening: ({ doneBytes: done, totalBytes: total }) => opening.note(title, { done, total }),
     }).finally(() => opening.end(title))
     // The setting may have changed while the store was closed. offerRetention() or the coordinator brings it.
@@ -208,6 +211,11 @@ export class LocalStores {
   #noteHanging(path: string, work: Promise<unknown>): void {
     this.#hanging.add(path)
     void Promise.allSettled([work]).then(() => this.#hanging.delete(path))
+  }
+
+  /** Whether start() has thrown this error because of the signal. */
+  isInterruption(error: unknown): boolean {
+    return error !== undefined && error === this.#options.signal?.reason
   }
 
   /** Goes on without a store that start() could not open, and tries it again later. */

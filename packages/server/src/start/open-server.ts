@@ -80,7 +80,7 @@ export async function openServer(options: ServerOptions): Promise<OpenServer> {
 
     const opening = new OpeningReport(directory, options.onProgress)
     closers.push(() => opening.close())
-    const shared = { directory, clusterSecret, isDevelopment, opening }
+    const shared = { directory, clusterSecret, isDevelopment, opening, signal: options.signal }
     const settings = { ...options.store, ballast: !isTemporary, ...(isCommand && commandSettings) }
     const stores = new LocalStores({ ...shared, tree, watch, settings, firstPort: storePort, log, onFatal })
     closers.push(() => stores.close())

@@ -56,7 +56,7 @@ export interface ServerOptions extends AlertOptions {
   readonly onNote?: ((line: string) => void) | undefined
   /** Receives a line now and then while a store takes long to open, or to build its name index. */
   readonly onProgress?: ((line: string) => void) | undefined
-  /** Ends the wait for a command that has the directory open. */
+  /** Ends the wait for a command that has the directory open, and the opening of large stores. */
   readonly signal?: AbortSignal | undefined
   /** Called when the server cannot go on. */
   readonly onFatal: (error: Error) => void

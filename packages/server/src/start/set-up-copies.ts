@@ -188,7 +188,8 @@ async function startOrSkip(
     await stores.start(store)
   } catch (error) {
     const { code = '' } = error as NodeJS.ErrnoException
-    if (isDevelopment || ['DIRECTORY_LOCKED', 'EADDRINUSE', 'INVALID_OPTIONS'].includes(code)) throw error
+    const isMistake = ['DIRECTORY_LOCKED', 'EADDRINUSE', 'INVALID_OPTIONS'].includes(code)
+    if (isDevelopment || isMistake || stores.isInterruption(error)) throw error
     stores.noteFailure(store.id, error)
   }
 }

@@ -2,12 +2,14 @@ import { Store } from '@backpack/store'
 import { runHosted } from '@backpack/test-cluster/command-host'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { until } from '@backpack/test-cluster/until'
+import { pino } from 'pino'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { type DiskFiles, nodeDiskFiles } from '../../../store/src/engine/disk/disk-files.js'
 import { StoreError } from '../../../store/src/errors.js'
 import { DerivedIndex } from '../../../store/src/indexes/derived-index.js'
 import type { StoreSettings } from '../../src/backpack-options.js'
 import { readOpening } from '../../src/directory/opening-report.js'
+import { openServer } from '../../src/start/open-server.js'
 import { started } from './started.js'
 
 test('status follows a start through the opening of its disk and the build of its name index', async () => {
@@ -50,6 +52,21 @@ test('status follows a start through the opening of its disk and the build of it
   vi.restoreAllMocks()
   await starting
   await expect.poll(() => readOpening(directory)).toBeUndefined()
+})
+
+test('a signal ends the opening of large disks, and the next start has all photos', async () => {
+  const options = { directory: temporaryDirectory(), disks: [temporaryDirectory(), temporaryDirectory()] }
+  const first = await started(options)
+  await fetch(`${first.url}/photos/a`, { method: 'PUT', body: 'a' })
+  await first.close()
+
+  const signal = AbortSignal.abort(new Error('Interrupted'))
+  const store = { threadLogBytesMin: 0 } as StoreSettings
+  const opening = openServer({ ...options, store, signal, log: pino({ level: 'silent' }), onFatal: vi.fn() })
+  await expect(opening).rejects.toBe(signal.reason)
+
+  const { url } = await started(options)
+  expect(await (await fetch(`${url}/photos/a`)).text()).toBe('a')
 })
 
 test('disks open together, and a start that fails at one of them leaves no other open', async () => {

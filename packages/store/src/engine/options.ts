@@ -114,6 +114,8 @@ export interface StoreOptions {
   hashBits?: number | undefined
   /** @internal Index logs of this size are read in a thread when the store opens. Default: 256 MiB. */
   threadLogBytesMin?: number | undefined
+  /** @internal While that thread reads, an abort makes the opening fail with the signal's reason. */
+  openingSignal?: AbortSignal | undefined
   /** A logger with `info`, `warn` and `error`, such as pino. Default: no logging. */
   log?: DaemonLog | undefined
   /** For tests: replaces the file system. */
@@ -192,6 +194,7 @@ const optionsSchema = z
     stalledMsMax: z.int().min(0).default(10_000),
     hashBits: z.int().min(1).max(64).default(64),
     threadLogBytesMin: z.number().default(256 * 1024 * 1024),
+    openingSignal: z.instanceof(AbortSignal).optional(),
     log: z.custom<DaemonLog>((value) => typeof value === 'object' && value !== null).default(silentLog),
     files: z.custom<DiskFiles>((value) => typeof value === 'object' && value !== null).default(nodeDiskFiles),
     onOpening: z

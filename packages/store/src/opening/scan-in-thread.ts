@@ -16,9 +16,12 @@ export type ThreadMessage = number | ThreadScan
 /** By default, each thread reserves 512 MB of address space for code. Node aborts the process if `ulimit -v` forbids that. */
 const resourceLimits = { codeRangeSizeMb: 16 }
 
-/** Returns undefined if the store is small, or the thread fails. The caller then reads the logs, and reports any error of the disk. */
+/**
+ * Returns undefined if the store is small, or the thread fails. The caller then reads the logs, and reports any error of the disk.
+ * Throws the reason of `openingSignal`. The thread only reads, so it can end at any point.
+ */
 export async function scanInThread(
-  { path, log, readOnly, threadLogBytesMin }: ResolvedOptions,
+  { path, log, readOnly, threadLogBytesMin, openingSignal: signal }: ResolvedOptions,
   { progress, ...scanOptions }: OpeningScanOptions,
 ): Promise<ThreadScan | undefined> {
   // A reader has no lock, so the directory may change between the two recoveries.
@@ -32,13 +35,14 @@ export async function scanInThread(
       execArgv: [],
       resourceLimits,
     })
-    for await (const [message] of on(worker, 'message', { close: ['exit'] }) as AsyncIterable<
+    for await (const [message] of on(worker, 'message', { close: ['exit'], signal }) as AsyncIterable<
       [ThreadMessage]
     >) {
       if (typeof message !== 'number') return message
       progress.noteDone(message)
     }
   } catch (err) {
+    signal?.throwIfAborted()
     log.info({ err }, 'the store opens without a thread of its own')
   } finally {
     await worker?.terminate()

@@ -86,6 +86,19 @@ test.runIf(process.platform === 'linux')('the thread leaves no file open', async
   expect(links.filter((link) => link.startsWith(path))).toEqual([])
 })
 
+test('a signal ends the thread while it reads, and the store opens afterwards', async () => {
+  const path = await filled()
+  const controller = new AbortController()
+  const reason = new Error('Interrupted')
+  const onOpening = () => controller.abort(reason)
+  const opening = openStore({ path, threadLogBytesMin: 0, openingSignal: controller.signal, onOpening })
+  await expect(opening).rejects.toBe(reason)
+  const store = await openStore({ path, compactGarbageRatio: 1 })
+  const scanning = await openStore({ path, readOnly: true })
+  await expect.poll(() => scanning.leases.totalSum()).toBeDefined()
+  expect(await figuresOf(store, false)).toEqual(await figuresOf(scanning, true))
+})
+
 test('the sums include the writes before the first lease', async () => {
   const path = await filled()
   const store = await openStore({ path })
