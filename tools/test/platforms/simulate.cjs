@@ -5,6 +5,7 @@
 const childProcess = require('node:child_process')
 const fs = require('node:fs')
 const { syncBuiltinESMExports } = require('node:module')
+const { join } = require('node:path')
 
 const { readdirSync, readFileSync, readlinkSync, statSync } = fs
 const { spawnSync } = childProcess
@@ -12,6 +13,8 @@ const { O_APPEND, O_EXCL, O_RDWR, O_WRONLY } = fs.constants
 const darwinFlags = { sharedLock: 0x10, exclusiveLock: 0x20 }
 const windowsExclusiveFlag = 0x1000_0000
 const windowsSignals = [undefined, 0, 'SIGINT', 'SIGQUIT', 'SIGTERM', 'SIGKILL']
+/** It stays readable, even if it is below /var. */
+const checkout = join(__dirname, '../../../')
 
 /** The simulation reads the real /proc. */
 let isInspecting = false
@@ -24,10 +27,12 @@ exports.simulate = (platform) => {
       /\/packages\/[\w-]+\/dist\//.test(new Error().stack?.split('\n')[2] ?? '') ? platform : 'linux',
   })
   const missing = platform === 'win32' ? /^\/(?:proc|sys|var|dev(?!\/shm\/|\/null))\b/ : /^\/(?:proc|sys)\b/
+  const isMissing = (/** @type {unknown} */ path) =>
+    missing.test(String(path)) && !String(path).startsWith(checkout)
   for (const name of ['open', 'readFile', 'readdir', 'readlink', 'stat', 'access'])
-    before(name, ([path]) => missing.test(String(path)) && fail('ENOENT', name, path))
+    before(name, ([path]) => isMissing(path) && fail('ENOENT', name, path))
   const { existsSync } = fs
-  fs.existsSync = (path) => !missing.test(String(path)) && existsSync(path)
+  fs.existsSync = (path) => !isMissing(path) && existsSync(path)
   const programs = [process.execPath, ...(platform === 'darwin' ? ['sh', '/bin/sh'] : [])]
   const find = (/** @type {string} */ program) =>
     programs.includes(program) ? program : `/missing/${program}`

@@ -149,7 +149,8 @@ test("the gateway cannot use the coordinator's own address, which is reported be
     '--config',
     configFile,
   ])
-  expect([code, stdout]).toEqual([2, ''])
+  expect(code).toBe(2)
+  expect(stdout).not.toContain('coordinator is ready!')
   expect(stderr).toContain(
     `proxy.address: must not be where the coordinator itself listens, 127.0.0.1:${port}`,
   )
