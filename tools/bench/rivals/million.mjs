@@ -168,10 +168,12 @@ async function measureRound(context, key, round, scope) {
   const heldMb = () => sum(processTree(server.pids).map(heldBytes)) / 1e6
   const startedMb = heldMb()
   context.say(`\n• Round ${round + 1}: ${server.label} serves after ${startSeconds.toFixed(1)} s`)
+  const { writeAll, warmUp, measureRun } = rowMeter(context)
+  // After a restart, SeaweedFS uses a tenth of a core until its first upload.
+  await writeAll(server, { ...tiny, folder: 'after-start', count: 100 })
   await delay(context.restSeconds * 1000)
   await untilSettled(server)
   const restedMb = heldMb()
-  const { warmUp, measureRun } = rowMeter(context)
   /** @param {Row} row */
   const measure = (row) => warmUp(server, row).then(() => measureRun(server, row, round))
   const get = await measure({ ...reads.get, ...objects })
