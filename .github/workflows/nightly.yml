@@ -42,5 +42,5 @@ jobs:
     with:
       node: ${{ matrix.node }}
       command: npm run test:release
-      # The run takes about two hours on two cores.
+      # On two cores, the first of the three stages takes up to two hours.
       timeout-minutes: 240

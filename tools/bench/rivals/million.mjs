@@ -19,7 +19,7 @@ import { waitUntilReady } from '../store/servers/child.mjs'
 import { kinds } from './contenders.mjs'
 import { keptServers } from './kept-servers.mjs'
 import { listingOf, nameOf, pageKeys, pageTarget } from './loads.mjs'
-import { rowMeter, titleOf, untilSettled, warmUpObjectsOf } from './rows.mjs'
+import { BusyRival, rowMeter, titleOf, untilSettled, warmUpObjectsOf } from './rows.mjs'
 /** @import { Objects } from './loads.mjs' */
 /** @import { Row } from './rows.mjs' */
 
@@ -35,6 +35,8 @@ const batchPhotos = 20_000
 const startMsMax = 600_000
 /** SeaweedFS retries a read with growing pauses while it starts. A new request notices sooner that it is ready. */
 const attemptMs = { photo: 500, page: 30_000 }
+/** After some starts, SeaweedFS uses all cores for messages between its own parts, and does not stop. Such a round is repeated. */
+const spin = { afterMs: 8_000, windowMs: 1_000, cpuUsMin: 1_200_000, attemptsMax: 6 }
 const flags = { photos: '1000000', directory: undefined, runs: '5', seconds: '20', 'rest-seconds': '70' }
 
 /** @satisfies {Record<string, Omit<Row, 'count'>>} */
@@ -87,9 +89,16 @@ await runBench({
     const keys = /** @type {const} */ ({ ours: 'start', theirs: 'weed' })
     for (const key of Object.values(keys)) await withScope((scope) => fill(context, key, scope))
     if (context.runs === 0) return { lines: [] }
-    const rounds = await interleave(keys, context, (key, round) =>
-      withScope((scope) => measureRound(context, key, round, scope)),
-    )
+    const rounds = await interleave(keys, context, async (key, round) => {
+      for (let attempt = 1; ; attempt++) {
+        try {
+          return await withScope((scope) => measureRound(context, key, round, scope))
+        } catch (error) {
+          if (!(error instanceof BusyRival) || attempt === spin.attemptsMax) throw error
+          context.say(`  ${error.message}; starting again`)
+        }
+      }
+    })
     const against = required(kinds[keys.theirs]).label
     const rates = /** @type {const} */ (['get', 'list']).flatMap((key) => {
       const runs = {
@@ -168,10 +177,10 @@ async function measureRound(context, key, round, scope) {
   const heldMb = () => sum(processTree(server.pids).map(heldBytes)) / 1e6
   const startedMb = heldMb()
   context.say(`\n• Round ${round + 1}: ${server.label} serves after ${startSeconds.toFixed(1)} s`)
+  await Promise.all([delay(context.restSeconds * 1000), refuseSpinning(server)])
   const { writeAll, warmUp, measureRun } = rowMeter(context)
   // After a restart, SeaweedFS uses a tenth of a core until its first upload.
   await writeAll(server, { ...tiny, folder: 'after-start', count: 100 })
-  await delay(context.restSeconds * 1000)
   await untilSettled(server)
   const restedMb = heldMb()
   /** @param {Row} row */
@@ -179,6 +188,16 @@ async function measureRound(context, key, round, scope) {
   const get = await measure({ ...reads.get, ...objects })
   const list = await measure({ ...reads.list, ...objects })
   return { startSeconds, startCpuSeconds, startedMb, restedMb, loadedMb: heldMb(), get, list }
+}
+
+/** Throws BusyRival. @param {Server} server */
+async function refuseSpinning({ role, pids, label }) {
+  if (role !== 'rival') return
+  await delay(spin.afterMs)
+  const beforeUs = readCpu(pids).totalUs
+  await delay(spin.windowMs)
+  if (readCpu(pids).totalUs - beforeUs > spin.cpuUsMin)
+    throw new BusyRival(`${label} stays busy without requests`)
 }
 
 /** Waits for the first photo and for a page. It repeats failed requests, and throws for a wrong body. @param {Server} server @param {Objects} objects */
