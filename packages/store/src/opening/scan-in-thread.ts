@@ -38,6 +38,8 @@ export async function scanInThread(
     for await (const [message] of on(worker, 'message', { close: ['exit'], signal }) as AsyncIterable<
       [ThreadMessage]
     >) {
+      // on() still yields the messages that arrived before an abort.
+      signal?.throwIfAborted()
       if (typeof message !== 'number') return message
       progress.noteDone(message)
     }
