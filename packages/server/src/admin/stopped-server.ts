@@ -60,6 +60,7 @@ async function open(
       isCommand: true,
       spoolDirectory,
       limits,
+      signal,
       log: silentLog,
       onFatal,
       onProgress,
