@@ -205,6 +205,7 @@ async function sendQueries(
 ): Promise<ShardResponses<HeadResult>> {
   const { shards, name, purpose } = lookup
   for (let tries = 1; ; tries++) {
+    if (purpose !== 'write') await context.rechecks.run(shards, name)
     const query = new NameQuery(context, {
       name,
       read,
@@ -346,7 +347,6 @@ export async function findName(
   purpose?: Purpose,
   options?: LookupOptions,
 ): Promise<NameLookup> {
-  if (purpose !== 'write') await scope.context.rechecks.run(bucketOf(scope).shards, name)
   let seen: string | undefined
   for (let round = 1; ; round++) {
     const lookup = await withShards(scope, (shards) => findIn(scope.context, shards, name, purpose, options))

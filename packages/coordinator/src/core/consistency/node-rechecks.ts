@@ -40,19 +40,30 @@ export class NodeRechecks {
     this.#context = context
   }
 
-  /** Afterwards the nodes that are back count as up. They are queried for this stored name, without a disk read. Never rejects. */
+  /**
+   * Afterwards the nodes that are back count as up. They are queried for this stored name, without a disk read. Never rejects.
+   * Call it before each attempt, because an upload that gives up on a slow disk makes its node count as down at any time.
+   */
   async run(shards: readonly Shard[], name: string): Promise<void> {
     const { health, limits } = this.#context
-    const waits: (Promise<void> | undefined)[] = []
-    for (const { nodes } of shards) {
-      if (nodes.every(({ id }) => health.isUp(id))) continue
-      const up = nodes.filter(({ id }) => health.isUp(id))
-      const mayBeStale =
-        up.length > 0 && up.every(({ id }) => health.hasFailedWithin(id, limits.nodeRecoveryMs))
-      for (const node of nodes.filter((each) => !up.includes(each)))
-        waits.push(mayBeStale ? this.#insist(node, name) : this.#recheck(node, name, waitedShare))
+    const checked = new Set<ServerNode>()
+    // Another node can begin to count as down during the wait.
+    while (true) {
+      const waits: Promise<void>[] = []
+      for (const { nodes } of shards) {
+        if (nodes.every(({ id }) => health.isUp(id))) continue
+        const up = nodes.filter(({ id }) => health.isUp(id))
+        const mayBeStale =
+          up.length > 0 && up.every(({ id }) => health.hasFailedWithin(id, limits.nodeRecoveryMs))
+        for (const node of nodes.filter((each) => !up.includes(each) && !checked.has(each))) {
+          checked.add(node)
+          const wait = mayBeStale ? this.#insist(node, name) : this.#recheck(node, name, waitedShare)
+          if (wait !== undefined) waits.push(wait)
+        }
+      }
+      if (waits.length === 0) return
+      await Promise.all(waits)
     }
-    if (waits.length > 0) await Promise.all(waits.filter((wait) => wait !== undefined))
   }
 
   /**

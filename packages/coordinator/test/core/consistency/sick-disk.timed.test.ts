@@ -85,6 +85,40 @@ test('a listing does not overlook a disk that is found to hang while the listing
   expect((await listing).photos).toMatchObject([{ name, sizeBytes: 'later'.length }])
 })
 
+test.each(['read', 'listing'])(
+  'a %s does not overlook a hanging disk that an upload gives up on meanwhile',
+  async (kind) => {
+    // Nothing but the request itself finds out that the node still responds.
+    const unwatched = { furtherCopiesMs: 20, probeFailedEveryMs: 600_000, sizesEveryMs: 600_000 }
+    const { cluster, writer, fill, diskOf } = await diskCluster([2], { ...limits, ...unwatched })
+    const { bucket, core, request } = writer
+    const [name = ''] = await fill(1)
+    await Promise.all([request(name), bucket.list()])
+    const path = `/-/b/photos/${name}`
+    const { store } = cluster.store('11')
+    const version = formatVersion((await store.put(path.slice(1), Buffer.from('later'))).version)
+    await cluster.queue.push([{ op: 'copy', shard: '1', path, version, from: ['11'], to: '12' }])
+    const page = store.names.page.bind(store.names)
+    vi.spyOn(store.names, 'page').mockImplementation((...query) =>
+      store.get(path.slice(1)).then(() => page(...query)),
+    )
+    diskOf('11').hang()
+    diskOf('11').inFlightMax = 0
+
+    const size =
+      kind === 'read'
+        ? request(name).then(({ body }) => body.length)
+        : bucket.list({ prefix: name }).then(({ photos }) => photos[0]?.sizeBytes)
+    await until(() => diskOf('11').inFlightMax > 0, 'the request waits for the disk')
+    await bucket.put('other', dataOf('other'))
+    const isUp = () => core.status.figures().nodes[0]?.isUp === true
+    await Promise.race([size, until(isUp, 'the request checks the node again')])
+    diskOf('11').recover()
+
+    expect(await size).toBe('later'.length)
+  },
+)
+
 test('requests wait their turn at busy disks for longer than a node may be silent', async () => {
   const { writer, fill, diskOf } = await diskCluster([2], { ...limits, readSilenceMsMax: 1_000 })
   const { core, request } = writer

@@ -52,7 +52,6 @@ export async function readMergedPage(
   query: NameQuery,
   limits: PageLimits,
 ): Promise<MergedPage> {
-  await scope.context.rechecks.run(bucketOf(scope).shards, query.prefix)
   const startedAtMs = performance.now()
   const startedAtWallMs = Date.now()
   const first = await queryPages(scope, query, limits)

@@ -66,6 +66,7 @@ export async function queryPages(
   const deadlineMs = performance.now() + scope.context.limits.nameIndexMs
   let wasSilent = false
   while (true) {
+    await scope.context.rechecks.run(bucketOf(scope).shards, query.prefix)
     const queriedAtMs = performance.now()
     const copiesBefore = scope.context.currentCopies.record
     let unverified: NodeResponse<NodePage>[] = []
