@@ -85,11 +85,12 @@ export class ZooKeeperLink {
    * performance.now(). Throws TREE_AWAY, TREE_CLOSED.
    */
   async client(deadlineMs: number): Promise<ZooKeeperClient> {
-    const untilMs = Math.min(deadlineMs, this.#lostAtMs + reconnectWaitMs)
     while (true) {
       if (this.#state === 'closed') throw treeErrors.closed()
       if (this.state === 'connected' && this.#client !== undefined) return this.#client
-      const leftMs = untilMs - performance.now()
+      // After a pause of this process, the next heartbeat notes the loss.
+      const lostAtMs = this.#state === 'connected' ? performance.now() : this.#lostAtMs
+      const leftMs = Math.min(deadlineMs, lostAtMs + reconnectWaitMs) - performance.now()
       if (leftMs <= 0) throw new ClusterError('TREE_AWAY', 'There is no connection to ZooKeeper at present')
       await this.#stateChange(leftMs)
     }

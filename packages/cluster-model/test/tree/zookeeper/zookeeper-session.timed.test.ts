@@ -158,3 +158,12 @@ describeEachClient('a process that is stopped', () => {
     await until(async () => (await textOf(tree, '/turn')) === String(child.pid), 'the child takes it again')
   })
 })
+
+test('the first request after a pause of the process waits for the check of the session', async () => {
+  const tree = await zooKeeper.open({ sessionTimeoutMs: 4_000 })
+  await tree.create('/kept', bytes('x'))
+  freezeClock().advance(60_000)
+
+  expect(tree.state).toBe('away')
+  expect(await textOf(tree, '/kept')).toBe('x')
+})
