@@ -38,7 +38,8 @@ test('idle time earns no credit', async () => {
 })
 
 test('concurrent consumers share the limit fairly', async () => {
-  const throttle = new Throttle(4_000_000, shared)
+  // With a burst, a stall of the machine would let the first consumer take several pieces at once.
+  const throttle = new Throttle(4_000_000, { ...shared, burstMs: 0 })
   const order: string[] = []
   const take = async (who: string, pieces: number) => {
     for (let piece = 0; piece < pieces; piece++) {
