@@ -33,7 +33,7 @@ const waitedShare = 0.1
 
 export class NodeRechecks {
   readonly #context: RecheckContext
-  /** By node id: the latest request, unless it ended promptly. */
+  /** By node id: the latest request, unless it ended promptly or its connection was refused. */
   readonly #latest = new Map<string, Recheck>()
 
   constructor(context: RecheckContext) {
@@ -107,12 +107,18 @@ export class NodeRechecks {
   /** A failure is not recorded: by the time that a request times out, a later one may have succeeded. */
   async #query(node: ServerNode, name: string, recheck: Recheck): Promise<void> {
     const { nodes, health, limits } = this.#context
-    const hasResponded = await nodes.peek(node, name).then(
-      () => true,
-      (error: unknown) => codeOf(error) === 'NODE_REFUSED',
+    const failure = await nodes.peek(node, name).then(
+      () => undefined,
+      (error: unknown) => error,
     )
+    const hasResponded = failure === undefined || codeOf(failure) === 'NODE_REFUSED'
     if (hasResponded) health.noteSuccess(node.id)
     const isPrompt = performance.now() - recheck.sentAtMs < limits.recheckEveryMs
-    if (hasResponded || isPrompt) this.#latest.delete(node.id)
+    // A busy process notices a refusal late, but the node is not silent.
+    if (hasResponded || isPrompt || isConnectionRefused(failure)) this.#latest.delete(node.id)
   }
+}
+
+function isConnectionRefused(error: unknown): boolean {
+  return error instanceof Error && (error.cause as NodeJS.ErrnoException | undefined)?.code === 'ECONNREFUSED'
 }

@@ -102,17 +102,24 @@ test('a cached place is not trusted after the object has moved, unnoticed by the
   expect([await readAll('replaced'), await readAll('deleted')]).toEqual([['new'], ['404 NoSuchKey']])
 })
 
-test('the first read after the only node with a write is back returns that write', async () => {
-  const { node, putAll, readAll } = await twoCoordinators({ nodesPerShard: [2] })
-  await putAll('x', 'old')
-  await node('11').stop()
-  await putAll('x', 'new')
-  await node('11').restart()
-  await node('12').stop()
-  await readAll('x')
-  await node('12').restart()
-  expect(await readAll('x')).toEqual(['new'])
-})
+// With 0.001 ms, each refused connection is noticed late, as on a busy machine.
+test.each([100, 0.001])(
+  'the first read after the only node with a write is back returns that write (recheckEveryMs: %d)',
+  async (recheckEveryMs) => {
+    const limits = { ...unaware, recheckEveryMs }
+    const { node, putAll, readAll } = await twoCoordinators({ nodesPerShard: [2], limits })
+    await putAll('x', 'old')
+    await node('11').stop()
+    await putAll('x', 'new')
+    await node('11').restart()
+    await node('12').stop()
+    // The first reads notice the outage, and the next ones recheck the node.
+    await readAll('x')
+    await readAll('x')
+    await node('12').restart()
+    expect(await readAll('x')).toEqual(['new'])
+  },
+)
 
 async function proxiedStore() {
   const node = await StoreNode.start()
