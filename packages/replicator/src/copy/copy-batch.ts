@@ -2,17 +2,17 @@
 // sequentially. Meanwhile the target stores what was read before. This handles only the simple cases. Everything else is left to the
 // caller, which runs each such task by itself.
 import type { Task } from '@backpack/cluster-model'
-import { batchRecordsMax, codeOf, storedNameOfTarget } from '@backpack/protocol'
+import { codeOf, storedNameOfTarget } from '@backpack/protocol'
 import type { FetchedPhotos, StoreNode } from '@backpack/store-client'
 import type { CopyContext } from './copy-context.js'
 import { PendingWrites } from './pending-writes.js'
 import { placeTask } from './place-task.js'
 import { runTask } from './run-task.js'
 
+/** A store handles a batch without a pause, and a client's read waits for about five batches. */
+const recordsMax = 64
 /** After this many consecutive failed requests, the next ones would most likely fail, too. */
 const failuresMax = 3
-/** A read may have failed because of one photo, so the next one begins this many photos later. */
-const skippedAfterFailure = 128
 
 interface Wanted {
   readonly task: Task
@@ -68,12 +68,12 @@ class BatchCopy {
     const tasks = this.#tasks
     let waiting: Wanted[] = []
     for (let next = 0; next < tasks.length || waiting.length > 0; ) {
-      while (next < tasks.length && waiting.length < batchRecordsMax)
+      while (next < tasks.length && waiting.length < recordsMax)
         waiting.push(wantedFor(tasks[next++] as Task))
       await this.#writes.untilRoom()
       const nodes = await this.#usableNodes()
       if (nodes === undefined) return
-      if (tasks[0]?.op === 'delete') await this.#storeTombstones(nodes.target, waiting.splice(0))
+      if (tasks[0]?.op === 'delete') this.#writes.add(this.#storeTombstones(nodes.target, waiting.splice(0)))
       else waiting = await this.#copySome(nodes, waiting)
     }
   }
@@ -108,7 +108,8 @@ class BatchCopy {
     const photos = await this.#tolerating(() => batches.fetch(source, waiting, this.#signal))
     if (photos === undefined || photos.responded.length === 0) {
       this.#failures++
-      return waiting.slice(skippedAfterFailure)
+      // One photo may be the cause, so the next request has other photos.
+      return []
     }
     if (photos.places.length === 0) photos.release()
     else {

@@ -1,6 +1,7 @@
 // Makes the nodes of one shard equal: read all digests, list the groups that differ, and copy what a node lacks, page by page.
 import type { ServerNode, Task, Shard } from '@backpack/cluster-model'
 import { messageOf, msOfVersion, nameOfPath } from '@backpack/protocol'
+import { ThreadSlices } from '@backpack/system'
 import { compareNames, type Listing } from './compare/compare-names.js'
 import { bucketAfter, type BucketNumber, versionMsEnd } from './compare/digest-lines.js'
 import { type DifferencePage, findDifferences } from './compare/find-differences.js'
@@ -18,7 +19,7 @@ const inFlightMs = 60_000
 export const repairLimits = {
   /** The most names in a page of differences, which is copied before the listing continues. */
   sliceNamesMax: 80_000,
-  /** The size of the lines of such a page. Its names are compared without a pause, so in a server the reads of clients wait for that. */
+  /** The size of the lines of such a page. */
   pageBytesMax: 256 * 1024,
   /** The same with a store up to 1.5.0, which must repeat its listing if a page takes long to copy. */
   sliceBytesMax: 8 * 1024 * 1024,
@@ -168,7 +169,9 @@ class ReplicaSync {
     const { listings } = page
     const found = compareNames(shard.id, listings, await this.#droppersIn(listings))
     const tasks: Task[] = []
+    const slices = new ThreadSlices()
     for (const task of this.#withoutRevived(found, page)) {
+      if (slices.isOver) await slices.next()
       const { op, version = '', path, to } = task
       const mayHaveDropped =
         op === 'delete' &&

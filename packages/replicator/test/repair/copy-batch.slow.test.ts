@@ -4,7 +4,7 @@ import { until } from '@backpack/test-cluster/until'
 import { LocalCluster, type LocalClusterOptions, versionOf } from '@backpack/test-cluster/local-cluster'
 import fs from 'node:fs'
 import { join } from 'node:path'
-import { expect, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
 
 const repairsSoon = { repairEveryMs: 50, repairLimits: { lookEveryMs: 20 } }
 const clusterSecret = 'the secret of this cluster'
@@ -58,6 +58,18 @@ test('a node without photos gets them in few requests', async () => {
   await expect.poll(() => postsTo(cluster, '2')).toBeGreaterThan(0)
   // Only the large one is sent singly.
   await expect.poll(() => putsTo(cluster, '2')).toBe(1)
+})
+
+test('a batch has at most 64 photos, because clients wait for it', async () => {
+  const cluster = await LocalCluster.start()
+  const { store } = cluster.store('1')
+  const version = BigInt(`0x${versionOf(hourMs)}`)
+  const names = Array.from({ length: 200 }, (_, at) => `${at}`)
+  await Promise.all(names.map((name) => store.put(name, Buffer.from('x'), { version })))
+  const read = vi.spyOn(store.batches.reads, 'read')
+  await cluster.replicate(repairsSoon)
+  await untilEqual(cluster, names, '2')
+  expect(Math.max(...read.mock.calls.map(([requested]) => requested.length))).toBe(64)
 })
 
 test('photos are copied in batches if the stores require a cluster secret', async () => {

@@ -2,7 +2,6 @@
 // know in advance what they will copy. The photos stay in the form in which they were received.
 import {
   batchReadTarget,
-  batchRecordsMax,
   batchTarget,
   batchTombstonesTarget,
   type EncodedBatch,
@@ -16,11 +15,6 @@ import type { StoreNode } from '../node-client.js'
 import { batchBuffers, type WholeResponse } from '../dispatch/handlers.js'
 import { requestBatch, damaged } from './send-batch.js'
 import type { StoreRequests } from '../dispatch/store-requests.js'
-
-/** For the first request to a store. */
-const firstRequestedMax = 128
-/** A response that a large photo has ended says little about the next one. */
-const requestedMin = 32
 
 /** One photo of a read request. */
 export interface WantedPhoto {
@@ -40,8 +34,6 @@ export class PhotoBatches {
   /** For requests without a fast path, which would cost a connection of the others its fast path. */
   readonly #routed: StoreRequests
   readonly #batchSupport: BatchSupport
-  /** By address: how many photos to request, so that most of them fit into the response. */
-  readonly #requestedMax = new Map<string, number>()
 
   constructor(
     { requests, routed }: { requests: StoreRequests; routed: StoreRequests },
@@ -57,14 +49,13 @@ export class PhotoBatches {
     return this.#batchSupport.find(node)
   }
 
-  /** Fetches some photos from the start of the list. Undefined if the store does not support this. Throws NODE_AWAY and NODE_REFUSED. */
+  /** Fetches some of up to 1,000 photos. Undefined if the store does not support this. Throws NODE_AWAY and NODE_REFUSED. */
   async fetch(
     node: StoreNode,
     wanted: readonly WantedPhoto[],
     signal?: AbortSignal,
   ): Promise<FetchedPhotos | undefined> {
-    const requested = wanted.slice(0, this.#requestedMax.get(node.url) ?? firstRequestedMax)
-    const heads = headsOf(requested)
+    const heads = headsOf(wanted)
     const response = await requestBatch(this.#requests, {
       node,
       target: batchReadTarget,
@@ -73,13 +64,12 @@ export class PhotoBatches {
       signal,
     })
     if (response === undefined) return undefined
-    const names = requested.map(({ name }) => name)
+    const names = wanted.map(({ name }) => name)
     const photos = passOnBatch(response.body, names, batchBuffers)
     if (typeof photos === 'string') {
       response.release()
       throw damaged(node)
     }
-    this.#adjustRequestedMax(node, requested.length, photos.responded.length)
     return { ...photos, release: () => response.release() }
   }
 
@@ -119,12 +109,6 @@ export class PhotoBatches {
     if (response === undefined) return undefined
     const statuses = statusesOf(node, response)
     return [...tombstones.keys()].filter((place) => isThere(statuses[place]) || statuses[place] === 404)
-  }
-
-  /** A store looks up every name before it knows how much fits. */
-  #adjustRequestedMax({ url }: StoreNode, requested: number, returned: number): void {
-    const next = returned < requested ? Math.ceil(returned * 1.1) : requested * 2
-    this.#requestedMax.set(url, Math.min(batchRecordsMax, Math.max(requestedMin, next)))
   }
 }
 

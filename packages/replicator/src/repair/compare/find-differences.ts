@@ -8,6 +8,7 @@
 // candidate is looked up on the nodes that did not list it, and counts only if one of them still has an older version or none.
 import type { ServerNode } from '@backpack/cluster-model'
 import { msOfVersion } from '@backpack/protocol'
+import { ThreadSlices } from '@backpack/system'
 import { compareNeedles, type Listing } from './compare-names.js'
 import type { ListedNeedle } from './digest-lines.js'
 import { fingerprintOf, FingerprintSet } from './fingerprint-set.js'
@@ -134,7 +135,9 @@ class PartSearch {
     )
     const nodes = [source, ...reachable().filter((node) => node !== source)]
     const listings = new Map(nodes.map(({ id }) => [id, new Map<string, ListedNeedle>()]))
+    const slices = new ThreadSlices()
     for (const { needle, others } of candidates) {
+      if (slices.isOver) await slices.next()
       const states = nodes.map((node) =>
         others.includes(node) ? this.#judge(node, needle, present.get(node.id)?.get(needle.name)) : needle,
       )

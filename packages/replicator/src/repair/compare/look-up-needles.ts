@@ -2,7 +2,7 @@
 import type { ServerNode } from '@backpack/cluster-model'
 import { codeOf, detailOf, pathOfName } from '@backpack/protocol'
 import { checksumOfEtag, type HeadResult, lostVersionOf, type NodeClient } from '@backpack/store-client'
-import { sleep } from '@backpack/system'
+import { sleep, ThreadSlices } from '@backpack/system'
 import pMap from 'p-map'
 import { queryTombstoneTime } from '../../tombstone-time.js'
 import { compareNeedles } from './compare-names.js'
@@ -46,7 +46,9 @@ export async function lookUpNeedles(
     found.set(needle.name, present)
     if (present !== 'unreadable' && compareNeedles(present, needle) === 0) equal.push(needle.name)
   }
+  const slices = new ThreadSlices()
   for (let start = 0; start < unlisted.length; start += peeksAtOnce) {
+    if (slices.isOver) await slices.next()
     signal.throwIfAborted()
     const some = unlisted.slice(start, start + peeksAtOnce)
     // Only a HEAD shows the checksum of the metadata, and the old needles of an unverified node.

@@ -3,6 +3,7 @@ import { Readable } from 'node:stream'
 import { expect, test } from 'vitest'
 import { compareShards } from '../../../src/repair/compare/compare-shards.js'
 import { formatBucket } from '../../../src/repair/compare/digest-lines.js'
+import { lookUpNeedles } from '../../../src/repair/compare/look-up-needles.js'
 import { readDigest } from '../../../src/repair/compare/query-digests.js'
 
 const lineCount = 1_000
@@ -33,6 +34,18 @@ test('a digest that arrives at once is read in many turns', async () => {
   await readDigest({ ...query, nodes: { getStream } }, nodeOf('a'), step)
   expect(steps.total).toBe(lineCount)
   expect(steps.mostInOneTurn).toBeLessThanOrEqual(128)
+})
+
+test('names that a sibling lacks are looked up in many turns', async () => {
+  const { steps, step } = stepCounter()
+  async function peek() {
+    step()
+    return { outcome: 'missing' }
+  }
+  const needles = Array.from({ length: lineCount }, (_, at) => ({ name: `${at}` }))
+  await lookUpNeedles({ ...query, nodes: { peek } as never }, nodeOf('a'), needles as never)
+  expect(steps.total).toBe(lineCount)
+  expect(steps.mostInOneTurn).toBeLessThanOrEqual(250)
 })
 
 test('names that another shard lacks are looked up in many turns', async () => {
