@@ -108,6 +108,11 @@ export class ReferenceBucket {
     const expected = new Map<string, string>()
     for (const name of names.filter((each) => each.startsWith(prefix))) {
       const [present, earlier] = [this.#objects.get(name), to.objects.get(name)]
+      // A store that has only the retagged version dates it by its upload (docs/design/rewind.md).
+      if (!isCertain && !outcomes.has(name) && differsInTagsOnly(present, earlier)) {
+        this.#count('overlooked tags')
+        continue
+      }
       const isUnknown = !isCertain && outcomes.get(name) === 'unknown'
       const outcome = isUnknown ? 'unknown' : outcomeOf(present, earlier, deleteNewer === true)
       if (outcome === undefined) continue
@@ -180,4 +185,9 @@ function outcomeOf(present: ObjectState | undefined, earlier: ObjectState | unde
   if (isDeepStrictEqual(present, earlier)) return undefined
   if (earlier === undefined) return deleteNewer ? 'deleted' : 'newer'
   return present === undefined ? 'restored' : 'reverted'
+}
+
+function differsInTagsOnly(present: ObjectState | undefined, earlier: ObjectState | undefined) {
+  if (present === undefined || earlier === undefined || isDeepStrictEqual(present, earlier)) return false
+  return isDeepStrictEqual({ ...present, tags: earlier.tags }, earlier)
 }
