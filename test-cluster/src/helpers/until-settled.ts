@@ -15,7 +15,7 @@ export interface RunningCluster {
   /** For stores that refuse unsigned reads. */
   readonly clusterSecret?: string | undefined
   readonly queue?: Pick<model.ReplicationQueue, 'figures'>
-  /** With it, the wait also lasts until this coordinator has seen the UUIDs. */
+  /** With it, the wait also lasts until this coordinator has seen all stores and their UUIDs. */
   readonly coordinator?: { readonly snapshot: model.ClusterSnapshot }
 }
 
@@ -60,7 +60,10 @@ async function requireSettled(
   const hasReplicator = stored.daemons.some(({ kind }) => kind === 'replicator')
   const keepsRecord = model.keepsCopyRecord(stored) && !(await model.hasOlderRelease(tree, stored))
   const copies = keepsRecord ? await model.readCopyRecord(tree) : undefined
-  for (const shard of (coordinator?.snapshot ?? stored).shards.values()) {
+  const snapshot = coordinator?.snapshot ?? stored
+  // The loop would skip a store that was just added.
+  if (storesOf(snapshot) !== storesOf(stored)) throw new Error('The coordinator has an earlier configuration')
+  for (const shard of snapshot.shards.values()) {
     const { nodes } = shard
     for (const node of nodes) {
       const { id, storeUuid } = node
@@ -82,4 +85,11 @@ async function requireSettled(
   if (serversUp < servers) throw new Error('A server of the queue is unreachable')
   if (total > 0) throw new Error(`The queue has ${total} tasks`)
   return true
+}
+
+function storesOf({ shards }: model.ClusterSnapshot): string {
+  return [...shards.values()]
+    .flatMap((shard) => shard.nodes.map((node) => `${shard.id}/${node.id}`))
+    .sort()
+    .join()
 }
