@@ -28,6 +28,8 @@ const patiently = { timeout: 60_000, interval: 500 }
 class Load {
   readonly mirror = temporaryDirectory()
   readonly failures: string[] = []
+  /** The body of the last refused upload, which says why. */
+  lastRefusal = ''
   requests = 0
   readonly #client
   readonly #recent = new Map<string, string>()
@@ -57,9 +59,11 @@ class Load {
 
   /** Returns the status. */
   async put(body: string | Buffer, name = `photo-${this.#count++}`): Promise<number> {
-    const status = await this.#client.status('PUT', `/photos/${name}`, body)
-    if (status === 200) writeFileSync(join(this.mirror, name), body)
-    return status
+    const response = await this.#client.request('PUT', `/photos/${name}`, body)
+    const text = await response.text()
+    if (response.status === 200) writeFileSync(join(this.mirror, name), body)
+    else this.lastRefusal = text
+    return response.status
   }
 
   async #round(): Promise<void> {
@@ -150,6 +154,7 @@ test.runIf(canMount())(
 
     /** `allowed` matches the failures of which the manual warns. */
     async function step(name: string, work: () => Promise<unknown>, allowed = /^$/): Promise<void> {
+      load.lastRefusal = ''
       load.start()
       await work()
       const before = load.requests
@@ -157,7 +162,7 @@ test.runIf(canMount())(
       await load.stop()
       expect(
         load.failures.splice(0).filter((failure) => !allowed.test(failure)),
-        name,
+        `${name} ${load.lastRefusal}`,
       ).toEqual([])
       await rcloneCheck()
       if (name !== 'migrate') await follow('Backing up a server')
