@@ -165,6 +165,8 @@ export class ModelVersion {
         }
         return
       }
+      // The tree was unreachable at first, and has returned. Digests may never arrive, for example after a migration.
+      if (cause === undefined && tree.state === 'connected') return this.#reach(version)
       if (performance.now() >= untilMs || tree.state === 'closed') throw outdated(cause)
       await sleep(digestsPollMs)
     }
