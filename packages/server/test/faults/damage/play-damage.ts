@@ -10,6 +10,7 @@ import { type Fate, Files, type Harm, harm } from './evidence.js'
 
 const names = Array.from({ length: 12 }, (_, at) => `photo-${at}.jpg`)
 const harms: readonly Harm[] = ['shorten', 'flip', 'zero', 'remove']
+const brokenOff = 'a download that broke off'
 
 interface Play extends ReturnType<typeof outlineOf> {
   readonly random: SeededRandom
@@ -156,19 +157,26 @@ async function checkRestore(play: Play): Promise<void> {
 }
 
 /** Returns the names that give an error. */
-async function checkReads({ newest, fates }: Play, server: TestServer): Promise<string[]> {
+async function checkReads({ newest, fates, hasLargePhotos }: Play, server: TestServer): Promise<string[]> {
   await server.untilReady()
   const failing: string[] = []
   for (const name of names) {
     const fate = fates.get(name)
-    const content = (await server.read(name))?.toString().trimEnd()
-    if (fate !== 'intact' && content?.startsWith('status 5')) failing.push(name)
+    const content = (await server.read(name).catch(ifBrokenOff))?.toString().trimEnd()
+    const hasFailed = content?.startsWith('status 5') || (hasLargePhotos && content === brokenOff)
+    if (fate !== 'intact' && hasFailed) failing.push(name)
     else if (fate === 'intact' || fate === 'proven')
       expect(content, `${name}, whose newest write is ${fate}`).toBe(newest.get(name))
   }
   const present = names.filter((name) => fates.get(name) === 'intact' && newest.get(name) !== undefined)
   await expect.poll(() => server.names()).toEqual(expect.arrayContaining(present))
   return failing
+}
+
+/** A photo above 1 MiB is verified while it is sent, so a damaged chunk ends a response that has begun. */
+function ifBrokenOff(error: unknown): string {
+  if (error instanceof TypeError && error.message === 'terminated') return brokenOff
+  throw error
 }
 
 async function expectAlarm(server: TestServer, failing: readonly string[]): Promise<void> {
