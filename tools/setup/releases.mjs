@@ -11,6 +11,7 @@ export const releases = {
   '1.3.0': 'dc579e1',
   '1.4.0': '2ee6dad',
   '1.5.0': 'deb10ed',
+  '1.6.0': 'b9aff8b',
 }
 
 export const lastRelease = Object.keys(releases).at(-1) ?? ''

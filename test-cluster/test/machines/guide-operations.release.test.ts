@@ -5,6 +5,7 @@
 // @module-tag namespaces
 // @module-tag openssl
 // @module-tag redis
+// @module-tag release-1-5-0
 // @module-tag zookeeper
 // What the owner does with the running cluster of docs/machines/cluster.md.
 import { once } from 'node:events'
@@ -140,8 +141,10 @@ test('the restarts that begin the backups and the heartbeat cut no request', asy
       .toMatch(/\d{4}-\d\d-\d\d/)
 })
 
-test(`a rolling upgrade from ${lastRelease} fails no request, although the clients repeat none`, async () => {
-  const { network, cluster, probes, socketPath } = await startSite(releaseFolder(lastRelease))
+const releases = ['1.5.0', lastRelease]
+
+test.for(releases)('a rolling upgrade from %s fails no request, although no client retries', async (from) => {
+  const { network, cluster, probes, socketPath } = await startSite(releaseFolder(from))
   const client = clientWithoutRetries(socketPath)
   const load = new Load(client)
   const list = async () => (await client.ask(1, 'GET /old?list-type=2')).status
