@@ -6,6 +6,7 @@ import './tools/setup/optimise-later.cjs'
 import { catalogue } from './tools/setup/programs.mjs'
 import { internalEntries, sourceOf } from './tools/setup/workspace.mjs'
 import { FileOrder } from './tools/testing/file-order.js'
+import { foundSeeds, gateSeed } from './tools/testing/gate-seeds.js'
 import { programTags } from './tools/testing/program-tags.js'
 import { RunRecord } from './tools/testing/run-record.js'
 import { SummaryReporter } from './tools/testing/summary-reporter.js'
@@ -21,9 +22,9 @@ const overloadedWorkers = 8
 /** The seeds of the model tests mostly wait, so the long forms divide them among this many processes. */
 const modelShares = Math.min(6, process.env['BACKPACK_MODEL_SEEDS']?.split(',').length ?? Infinity)
 const { BACKPACK_TEST_SEED: chosenSeed, BACKPACK_CI_RECORD: recordFolder } = process.env
-/** .ci/run empties the folder unless it resumes. */
+/** .ci/run and long-run.mjs empty the folder unless they resume. */
 const record = recordFolder ? new RunRecord({ root: process.cwd(), folder: recordFolder }) : undefined
-const passedEarlier = record?.passedEarlier.map(({ path }) => path) ?? []
+const passedEarlier = record?.passedEarlier ?? []
 /** The native ZooKeeper client does not compile on Node 26. The runs on earlier versions cover these files. */
 const unsupported =
   Number.parseInt(process.versions.node, 10) >= 26 ? testFilesWith('^// @module-tag zookeeper-native') : []
@@ -64,7 +65,7 @@ export default defineConfig(({ mode }) => ({
     projects: stagesOf(mode).map(project),
     globalSetup: 'tools/testing/global-setup.ts',
     sequence: { sequencer: FileOrder },
-    reporters: ['default', ...(record ? [record] : []), new SummaryReporter(record)],
+    reporters: ['default', ...(record ? [record] : []), new SummaryReporter(record, mode)],
     passWithNoTests: passedEarlier.length > 0,
     // Long runs print their seeds and counts.
     silent: mode === 'faults' ? false : 'passed-only',
@@ -97,41 +98,54 @@ function stagesOf(mode: string): TestUserConfig[] {
       })),
     ]
   }
-  if (mode === 'release') {
-    const testTimeout = 30 * minuteMs
-    const releaseCounts = { BACKPACK_TEST_SEED: chosenSeed ?? seedOfCommit(), BACKPACK_FAULTS_RELEASE: '1' }
-    const histories = 'test-cluster/test/consistency'
-    const timed = `${tests}/*.timed.release.test.ts`
-    return [
-      {
-        name: 'release',
-        include: [`${tests}/*.release.test.ts`],
-        exclude: [...defaultExclude, `${histories}/**`, timed],
-        env: releaseCounts,
-        testTimeout,
-      },
-      {
-        name: 'histories',
-        include: [`${histories}/*history.timed.test.ts`, `${histories}/**/*.release.test.ts`, timed],
-        env: releaseCounts,
-        maxWorkers: 1,
-        testTimeout,
-      },
-      {
-        name: 'overloaded',
-        include: ['{test-cluster/test,packages/server/test/{start,backup,disks,takeover}}/**/*.slow.test.ts'],
-        env: releaseCounts,
-        maxWorkers: overloadedWorkers,
-        testTimeout,
-      },
-    ]
-  }
+  if (mode === 'release' || mode === 'search') return longStages({ isGate: mode === 'release' })
+  const provide = { hasLongDeadlines: true }
   return [
-    { ...tunedV8, name: 'quick', include: [`${tests}/*.test.ts`], exclude: notQuick },
-    { ...tunedV8, name: 'slow', include: [`${tests}/*.slow.test.ts`] },
+    { ...tunedV8, provide, name: 'quick', include: [`${tests}/*.test.ts`], exclude: notQuick },
+    { ...tunedV8, provide, name: 'slow', include: [`${tests}/*.slow.test.ts`] },
     // These files mostly wait, and one core is enough for each.
     { name: 'timed', include: ['{packages/*,tools}/test/**/*.timed.test.ts'], maxWorkers: 2 },
     { name: 'timed-cluster', include: ['test-cluster/test/**/*.timed.test.ts'], maxWorkers: 1 },
+  ]
+}
+
+/** The gate before a release, or the search for new bugs. long-run.mjs chooses the seed of a search. */
+function longStages({ isGate }: { isGate: boolean }): TestUserConfig[] {
+  const seed = chosenSeed ?? String(gateSeed)
+  const env = { BACKPACK_TEST_SEED: seed, BACKPACK_FAULTS_RELEASE: '1' }
+  const long = { env, provide: { isGate }, testTimeout: 30 * minuteMs }
+  const histories = 'test-cluster/test/consistency'
+  const timed = `${tests}/*.timed.release.test.ts`
+  const furtherSeeds = Object.entries(foundSeeds)
+    .filter(([found]) => found !== seed)
+    .map(([found, files]) => ({
+      ...long,
+      name: `seed-${found}`,
+      include: [...files],
+      env: { ...env, BACKPACK_TEST_SEED: found },
+      maxWorkers: 1,
+    }))
+  const overloaded = {
+    ...long,
+    name: 'overloaded',
+    include: ['{test-cluster/test,packages/server/test/{start,backup,disks,takeover}}/**/*.slow.test.ts'],
+    maxWorkers: overloadedWorkers,
+  }
+  return [
+    {
+      ...long,
+      name: 'release',
+      include: [`${tests}/*.release.test.ts`],
+      exclude: [...defaultExclude, `${histories}/**`, timed],
+      provide: { isGate, hasLongDeadlines: true },
+    },
+    {
+      ...long,
+      name: 'histories',
+      include: [`${histories}/*history.timed.test.ts`, `${histories}/**/*.release.test.ts`, timed],
+      maxWorkers: 1,
+    },
+    ...(isGate ? furtherSeeds : [overloaded]),
   ]
 }
 
@@ -144,14 +158,9 @@ function project(stage: TestUserConfig, position: number) {
     experimental: { fsModuleCache: true },
     sequence: { groupOrder: position + 1 },
   }
-  const exclude = [...(stage.exclude ?? defaultExclude), ...passedEarlier, ...unsupported]
+  const passed = passedEarlier.filter((file) => file.stage === stage.name).map(({ path }) => path)
+  const exclude = [...(stage.exclude ?? defaultExclude), ...passed, ...unsupported]
   return { plugins: [programTags], test: { ...sharedSettings, ...defaults, ...stage, exclude } }
-}
-
-/** Each commit tries other sequences, and a failure can be repeated. Tests multiply the seed, so it stays far below 2 ** 32. */
-function seedOfCommit(): string {
-  const commit = execFileSync('git', ['rev-parse', 'HEAD'], { cwd: import.meta.dirname, encoding: 'utf8' })
-  return String(1 + Number.parseInt(commit.slice(0, 5), 16))
 }
 
 function testFilesWith(pattern: string): string[] {

@@ -36,13 +36,22 @@ jobs:
           chown -R 0:0 "$GITHUB_WORKSPACE" "$HOME"
           # Tests keep programs and overlay mounts in /dev/shm. Docker limits it to 64 MB, and forbids programs there.
           mount -o remount,exec,size=75% /dev/shm
+          # A cgroup that contains processes cannot pass the memory controller to its children. This shell moves first, so that
+          # no new process appears there. A process that has ended meanwhile cannot be moved.
+          mkdir /sys/fs/cgroup/init
+          echo $$ > /sys/fs/cgroup/init/cgroup.procs
+          xargs -rn1 < /sys/fs/cgroup/cgroup.procs > /sys/fs/cgroup/init/cgroup.procs || true
+          echo +memory > /sys/fs/cgroup/cgroup.subtree_control
           # The tests do not install these packages, because an ordinary machine has them.
           sh tools/setup/install-debian.sh fonts-dejavu-core procps systemd
           npm install --global npm@11
-      # A missing program fails both test commands. Without these abilities, however, single tests would skip themselves.
+      # A missing program fails the run at once. Without these abilities, tests would skip themselves, and fail it only at its end.
       - name: Check that no test will be skipped
         run: |
           unshare --net --mount mount -t tmpfs check /mnt
           systemd-analyze --version
           setpriv --reuid 65534 stat "$GITHUB_WORKSPACE/package.json"
+          mkdir /sys/fs/cgroup/check
+          echo 512M > /sys/fs/cgroup/check/memory.max
+          rmdir /sys/fs/cgroup/check
       - run: ${{ inputs.command }}

@@ -12,7 +12,7 @@ concurrency:
   group: nightly-${{ github.ref }}
 
 jobs:
-  # A commit that has failed runs again, because a skipped night would look like a success.
+  # The gate has fixed seeds, so one pass is enough. A commit that has failed runs again, because a skipped night would look like a success.
   earlier:
     runs-on: ubuntu-24.04
     timeout-minutes: 5
@@ -30,7 +30,7 @@ jobs:
           passes=$(gh api "$runs?head_sha=$GITHUB_SHA&status=success" --jq .total_count)
           echo "passes=$passes" >> "$GITHUB_OUTPUT"
 
-  release-tests:
+  gate:
     needs: earlier
     if: github.event_name == 'workflow_dispatch' || needs.earlier.outputs.passes == '0'
     strategy:
@@ -42,5 +42,17 @@ jobs:
     with:
       node: ${{ matrix.node }}
       command: npm run test:release
-      # On two cores, the first of the three stages takes up to two hours.
+      # On two cores, the first stage takes up to two hours.
+      timeout-minutes: 240
+
+  # Each night has a new seed, so a commit that has passed is searched again.
+  search:
+    strategy:
+      fail-fast: false
+      matrix:
+        node: [20, 26]
+    uses: ./.github/workflows/in-debian.yml
+    with:
+      node: ${{ matrix.node }}
+      command: npm run test:search
       timeout-minutes: 240

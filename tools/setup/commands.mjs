@@ -14,7 +14,7 @@ const outputCharsMax = 200_000
 /**
  * @typedef {object} CommandOptions
  * @property {string} [cwd]
- * @property {Record<string, string>} [env] added to this process's own environment
+ * @property {Record<string, string | undefined>} [env] added to this process's own environment; undefined removes a variable
  * @property {boolean} [show] give the child this terminal; otherwise its output is collected
  *
  * @typedef {object} CommandResult

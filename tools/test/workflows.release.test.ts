@@ -22,6 +22,17 @@ test.each(['ci', 'nightly'])('%s.yml runs on the Node of the image', (name) => {
   expect(versions.split(', ')).toContain(/^FROM node:(\d+)-slim$/m.exec(read('docs/docker/Dockerfile'))?.[1])
 })
 
+test('the nightly workflow searches even a commit that has passed, and runs the gate', () => {
+  const { jobs } = parse(readFileSync(join(workspaceRoot, '.github/workflows/nightly.yml'), 'utf8')) as {
+    jobs: Record<string, object>
+  }
+  expect(jobs).toMatchObject({
+    gate: { with: { command: 'npm run test:release' } },
+    search: { with: { command: 'npm run test:search' } },
+  })
+  for (const condition of ['if', 'needs']) expect(jobs['search']).not.toHaveProperty(condition)
+})
+
 test('a tag that equals the version is released under that version', async () => {
   expect(await checkTag('v2.1.0', '2.1.0')).toEqual({ exitCode: 0, output: '', variables: 'VERSION=2.1.0\n' })
 })

@@ -12,7 +12,7 @@ import { programsOf } from './program-tags.js'
 const { BACKPACK_TEST_SEED: seed, BACKPACK_UNTAGGED: untagged = '', PATH = '' } = process.env
 if (seed !== undefined) configureGlobal({ seed: Number(seed) })
 
-// A vitest that a test starts is no part of .ci/run, and must not use its record.
+// A vitest that a test starts is no part of this run, and must not use its record.
 delete process.env['BACKPACK_CI_RECORD']
 
 // The files share a process and a machine, so what one of them uses would raise alarms in the servers of another.

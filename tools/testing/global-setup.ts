@@ -15,7 +15,7 @@ const memoryFolder = '/dev/shm'
 const memoryBytesMin = 2 * 1024 ** 3
 
 export async function setup(project: TestProject): Promise<() => void> {
-  // The check before a release must not pass by skipping files.
+  // The release gate and the search must not pass by skipping files.
   const isRelease = project.vitest.projects.some(({ name }) => name === 'release')
   const install = isRelease ? ensurePrograms : installPrograms
   await install(project.vitest.state.getPaths().flatMap(programsOf))

@@ -1,10 +1,11 @@
-// What .ci/run keeps for --resume: the test files that have passed, and the messages of failures.
+// What .ci/run and long-run.mjs keep for --resume: the test files that have passed, and the messages of failures.
 // Both are written as the tests end, because a run can be killed at any time.
 import { execFileSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
 import { appendFileSync, existsSync, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs'
 import { join, relative } from 'node:path'
 import type { Reporter, SerializedError, TestCase, TestModule, Vitest } from 'vitest/node'
+import { failureKindOf, shortfallsOf } from './failure-kind.js'
 import { unexpectedSkipsOf } from './unexpected-skips.js'
 
 interface PassedFile {
@@ -12,18 +13,21 @@ interface PassedFile {
   readonly hash: string
   readonly stage: string
   readonly testCount: number
+  readonly shortfalls: readonly string[]
 }
 
-/** These tests read other test files, which their hashes do not cover. So they always run. */
-const readersOfTests = [
-  'test-cluster/test/operations/procedure-coverage.test.ts',
-  'tools/test/markdown-links.test.ts',
-]
+/** These tests read or run other test files, so their hashes also cover the files that match. */
+const readersOfTests: Readonly<Record<string, RegExp>> = {
+  'test-cluster/test/operations/procedure-coverage.test.ts': /./,
+  'tools/test/markdown-links.test.ts': /./,
+  'packages/store/test/faults/mutants-found.release.test.ts': /^packages\/store\/.*(?<!\.release)\.test\.ts$/,
+  'packages/replicator/test/faults/mutants-found.release.test.ts': /^packages\/.*(?<!\.release)\.test\.ts$/,
+}
 
 export class RunRecord implements Reporter {
   /** The files of all stages that have passed in an earlier run of the same code. */
   readonly passedEarlier: readonly PassedFile[]
-  readonly #passedNow = new Map<string, PassedFile>()
+  readonly #passedNow: PassedFile[] = []
   readonly #root: string
   readonly #folder: string
   /** Taken before the first test, so a file that is edited during the run does not count as passed. */
@@ -39,9 +43,7 @@ export class RunRecord implements Reporter {
     this.#hashes = hashTestFiles(root)
     const file = join(folder, 'passed.json')
     const recorded = existsSync(file) ? (JSON.parse(readFileSync(file, 'utf8')) as PassedFile[]) : []
-    this.passedEarlier = recorded.filter(
-      ({ path, hash }) => this.#hashes.get(path) === hash && !readersOfTests.includes(path),
-    )
+    this.passedEarlier = recorded.filter(({ path, hash }) => this.#hashes.get(path) === hash)
   }
 
   /** The part of `passedEarlier` that belongs to the stages of this command. */
@@ -63,12 +65,12 @@ export class RunRecord implements Reporter {
     const path = relative(this.#root, module.moduleId)
     for (const suite of [module, ...module.children.allSuites()]) this.#logFailure(path, suite.errors())
     const skips = unexpectedSkipsOf(module)
-    for (const { fullName } of skips)
-      this.#logFailure(`${path} > ${fullName}`, [{ message: 'Unexpected skip' }])
+    for (const { fullName } of skips) this.#log(`${path} > ${fullName}`, 'Unexpected skip')
     const hash = this.#hashes.get(path)
     if (hash !== undefined && module.state() === 'passed' && skips.length === 0) {
       const testCount = [...module.children.allTests('passed')].length
-      this.#passedNow.set(path, { path, hash, stage: module.project.name, testCount })
+      const shortfalls = shortfallsOf(module)
+      this.#passedNow.push({ path, hash, stage: module.project.name, testCount, shortfalls })
     }
     this.#save()
   }
@@ -79,7 +81,7 @@ export class RunRecord implements Reporter {
 
   #save(): void {
     this.#noteUnhandledErrors()
-    const passed = [...this.#passedNow.values()].filter(({ path }) => !this.#filesWithErrors.has(path))
+    const passed = this.#passedNow.filter(({ path }) => !this.#filesWithErrors.has(path))
     const file = join(this.#folder, 'passed.json')
     writeFileSync(`${file}.new`, JSON.stringify([...this.passedEarlier, ...passed]))
     renameSync(`${file}.new`, file)
@@ -99,10 +101,11 @@ export class RunRecord implements Reporter {
   }
 
   #logFailure(title: string, errors: readonly SerializedError[]): void {
-    for (const error of errors) {
-      const entry = `${new Date().toISOString()} ${title}\n${describeError(error)}\n\n`
-      appendFileSync(join(this.#folder, 'failures.log'), entry)
-    }
+    for (const error of errors) this.#log(`${failureKindOf([error])}: ${title}`, describeError(error))
+  }
+
+  #log(title: string, text: string): void {
+    appendFileSync(join(this.#folder, 'failures.log'), `${new Date().toISOString()} ${title}\n${text}\n\n`)
   }
 }
 
@@ -127,7 +130,10 @@ function hashTestFiles(root: string): Map<string, string> {
     .sort()
   const others = paths.filter((path) => !isTest(path)).map(hashFile)
   const shared = sha256([process.version, ...variables, ...others].join('\n'))
-  return new Map(paths.filter(isTest).map((path) => [path, sha256(shared + hashFile(path))]))
+  const tests = paths.filter(isTest)
+  const readBy = (path: string) =>
+    tests.filter((other) => other === path || readersOfTests[path]?.test(other))
+  return new Map(tests.map((path) => [path, sha256([shared, ...readBy(path).map(hashFile)].join('\n'))]))
 }
 
 function sha256(data: string | Buffer): string {

@@ -1,10 +1,11 @@
-// Ends every run with what was skipped, the cost of each stage, the total time and `N passed, N failed`.
+// Ends every run with what was skipped, the cost of each stage, the kind of each failure, the total time and `N passed, N failed`.
 import { relative } from 'node:path'
-import type { Reporter, TestModule, TestSpecification } from 'vitest/node'
+import type { Reporter, SerializedError, TestModule, TestSpecification } from 'vitest/node'
 import { workspaceRoot } from '../setup/commands.mjs'
 import { formatDuration } from '../setup/console.mjs'
 import { howToInstall } from '../setup/programs.mjs'
 import { costTable, type StageCost } from './cost-table.js'
+import { failureKindOf, shortfallsOf } from './failure-kind.js'
 import { endedChildrenCpuMs, treeCpuMs } from './process-tree.mjs'
 import { missingProgramsOf } from './program-tags.js'
 import type { RunRecord } from './run-record.js'
@@ -23,10 +24,12 @@ export class SummaryReporter implements Reporter {
   readonly #stages = new Map<string, { readonly start: Moment; end: Moment }>()
   readonly #unfinished = new Set<string>()
   readonly #record: RunRecord | undefined
+  readonly #mode: string
 
-  /** Only .ci/run has a record. Its earlier passes are then counted, and unexpected skips are failures. */
-  constructor(record: RunRecord | undefined) {
+  /** With a record, its earlier passes are counted, and unexpected skips are failures. */
+  constructor(record: RunRecord | undefined, mode: string) {
     this.#record = record
+    this.#mode = mode
   }
 
   onTestRunStart(specifications: readonly TestSpecification[]): void {
@@ -50,7 +53,7 @@ export class SummaryReporter implements Reporter {
     if (stage !== undefined) stage.end = now()
   }
 
-  onTestRunEnd(modules: readonly TestModule[], unhandledErrors: readonly unknown[]): void {
+  onTestRunEnd(modules: readonly TestModule[], unhandledErrors: readonly SerializedError[]): void {
     const count = (state: 'passed' | 'failed') =>
       modules.flatMap((module) => [...module.children.allTests(state)]).length
     // Errors of hooks, and those that keep a file from loading, belong to no test.
@@ -60,7 +63,10 @@ export class SummaryReporter implements Reporter {
     if (skips.length > 0) process.exitCode = 1
     const resumed = this.#record?.resumed ?? []
     const resumedCount = resumed.reduce((sum, { testCount }) => sum + testCount, 0)
-    const seed = modules[0]?.project.config.env['BACKPACK_TEST_SEED'] ?? '1'
+    const shortfalls = [
+      ...resumed,
+      ...modules.map((module) => ({ path: pathOf(module), shortfalls: shortfallsOf(module) })),
+    ].flatMap(({ path, shortfalls }) => shortfalls.map((shortfall) => `${path} > ${shortfall}`))
     const lines = [
       ...skips.map(
         (test) => `Skipped without the tag ${maySkipTag}: ${pathOf(test.module)} > ${test.fullName}`,
@@ -70,11 +76,31 @@ export class SummaryReporter implements Reporter {
       ...(unhandledErrors.length > 0 ? [...this.#unfinished] : []).map((path) => `Did not finish: ${path}`),
       ...this.#measureStages(modules).flatMap(costTable),
       ...(resumedCount > 0 ? [`Tests that passed earlier and did not run again: ${resumedCount}`] : []),
-      ...(seed === '1' ? [] : [`To repeat this run, set BACKPACK_TEST_SEED=${seed}`]),
+      ...shortfalls.map((shortfall) => `Too little exercised, which does not fail this run: ${shortfall}`),
+      ...modules.flatMap((module) => this.#describeFailures(module)),
+      ...unhandledErrors.map((error) => `${failureKindOf([error])}: an unhandled error`),
       `Total time: ${formatDuration(Date.now() - this.#startedAtMs)}`,
       `${count('passed') + resumedCount} passed, ${count('failed') + errors.length + skips.length} failed`,
     ]
     console.log(lines.join('\n'))
+  }
+
+  #describeFailures(module: TestModule): string[] {
+    const path = pathOf(module)
+    const suites = [module, ...module.children.allSuites()].filter((suite) => suite.errors().length > 0)
+    const lines = [
+      ...suites.map((suite) => `${failureKindOf(suite.errors())}: ${path}`),
+      ...[...module.children.allTests('failed')].map(
+        (test) => `${failureKindOf(test.result().errors ?? [])}: ${path} > ${test.fullName}`,
+      ),
+    ]
+    const { name, config } = module.project
+    const seed = config.env['BACKPACK_TEST_SEED']
+    if (lines.length === 0 || seed === undefined) return lines
+    const command = this.#mode === 'test' ? 'npx vitest run' : `npm run test:${this.#mode} --`
+    // The gate gives each stage its own seed, unless one is chosen.
+    const variable = name === `seed-${seed}` ? '' : `BACKPACK_TEST_SEED=${seed} `
+    return [...lines, `  To repeat it: ${variable}${command} --project ${name} ${path}`]
   }
 
   /** The installation, the build and the checks are the ended children of tools/bootstrap.mjs, if that has started vitest. */

@@ -1,4 +1,4 @@
-// A test that skips itself checks nothing. So it fails .ci/run, unless it declares that the skip is expected.
+// A test that skips itself checks nothing. So it fails a run that has a record, unless it declares that the skip is expected.
 import type { TestCase, TestModule } from 'vitest/node'
 
 export const maySkipTag = 'may-skip'

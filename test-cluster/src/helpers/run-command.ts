@@ -2,13 +2,22 @@
 import { type ChildProcess, spawn, type SpawnOptions } from 'node:child_process'
 import { once } from 'node:events'
 import { join } from 'node:path'
-import { onTestFinished } from 'vitest'
+import { inject, onTestFinished } from 'vitest'
 import { ProcessOutput } from '../servers/process-output.js'
 import { builtCommand } from './built-command.js'
+import { patientLimits } from './patient-limits.js'
+
+declare module 'vitest' {
+  interface ProvidedContext {
+    hasLongDeadlines?: boolean
+  }
+}
 
 /** Only guards against hangs. */
 const limitMs = 180_000
 const shiftedClock = join(import.meta.dirname, 'shifted-clock.cjs')
+const defaultLimits = join(import.meta.dirname, 'default-limits.cjs')
+const longDeadlines = { ...patientLimits, connectMs: 10_000, readSilenceMsMax: 20_000 }
 
 export interface CommandOptions {
   /** Added to the environment of the tests. From that, variables that begin with BACKPACK_ are not passed on, except BACKPACK_LIMIT_WARNINGS. */
@@ -77,9 +86,14 @@ export class RunningCommand {
   constructor(command: string, args: readonly string[], options: SpawnedOptions) {
     const file = builtCommand(command)
     const preload = options.clockAheadMs === undefined ? [] : ['--require', shiftedClock]
+    const env = environmentOf(options)
+    if (getsLongDeadlines(file, args, options)) {
+      preload.push('--require', defaultLimits)
+      env['TEST_DEFAULT_LIMITS'] ??= JSON.stringify(longDeadlines)
+    }
     this.child = spawn(file.endsWith('.sh') ? 'sh' : process.execPath, [...preload, file, ...args], {
       ...options,
-      env: environmentOf(options),
+      env,
     })
     this.#ended = once(this.child, 'close')
     this.#output = new ProcessOutput(this.child)
@@ -112,4 +126,10 @@ export class RunningCommand {
     const [code] = (await this.#ended) as [number | null]
     return { code, stdout: this.stdout, stderr: withoutProgress(this.stderr) }
   }
+}
+
+/** In the stages whose files share the machine. An earlier release has other limits, and a test with a preload chooses its own. */
+function getsLongDeadlines(file: string, [subcommand]: readonly string[], { env }: SpawnedOptions): boolean {
+  const isServer = subcommand === 'start' && file === builtCommand('backpack')
+  return isServer && env?.['NODE_OPTIONS'] === undefined && inject('hasLongDeadlines') === true
 }

@@ -5,6 +5,7 @@ import { Coordinator } from '../../../packages/coordinator/src/coordinator.js'
 import type { CoordinatorLimits } from '../../../packages/coordinator/src/core/limits.js'
 import type { CoordinatorOptions } from '../../../packages/coordinator/src/core/options.js'
 import { LocalCluster, type LocalClusterOptions } from './local-cluster.js'
+import { patientLimits } from './patient-limits.js'
 import { temporaryDirectory } from './temporary-directory.js'
 import { until } from './until.js'
 
@@ -21,13 +22,7 @@ export interface ClusterPlan extends Pick<LocalClusterOptions, 'capacityBytes' |
 
 export type SmallCluster = Awaited<ReturnType<typeof smallCluster>>
 
-/** The stores share the process of the coordinator. When that stalls on a busy machine, they must not count as down. */
-export const patientLimits = {
-  probeAnswerMs: 10_000,
-  statsAnswerMs: 10_000,
-  furtherCopiesMs: 10_000,
-  copyQuietMs: 60_000,
-}
+export { patientLimits }
 
 /** Opens a coordinator that does not listen. It is closed when the test ends. */
 export async function coordinate(

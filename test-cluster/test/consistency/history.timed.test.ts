@@ -3,6 +3,7 @@
 // @module-tag redis
 // @module-tag zookeeper
 import { expect, test } from 'vitest'
+import { expectExercised } from '../../src/helpers/expect-exercised.js'
 import { faultCount, fullFaults } from '../../src/helpers/fault-count.js'
 import { printedRandom } from '../../src/helpers/seeded-random.js'
 import { type FaultKind, faultWeights } from './harness/fault-kinds.js'
@@ -33,5 +34,6 @@ test('every key of a bucket is linearizable under faults, and listings equal rea
   expect(violations.length, `Seed ${random.seed}\n${violations.slice(0, 5).join('\n\n')}\n`).toBe(0)
   expect(total.completed).toBeGreaterThanOrEqual(count * operationsPerFault)
   // A checker that exempts much proves little.
-  expect(total.exemptOperations).toBeLessThan(total.steps / 3)
+  const checked = total.steps - total.exemptOperations
+  expectExercised('operations without an exemption', checked, Math.floor((2 * total.steps) / 3) + 1)
 })

@@ -6,6 +6,7 @@ import { expect, onTestFinished, test } from 'vitest'
 import type { ClusterMember } from '../../src/cluster/cluster-member.js'
 import type { Daemon } from '../../src/cluster/daemon.js'
 import { TestCluster } from '../../src/cluster/test-cluster.js'
+import { expectExercised } from '../../src/helpers/expect-exercised.js'
 import { faultCount, fullFaults } from '../../src/helpers/fault-count.js'
 import { printedRandom, type SeededRandom } from '../../src/helpers/seeded-random.js'
 import { until } from '../../src/helpers/until.js'
@@ -65,7 +66,7 @@ test('no kill loses an acknowledged write, and all copies converge', { timeout: 
   expect(photos.problems).toEqual([])
   if (!fullFaults) return
   expect(equalMs).toBeLessThan(equalMsMax)
-  expect(Math.min(compactions.done, compactions.killed)).toBeGreaterThan(0)
+  for (const end of ['done', 'killed'] as const) expectExercised(`compactions ${end}`, compactions[end], 1)
 })
 
 function chooseVictim(cluster: TestCluster, random: SeededRandom, kill: number) {

@@ -77,7 +77,7 @@ describe('with all Redis servers unreachable', () => {
 })
 
 /** Turns of a minute: full counts only. */
-describe.runIf(fullFaults)('one Redis of two', () => {
+describe.runIf(fullFaults)('one Redis of two', { tags: 'may-skip' }, () => {
   const blobs = 200
 
   it.each(['killed', 'emptied', 'back with old data'] as const)(

@@ -1,5 +1,6 @@
 // No acknowledged change is without its event, although the server is killed and the receiver is away for a fifth of the changes.
 import type { ChangeMessage } from '@backpack/protocol'
+import { expectExercised } from '@backpack/test-cluster/expect-exercised'
 import { faultCount } from '@backpack/test-cluster/fault-count'
 import { runCommand, startCommand } from '@backpack/test-cluster/run-command'
 import { printedRandom, SeededRandom } from '@backpack/test-cluster/seeded-random'
@@ -228,6 +229,6 @@ test('every acknowledged change has its event, in order, and the events add up t
   }
   expect(problems.slice(0, 20)).toEqual([])
   expect([...load.histories.values()].flat().length).toBe(count)
-  expect(load.repetitions).toBeGreaterThanOrEqual(kills)
+  expectExercised('requests that a kill interrupted', load.repetitions, kills)
   note(`${load.histories.size} names and ${listed.size} objects are compared`)
 })

@@ -1,4 +1,5 @@
 // `backpack start` with two disks is killed again and again while S3 clients write.
+import { expectExercised } from '@backpack/test-cluster/expect-exercised'
 import { faultCount } from '@backpack/test-cluster/fault-count'
 import { printedRandom } from '@backpack/test-cluster/seeded-random'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
@@ -87,7 +88,7 @@ test('nothing that was acknowledged is lost, on either disk', { timeout: 1_800_0
   for (const disk of disks) {
     renameSync(disk, `${disk}-unmounted`)
     const { signed, stop } = await start()
-    expect((await check(signed, allowed.keys())).length).toBeGreaterThan(kills)
+    expectExercised('objects at the end', (await check(signed, allowed.keys())).length, kills + 1)
     await stop()
     renameSync(`${disk}-unmounted`, disk)
   }

@@ -14,7 +14,8 @@ import { jpegOf, noisyJpegOf } from '../../../coordinator/test/api/images/small-
 
 const servers = sharedServers({ redis: 1 })
 const limitBytes = 512 * 1024 ** 2
-const options = { tags: 'may-skip', timeout: 600_000 }
+/** The workflows prepare their container for these tests, so a skip fails them. */
+const options = { tags: process.env['GITHUB_ACTIONS'] === 'true' ? [] : ['may-skip'], timeout: 600_000 }
 const cgroups = existsSync('/sys/fs/cgroup/memory/memory.stat')
   ? {
       root: '/sys/fs/cgroup/memory',

@@ -44,8 +44,13 @@ test.each(seeds)(
     if (seed % 4 > 1) await owner.serveWithoutStopped()
     await owner.finish()
     await owner.playDoubleFault(drawDoubleFault(random, diskAccidents[seed % diskAccidents.length]!))
-    console.log('Answered:', owner.photos.answered)
+    // The faults may have made every write fail. The healed cluster must take one.
+    const { answered } = owner.photos
+    const writesBefore = answered.writes
+    await expect
+      .poll(() => owner.write().then(() => answered.writes), { interval: 1_000 })
+      .toBeGreaterThan(writesBefore)
+    console.log('Answered:', answered)
     expect(owner.violations).toEqual([])
-    expect(owner.photos.answered.writes).toBeGreaterThan(0)
   },
 )
