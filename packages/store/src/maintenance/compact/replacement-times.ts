@@ -77,7 +77,7 @@ export class ReplacementTimes {
     this.#context = context
   }
 
-  /** In ms since 1970, or `notReplaced`. Infinity if the needle was replaced after its volume was scanned. */
+  /** In ms since 1970, or `notReplaced`. Infinity if the time is unknown, as for a needle that was replaced after the scan. */
   of({ volumeId, offsetBytes, replacement }: Place & Pick<JudgedNeedle, 'replacement'>): number {
     if (replacement !== undefined) return replacement.atMs
     const { offsets, timesMs, movedOffsets } = this.#timesIn(volumeId)
@@ -191,6 +191,9 @@ export class ReplacementTimes {
   }
 
   async #writtenAtMs(name: string, needle: KnownNeedle): Promise<number> {
+    // The time of the change is lost with its header. It may be later than any emptying of the trash.
+    if (needle.taggedAtMs <= versionMs(needle.version) && this.#context.volumes.isLost(needle))
+      return Number.POSITIVE_INFINITY
     if (needle.taggedAtMs !== 0 && !hasExpired(needle.expirySeconds)) return needle.taggedAtMs
     const opened = await openReplaced(
       this.#context.volumes,

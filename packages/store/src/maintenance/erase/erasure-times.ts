@@ -55,8 +55,9 @@ export function deletedAtMs(
   const expiredAtMs = expirySeconds === 0 ? Number.POSITIVE_INFINITY : expirySeconds * 1000
   const presentMs = versionMs(present.version)
   // The tombstone of an expired blob has the blob's version, and a blob with new tags its millisecond. Neither tells when it was written.
-  const isRetagged =
-    present.tombstone !== true && presentMs === versionMs(version) && present.dataChecksum === dataChecksum
+  // A loss marker has no data, and may stand for such a blob.
+  const mayHaveSameData = present.dataChecksum === dataChecksum || present.dataChecksum === 0
+  const isRetagged = present.tombstone !== true && presentMs === versionMs(version) && mayHaveSameData
   const replacedAtMs = isRetagged || present.version === version ? Number.POSITIVE_INFINITY : presentMs
   return Math.min(expiredAtMs, replacedAtMs, nowMs)
 }

@@ -37,7 +37,7 @@ export async function describeName(
     if (blobs.length === 0) continue
     const info = await readInfo(volumes, Buffer.from(name), blobs)
     if (info === 'moved') return info
-    const replacedAtMs = versions.at(-1)?.writtenAtMs
+    const replacedAtMs = replacedAtMsOf(record, versions)
     const atMs = writtenAtMs(versionMs(record.version), info?.headers)
     // Before a gap, the successor is unknown, and may have followed at once.
     const earliestEndMs =
@@ -73,6 +73,17 @@ export async function readInfo(
     return infoOfNeedle('', opened.found.needle, opened.found.entry)
   }
   return outcome
+}
+
+/**
+ * `later` has the newest first. An unreadable successor in the same millisecond may have changed the tags at any time, so the
+ * version lasts as long as that one. Undefined if that is until now.
+ */
+function replacedAtMsOf({ version }: KnownNeedle, later: readonly StoredVersion[]): number | undefined {
+  return later.findLast(
+    ({ deleted, blob, writtenAtMs }) =>
+      deleted === true || blob !== undefined || writtenAtMs !== versionMs(version),
+  )?.writtenAtMs
 }
 
 function blobOf(info: BlobInfo, currentUntilMs: number): StoredVersion['blob'] {

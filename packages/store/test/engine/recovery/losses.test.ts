@@ -152,6 +152,20 @@ test('the earlier version is erased when that is due, and the loss stays', async
   await expectLoss(store)
 })
 
+test('a lost change of tags does not date the replacement of the intact blob at its upload', async () => {
+  const path = temporaryDirectory()
+  const version = BigInt(Date.now() - 3_600_000) << 16n
+  const store = await openStore({ path, eraseAfterMs: 600_000 })
+  await store.put('tagged', Buffer.from('intact bytes'), { version })
+  await store.losses.record('tagged', version + 2n)
+  await store.put('overwritten', Buffer.from('due bytes'), { version })
+  await store.losses.record('overwritten', version + (1n << 16n))
+  await store.close()
+  await using _ = await openStore({ path, eraseAfterMs: 600_000, flushIntervalMs: 10 })
+  await expect.poll(() => filesWith(path, ['due bytes'])).toEqual([])
+  expect(filesWith(path, ['intact bytes'])).toHaveLength(1)
+})
+
 test.each([0, 4_000_000_000])(
   'an empty blob with the expiry %d outranks its marker',
   async (expirySeconds) => {

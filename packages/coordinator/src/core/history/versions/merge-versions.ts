@@ -50,7 +50,7 @@ export function mergeVersions(
     .filter(({ version }) => version >= gapBefore || version <= firstLater)
     .map((each, index, listed) => {
       const precedesGap = each.version === firstLater && each.version < gapBefore
-      const isEmptied = (listed[index - 1]?.writtenAtMs ?? Number.POSITIVE_INFINITY) <= emptiedAtMs
+      const isEmptied = replacedAtMsOf(each, listed, index) <= emptiedAtMs
       if (isEmptied) return { ...each, precedesGap, photo: undefined, pointer: undefined, copies: [] }
       return precedesGap ? { ...each, precedesGap } : each
     })
@@ -58,6 +58,15 @@ export function mergeVersions(
   if (current === undefined || current.writtenAtMs <= sinceMs) return undefined
   const earlier = at < all.length ? versions.at(-1) : undefined
   return { name, versions: [current, ...others], earlier, isComplete: isComplete && isCertain }
+}
+
+/** An unreadable successor in the same millisecond may have changed the tags at any time, so the version lasts as long as that one. */
+function replacedAtMsOf({ version }: ObjectVersion, all: readonly ObjectVersion[], at: number): number {
+  for (let later = at - 1; later >= 0; later--) {
+    const { isDeletion, photo, writtenAtMs } = all[later] as ObjectVersion
+    if (isDeletion || photo !== undefined || writtenAtMs !== msOfVersion(version)) return writtenAtMs
+  }
+  return Number.POSITIVE_INFINITY
 }
 
 /** Groups the copies that the nodes report, the newest first. A key must begin with the version. */
