@@ -43,9 +43,11 @@ export const aclPattern = /^[0-9a-f]{16}$/
 /** Asks for a public object, for a caller that may not know yet that the bucket has ACLs. It is never stored. */
 export const publicAcl = 'public-read'
 
+export type AclSettings = Pick<BucketSettings, 'objectAcls' | 'keptPublic'>
+
 /** An unknown object is private. A listing lacks the ACL, so `photo` must come from a lookup or from the history. */
 export function isPublicObject(
-  { objectAcls, keptPublic }: BucketSettings,
+  { objectAcls, keptPublic }: AclSettings,
   photo: (WithAttributes & { readonly name: string }) | undefined,
 ): boolean {
   if (objectAcls === undefined || photo === undefined) return false

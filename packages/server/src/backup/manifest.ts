@@ -196,15 +196,16 @@ export function ownFilesOf(contents: BackupContents | undefined): SegmentFile[] 
 
 export function bucketsOf({
   model,
-}: BackupContents): Pick<NamedBucket, 'name' | 'namespace' | 'origin' | 'objectAcls'>[] {
+}: BackupContents): Pick<NamedBucket, 'name' | 'namespace' | 'origin' | 'objectAcls' | 'keptPublic'>[] {
   const text = model[treePaths.bucketsMap]
   const entries =
     text === undefined ? [] : [...bucketsMapCodec.decode(treePaths.bucketsMap, Buffer.from(text))]
-  return entries.map(([name, { namespace = name, origin, objectAcls }]) => ({
+  return entries.map(([name, { namespace = name, origin, objectAcls, keptPublic }]) => ({
     name,
     namespace,
     origin,
     objectAcls,
+    keptPublic,
   }))
 }
 

@@ -75,6 +75,29 @@ test('a kept object stays public until it is withdrawn or overwritten, also afte
   expect(await publicAmong(...all)).toEqual(expected)
 })
 
+test.each([[adopt], [adopt.slice(0, -1)]])(
+  'a rewind into a public bucket is refused until the private objects of the backup stay private: %j',
+  async (turnOn) => {
+    const old = await (turnOn === adopt ? publicSite() : siteWithKey())
+    await old.run(...turnOn)
+    await old.put('private')
+    await old.putInParts('parts')
+    await old.put('public', open, Buffer.from('public'))
+    const backup = join(temporaryDirectory(), 'backup')
+    expect(await runHosted('backpack', ['backup', old.directory, backup])).toMatchObject({ code: 0 })
+
+    const { attempt, run, send, publicAmong } = await publicSite()
+    const rewind = ['rewind', 'photos', '--to', 'now', '--from-backup', backup, '--yes']
+    const { code, stderr } = await attempt(...rewind)
+    expect([code, stderr]).toEqual([1, expect.stringContaining(`backpack ${adopt.join(' ')}`)])
+    expect((await send('GET', 'private')).status).toBe(404)
+    await run(...adopt)
+    expect(await run(...rewind)).toContain('3 restored')
+    expect(await publicAmong('private', 'parts')).toEqual([])
+    expect(await run(...rewind)).toContain('0 restored, 3 unchanged')
+  },
+)
+
 test('only what is public is kept, a repeat can only narrow that, and metadata is no ACL', async () => {
   const { attempt, run, send, put, publicAmong } = await siteWithKey()
   const header = 'x-amz-meta-backpack-acl'

@@ -4,6 +4,7 @@ import { runHosted } from '@backpack/test-cluster/command-host'
 import { runCommand } from '@backpack/test-cluster/run-command'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { untilSettled } from '@backpack/test-cluster/until-settled'
+import { execFileSync } from 'node:child_process'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { releaseFolder } from '../../../../tools/setup/releases.mjs'
@@ -121,6 +122,38 @@ test('a rewind from a backup repairs damaged objects: the known ones, and with -
   expect((await server.send('GET', 'read')).text).toBe(objects.read)
   expect(await backpack(...rewind, '--verify')).toMatchObject({ code: 0 })
   expect(await server.objects()).toEqual({ ...objects, last: 'last' })
+})
+
+test('a rewind to the latest backup names the deleted objects that it leaves out, and how to restore them', async () => {
+  const machine = new Machine()
+  const { directory, target } = machine
+  const server = await serve({ directory })
+  const folder = { "it's/a": 'a', "it's/b": 'b', "it's/changed": 'old', "it's/same": 'same' }
+  for (const [key, body] of Object.entries({ ...folder, other: 'other' })) await server.send('PUT', key, body)
+  const { createdAt } = await machine.backUp()
+  for (const key of ["it's/a", "it's/b", 'other']) await server.send('DELETE', key)
+  for (const key of ["it's/changed", "it's/same", "it's/later"]) await server.send('PUT', key, 'same')
+  const rewind = ['rewind', "photos/it's/", '--to', 'now', '--from-backup', target, '--file', directory]
+  const expectAdvice = async (...options: string[]) => {
+    const { code, stdout } = await backpack(...rewind, ...options)
+    expect([code, stdout]).toEqual([0, expect.stringMatching(/0 restored.*has 2 objects that were deleted/s)])
+    expect(stdout).toContain('also reverts 1 object')
+    expect(stdout).not.toContain('--yes')
+    return /^ {2}(backpack rewind .*)$/m.exec(stdout)![1]!
+  }
+  const command = await expectAdvice()
+  expect(await expectAdvice('--yes')).toBe(command)
+  expect(JSON.parse((await backpack(...rewind, '--json')).stdout)).toMatchObject({
+    restored: 0,
+    leftOut: { deleted: 2, overwritten: 1, backupAtMs: Date.parse(createdAt), command },
+  })
+  await machine.backUp()
+  expect(await expectAdvice()).toBe(command)
+
+  const words = execFileSync('sh', ['-c', `printf '%s\\n' ${command} --yes`], { encoding: 'utf8' })
+  expect(await backpack(...words.trim().split('\n').slice(1))).toMatchObject({ code: 0 })
+  for (const [key, body] of Object.entries({ ...folder, "it's/later": 'same' }))
+    expect((await server.send('GET', key)).text).toBe(body)
 })
 
 test('a rewind counts what was uploaded after its time and deleted since, and --restore-newer restores it', async () => {

@@ -27,6 +27,7 @@ import { type OpenSavedBucket, withSavedBucket } from '../../backup/names/saved-
 import { targetShape, targetWords, withTarget } from '../../backup/open-target.js'
 import { commandText, describeNamesakes, folderText } from '../command-text.js'
 import { findBucket, folderArgument, type FoundBucket } from '../history/find-bucket.js'
+import { describeLeftOut, findLeftOut, type LeftOutAdvice, type SearchedBackup } from '../history/left-out.js'
 import { describeLeftPrivate } from '../history/left-private.js'
 import { describeGranting, describeRecovery, planRecovery, recover } from '../history/recover-bucket.js'
 import { renderPlan, renderResult } from '../history/render-rewind.js'
@@ -80,11 +81,21 @@ export async function runRewind(given: unknown, signal: AbortSignal): Promise<nu
       if (scans++ === 0) printNote('The backup lacks a part of its catalogue, so its segments are read.')
     }
     const wanted = { ...found, toMs: args.isNow ? Infinity : toMs, signal, onScan }
-    return withTarget(fromBackup, { ...args, signal, isReadOnly: true }, (target) =>
-      withSavedBucket(target, wanted, (saved) =>
-        planAndRewind(core, args, { found, from: { ...saved, verifies: args.verify }, signal }),
-      ),
-    )
+    return withTarget(fromBackup, { ...args, signal, isReadOnly: true }, (target) => {
+      const planAt = async (atMs: number) => {
+        const toMs = (await core.versionTimes()).versionMsAt(atMs)
+        return withSavedBucket(target, { ...wanted, toMs: atMs }, (saved) =>
+          core.bucket(found.name).planRewind({ prefix: args.folder.prefix, toMs, signal }, saved),
+        ).catch((error: unknown) => {
+          // It only serves a hint, so a generation that lacks the bucket or is damaged must not fail the command.
+          if (signal.aborted || !(error instanceof CliError || codeOf(error) !== undefined)) throw error
+          return undefined
+        })
+      }
+      return withSavedBucket(target, wanted, (saved) =>
+        planAndRewind(core, args, { found, from: { ...saved, verifies: args.verify, planAt }, signal }),
+      )
+    })
   }
   try {
     return await withServer(args, work, { signal })
@@ -97,7 +108,7 @@ export async function runRewind(given: unknown, signal: AbortSignal): Promise<nu
 async function planAndRewind(
   core: Core,
   args: RewindArguments,
-  { found, from, signal }: { found: FoundBucket; from?: OpenSavedBucket; signal: AbortSignal },
+  { found, from, signal }: { found: FoundBucket; from?: SearchedBackup; signal: AbortSignal },
 ): Promise<number> {
   const { to: toMs, yes, deleteNewer, restoreNewer, includeUncertain, json } = args
   const times = await core.versionTimes()
@@ -129,11 +140,13 @@ async function planAndRewind(
     if (!json) for (const line of lines) printLine(line)
   }
   const about = { bucket: name, prefix, recovery: recovery ?? null, backupAtMs: from?.createdAtMs }
-  const showPlan = (planned: RewindReport) => {
+  const findLeft = async (report: RewindReport) =>
+    from === undefined || recovery !== undefined ? undefined : findLeftOut(args, from, report)
+  const showPlan = (planned: RewindReport, leftOut?: LeftOutAdvice) => {
     const plan = inClockTime(planned)
     say([...renderPlan(folder, plan), ...(from === undefined ? [] : describeBackup(from, found, toMs))])
     if (json && (!yes || !plan.hasSpace))
-      printJson({ dryRun: true, ...about, ...reportJson(plan, leftPrivate) })
+      printJson({ dryRun: true, ...about, ...reportJson(plan, leftPrivate), leftOut })
     if (!plan.hasSpace) throw noSpace(plan)
   }
 
@@ -143,12 +156,13 @@ async function planAndRewind(
       `Warning: The clock was set back to ${formatLocalTime(setbackMs)}, so some changes after the chosen time may count as earlier. If the plan lacks them, choose a time before that one.`,
     )
   for (const problem of from?.problems ?? []) printNote(`Warning: ${problem}.`)
-  if (from !== undefined && recovery === undefined) warnOfOtherAcls(core.bucket(name).model(), from)
+  if (from !== undefined && recovery === undefined) checkAcls(args, core.bucket(name).model(), from)
   if (recovery !== undefined) say(describeRecovery(recovery, core.snapshot().buckets.has(found.name)))
   if (!yes || recovery !== undefined) {
     const bucket = recovery === undefined ? core.bucket(name) : core.removedBucket(recovery.removed)
     const plan = await bucket.planRewind(options, from)
-    showPlan(plan)
+    const leftOut = await findLeft(plan)
+    showPlan(plan, leftOut)
     if (!yes) {
       if (!json) await showLeftPrivate(printLine)
       const hasWork = recovery !== undefined || changesOf(plan) > 0
@@ -157,6 +171,7 @@ async function planAndRewind(
           ? ['Nothing was changed. To rewind, run:', `  ${repeatText(args)}`]
           : ['There is nothing to change.'],
       )
+      say(describeLeftOut(plan, from, leftOut))
       return exitCodes.done
     }
   }
@@ -166,10 +181,12 @@ async function planAndRewind(
     const onPlan = recovery === undefined ? showPlan : undefined
     const result = inClockTime(await rewind(core, args, { name, options, from, onPlan }))
     const undoToMs = changesOf(result) === 0 ? null : result.startedAtMs
-    if (json) printJson({ dryRun: false, ...about, ...reportJson(result, leftPrivate), undoToMs })
+    const leftOut = await findLeft(result)
+    if (json) printJson({ dryRun: false, ...about, ...reportJson(result, leftPrivate), leftOut, undoToMs })
     say(renderResult(folder, result))
     if (!json) await showLeftPrivate(printLine)
     if (undoToMs !== null) say(describeUndo(args, folder, result))
+    say(describeLeftOut(result, from, leftOut))
     return result.unknown + result.unavailable > 0 ? incompleteExitCode : exitCodes.done
   } catch (error) {
     // A repetition would take these objects for withdrawn ones.
@@ -251,19 +268,18 @@ function describeBackup(from: OpenSavedBucket, { name, namespace }: FoundBucket,
   ]
 }
 
-/** An ACL counts only under the setting that stored it. */
-function warnOfOtherAcls(bucket: NamedBucket, { aclIds }: OpenSavedBucket): void {
-  if (aclIds.every((id) => id === bucket.objectAcls?.id)) return
-  const rights = publicRightsOf(bucket).filter(({ kind }) =>
-    ['write', 'read', 'kept', 'variants'].includes(kind),
+/** An ACL counts only under the setting that stored it. Throws instead of a rewind that could publish private objects. */
+function checkAcls(args: RewindArguments, bucket: NamedBucket, { aclSettings = [] }: OpenSavedBucket): void {
+  if (aclSettings.every(({ objectAcls }) => objectAcls?.id === bucket.objectAcls?.id)) return
+  const problem = `The backup has object ACLs that do not apply in bucket ${bucket.name}.`
+  const rights = publicRightsOf(bucket).filter(({ kind }) => ['write', 'read', 'variants'].includes(kind))
+  if (rights.length === 0) return printNote(`Warning: ${problem} Its public objects can return as private.`)
+  const risk = showName(
+    `${problem} Its private objects can return as public, because anybody may ${describeRights(rights)}.`,
   )
-  const result =
-    rights.length === 0
-      ? 'Its public objects can return as private'
-      : `Its private objects can return as public, because anybody may ${describeRights(rights)}`
-  printNote(
-    showName(`Warning: The backup has object ACLs that do not apply in bucket ${bucket.name}. ${result}.`),
-  )
+  const advice = `The rewind is refused until the bucket has ACLs or is private. To turn them on and keep its present objects public, run:\n  ${commandText(args, ['bucket', 'object-acls', bucket.name, '--keep-public'])}`
+  if (args.yes) throw new CliError(`${risk} Nothing was changed.`, { advice })
+  printNote(`Warning: ${risk} ${advice}`)
 }
 
 function changesOf({ restored, reverted, deleted }: RewindReport): number {

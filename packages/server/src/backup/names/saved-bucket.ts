@@ -37,8 +37,8 @@ export interface OpenSavedBucket extends SavedBucket {
   readonly namespace: string
   /** Of the last generation until the time. */
   readonly createdAtMs: number
-  /** Of the object ACLs that the bucket has in the generations that are read. */
-  readonly aclIds: readonly string[]
+  /** The times of the intact generations before that one, the newest first. */
+  readonly earlierMs: readonly number[]
   readonly problems: readonly string[]
 }
 
@@ -120,7 +120,8 @@ export async function withSavedBucket<Result>(
     return work({
       namespace,
       createdAtMs,
-      aclIds: buckets.flatMap((bucket) => bucket?.objectAcls?.id ?? []),
+      earlierMs: intact.map(({ createdAt }) => Date.parse(createdAt)).filter((atMs) => atMs < createdAtMs),
+      aclSettings: buckets.flatMap((bucket) => (bucket?.objectAcls === undefined ? [] : bucket)),
       problems,
       completeSinceMs: isExact ? toMs : Infinity,
       fetchedVersions: origins.flatMap((origin) => (origin ? fetchedVersionOf(origin) : [])),

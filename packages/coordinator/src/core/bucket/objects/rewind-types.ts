@@ -32,6 +32,16 @@ export interface LeftPrivate {
   readonly reason: 'replaced' | 'unknown' | 'withdrawn' | 'was-private'
 }
 
+/** What a backup has, and a rewind to a later time than that of the backup leaves alone. */
+export interface LeftOut {
+  /** How many of its objects were deleted between the two times. */
+  deleted: number
+  /** How many got other content or metadata between them, or were made public. */
+  overwritten: number
+  /** The time of the latest deletion that the backup itself has, of an object that is still absent. 0 if there is none. */
+  lastDeletionMs: number
+}
+
 export interface RewindCallbacks {
   /** Gets the plan before anything is changed, also if the space is lacking. It may throw to prevent the rewind. */
   readonly onPlan?: ((plan: RewindReport) => void | Promise<void>) | undefined
@@ -91,6 +101,8 @@ export interface RewindReport extends RewindCounts, RewindSpace {
   readonly lacksOrigin?: true
   /** How many objects end up private although they are public now, or were at that time. A rewind never publishes. */
   readonly keptPrivate?: number
+  /** @internal Only for a rewind from a backup. */
+  readonly leftOut?: Readonly<LeftOut>
   /** False if an object fits into no shard. Then rewind() refuses. */
   readonly hasSpace: boolean
   readonly shards: readonly (RewindSpace & { readonly shardId: string })[]

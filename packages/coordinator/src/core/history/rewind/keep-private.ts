@@ -4,7 +4,7 @@ import type { NamedBucket } from '@backpack/cluster-model'
 import { compareCodePoints } from '@backpack/protocol'
 import type { BucketWriteScope } from '../../bucket/objects/bucket-scope.js'
 import type { Photo } from '../../bucket/objects/bucket.js'
-import { aclToStore, isPublicObject } from '../../object-attributes.js'
+import { aclToStore, isPublicObject, type ObjectAttributes } from '../../object-attributes.js'
 import type { History, HistoryOptions, ObjectHistory } from '../versions/history.js'
 import { readHistory } from '../versions/read-history.js'
 import type { Change, SourceBlob } from './rewind-source.js'
@@ -19,7 +19,11 @@ export function keepPrivate(bucket: NamedBucket, change: Change): Change {
     return isPublicObject(bucket, current.photo) ? { ...change, privateBecause: 'was-private' } : change
   const privateBecause = change.privateIfPublic ?? whyPrivate(bucket, change, earlier)
   if (privateBecause === undefined) return change
-  return { ...change, earlier: withAcl(earlier, aclToStore(bucket, undefined)), privateBecause }
+  return {
+    ...change,
+    earlier: withAttributes(earlier, { acl: aclToStore(bucket, undefined) }),
+    privateBecause,
+  }
 }
 
 /** The newest version with the same bytes decides whether they were withdrawn, however that version was written. */
@@ -48,8 +52,8 @@ function hasBytesOf({ photo, isInOrigin }: SourceBlob, other: Photo): boolean {
   return photo.sizeBytes === other.sizeBytes && (isInOrigin === true || photo.checksum === other.checksum)
 }
 
-export function withAcl(blob: SourceBlob, acl: string | undefined): SourceBlob {
-  return { ...blob, photo: { ...blob.photo, attributes: { ...blob.photo.attributes, acl } } }
+export function withAttributes(blob: SourceBlob, changes: ObjectAttributes): SourceBlob {
+  return { ...blob, photo: { ...blob.photo, attributes: { ...blob.photo.attributes, ...changes } } }
 }
 
 /** Leaves out the versions after which another one may be missing from the history. */

@@ -139,6 +139,7 @@ async function readChanges(scope: BucketWriteScope, rewind: Rewind): Promise<Cha
   const changes = await rewind.source.changes()
   requireCompleteToDelete(rewind, changes)
   return {
+    leftOut: changes.leftOut,
     get completeSinceMs() {
       return changes.completeSinceMs
     },
@@ -192,6 +193,7 @@ function reportOf(
     completeSinceMs: Number.isFinite(changes.completeSinceMs) ? changes.completeSinceMs : undefined,
     ...(lacksOrigin && { lacksOrigin }),
     ...(tally.keptPrivate > 0 && { keptPrivate: tally.keptPrivate }),
+    ...(changes.leftOut && { leftOut: changes.leftOut }),
     ...tally.counts,
     unchanged: tally.counts.unchanged + changes.unchanged,
     neededBytes,

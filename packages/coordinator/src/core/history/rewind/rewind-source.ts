@@ -1,7 +1,7 @@
 // Where a rewind finds the earlier state of a bucket. The plan, the rules and the writes know only this interface.
 import type { Photo, PhotoBody } from '../../bucket/objects/bucket.js'
 import type { PartsPointer } from '../../bucket/objects/photo-of.js'
-import type { LeftPrivate } from '../../bucket/objects/rewind-types.js'
+import type { LeftOut, LeftPrivate } from '../../bucket/objects/rewind-types.js'
 import type { ObjectVersion } from '../versions/history.js'
 
 export interface RewindSource {
@@ -17,6 +17,8 @@ export interface Changes extends AsyncIterable<Change> {
   readonly completeSinceMs: number
   /** How many existing objects are left out because they have not changed. Final after the iteration. */
   readonly unchanged: number
+  /** Final after the iteration. */
+  readonly leftOut?: Readonly<LeftOut> | undefined
 }
 
 export interface Change {

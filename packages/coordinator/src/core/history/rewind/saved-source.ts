@@ -1,24 +1,27 @@
 // A backup as the source of a rewind. The earlier state comes from the backup, and the present one from a listing of the bucket.
 import {
+  attributeHeaders,
   compareCodePoints,
   formatVersion,
   msOfVersion,
   type NamespaceKind,
   noVersion,
+  privateAcl,
   writtenAtMs,
 } from '@backpack/protocol'
 import type { NodeBlob } from '@backpack/store-client'
 import { pMapIterable } from 'p-map'
 import { bucketOf } from '../../consistency/current-bucket.js'
+import { type AclSettings, isPublicObject } from '../../object-attributes.js'
 import { fetchedVersionOf } from '../../origin-reader.js'
 import { existingIn, findName, isLost, versionIn } from '../../consistency/find-name.js'
 import type { PhotoBody } from '../../bucket/objects/bucket.js'
 import { type BucketWriteScope, prefixOf, storedNameOf } from '../../bucket/objects/bucket-scope.js'
 import { walkNames } from '../../bucket/objects/list-names.js'
 import { type BlobFacts, photoOf, pointerIn } from '../../bucket/objects/photo-of.js'
-import type { RewindOptions } from '../../bucket/objects/rewind-types.js'
+import type { LeftOut, RewindOptions } from '../../bucket/objects/rewind-types.js'
 import { hasSameContent } from './decide-object.js'
-import { laterStatesFinder, withAcl } from './keep-private.js'
+import { laterStatesFinder, withAttributes } from './keep-private.js'
 import { type DamageCheck, damageCheck } from '../../bucket/find-damage.js'
 import {
   type Change,
@@ -41,6 +44,8 @@ export interface SavedBucket {
   readonly verifies?: boolean | undefined
   /** The version of fetched copies, for each saved state in which the bucket has an origin. */
   readonly fetchedVersions?: readonly string[] | undefined
+  /** For each saved state in which the bucket has object ACLs. */
+  readonly aclSettings?: readonly AclSettings[] | undefined
   /** Yields names in the bucket, in the order of their UTF-8 bytes. */
   names(kind: NamespaceKind, prefix: string): AsyncIterable<SavedName>
 }
@@ -81,6 +86,7 @@ export function savedSource(
   return {
     async changes() {
       let unchanged = 0
+      const leftOut = { deleted: 0, overwritten: 0, lastDeletionMs: 0 }
       const isDamaged = await damageCheck(scope, { prefix, readsAll: from.verifies === true })
       const { origin, objectAcls } = bucketOf(scope)
       const fetchedVersions = [
@@ -108,10 +114,12 @@ export function savedSource(
         const found = await changeOf(scope, pair, toMs)
         const change = (await repairOf(scope, pair, { found, isDamaged })) ?? found
         if (change === undefined && pair.listed !== undefined) unchanged++
+        if (change === undefined) await countLeftOut(scope, pair, { savedAtMs: from.createdAtMs, leftOut })
         return change && withSaved(change, pair)
       }
       return {
         completeSinceMs: from.completeSinceMs,
+        leftOut,
         get unchanged() {
           return unchanged
         },
@@ -155,7 +163,8 @@ async function* pairsOf(
     return value && { name: value.name.slice(namespace.length), saved: undefined, listed: value.blob }
   }
   let present = await nextListed()
-  for await (const { name, versions } of from.names('photo', prefix)) {
+  for await (const { name, versions: stored } of from.names('photo', prefix)) {
+    const versions = stored.map((version) => withPresentAcl(scope, from, { name, version }))
     for (; present && compareCodePoints(present.name, name) < 0; present = await nextListed()) yield present
     const saved = versions.find(({ blob }) => timeOf(blob) <= toMs)
     const newer = versions.find(({ kind, blob }) => kind === 'blob' && timeOf(blob) > toMs)
@@ -163,6 +172,23 @@ async function* pairsOf(
     if (present?.name === name) present = await nextListed()
   }
   for (; present; present = await nextListed()) yield present
+}
+
+/** An object without an ACL is private under a setting that keeps nothing public, and must not be taken for a kept one now. */
+function withPresentAcl(
+  scope: BucketWriteScope,
+  { aclSettings = [] }: SavedBucket,
+  { name, version }: { readonly name: string; readonly version: SavedVersion },
+): SavedVersion {
+  const bucket = bucketOf(scope)
+  const { blob } = version
+  const acl = blob.headers?.[attributeHeaders.acl]
+  if (bucket.keptPublic === undefined || acl === bucket.objectAcls?.id) return version
+  const photo = { name, attributes: { acl } }
+  if (!isPublicObject(bucket, photo) || aclSettings.every((each) => isPublicObject(each, photo)))
+    return version
+  const headers = { ...blob.headers, [attributeHeaders.acl]: privateAcl }
+  return { ...version, blob: { ...blob, headers } }
 }
 
 /**
@@ -185,6 +211,28 @@ async function changeOf(
   const current = await currentOf(scope, name)
   if (current.writtenAtMs <= toMs && current.version >= (saved?.blob.version ?? '')) return undefined
   return { name, current, earlier, isCertain: true }
+}
+
+/** For a name that the rewind leaves alone: counts what a rewind to the very time of the backup would do with it. */
+async function countLeftOut(
+  scope: BucketWriteScope,
+  { name, versions = [], listed }: Pair,
+  { savedAtMs = 0, leftOut }: { readonly savedAtMs: number | undefined; readonly leftOut: LeftOut },
+): Promise<void> {
+  const saved = versions.find(({ blob }) => timeOf(blob) <= savedAtMs)
+  if (saved?.kind === 'tombstone' && listed === undefined)
+    leftOut.lastDeletionMs = Math.max(leftOut.lastDeletionMs, timeOf(saved.blob))
+  if (saved?.kind !== 'blob' || saved.blob.version === listed?.version) return
+  const change = await changeOf(scope, { name, saved, listed }, savedAtMs)
+  if (change === undefined) return
+  const { current, earlier } = change
+  if (typeof earlier === 'string') return
+  // A rewind never publishes, so an ACL counts only if the object is public now.
+  const wasPublished =
+    isPublicObject(bucketOf(scope), current.photo) && !isPublicObject(bucketOf(scope), earlier.photo)
+  if (current.isDeletion) leftOut.deleted++
+  else if (current.photo === undefined || wasPublished || !hasSameContent(current.photo, earlier.photo))
+    leftOut.overwritten++
 }
 
 /**
@@ -221,7 +269,7 @@ async function lostWriteOf(
 /** The change for an object that would stay as it is, but is damaged. Only the same content repairs it. */
 async function repairOf(
   scope: BucketWriteScope,
-  { name, saved, newer, listed }: Pair,
+  { name, versions = [], listed }: Pair,
   { found, isDamaged }: { readonly found: Change | undefined; readonly isDamaged: DamageCheck },
 ): Promise<Change | undefined> {
   if (listed === undefined || found?.earlier === 'absent') return undefined
@@ -232,21 +280,26 @@ async function repairOf(
   if (isReplaced || !(await isDamaged(name, pointerIn(listed)))) return undefined
   const current = await currentOf(scope, name)
   if (current.version !== listed.version) return undefined
-  if (current.photo === undefined) {
-    // Only the version of a lost object is known. The backup has the ACL of that version too.
-    const earlier = earlierOf(
-      name,
-      [saved, newer].find((each) => each?.blob.version === current.version),
+  const blobs = versions.map((each) => earlierOf(name, each)).filter((each) => typeof each !== 'string')
+  const { photo } = current
+  if (photo === undefined) {
+    // Only the version of a lost object is known. A change of tags or of the ACL keeps its millisecond, and the bytes.
+    const earlier = blobs.find(
+      ({ photo: { version } }) =>
+        version <= current.version && msOfVersion(version) === msOfVersion(current.version),
     )
-    if (typeof earlier === 'string') return { name, current, earlier: 'lost', isCertain: true }
+    if (earlier === undefined) return { name, current, earlier: 'lost', isCertain: true }
+    // The lost change may have withdrawn it.
+    if (earlier.photo.version !== current.version)
+      return { name, current, earlier, privateIfPublic: 'unknown', isCertain: true }
     return { name, current: { ...current, photo: earlier.photo }, earlier, isCertain: true }
   }
-  const earlier = [saved, newer]
-    .map((each) => earlierOf(name, each))
+  // A repair leaves the tags and the ACL as they are.
+  const { tags, acl } = photo.attributes ?? {}
+  const repaired = blobs
+    .map((blob) => withAttributes(blob, { tags, acl }))
     .find((blob) => hasContentOf(current, blob))
-  // A repair leaves the ACL as it is.
-  const repaired = typeof earlier === 'object' ? withAcl(earlier, current.photo.attributes?.acl) : 'lost'
-  return { name, current: { ...current, isDamaged: true }, earlier: repaired, isCertain: true }
+  return { name, current: { ...current, isDamaged: true }, earlier: repaired ?? 'lost', isCertain: true }
 }
 
 function earlierOf(name: string, saved: SavedVersion | undefined): Change['earlier'] {
