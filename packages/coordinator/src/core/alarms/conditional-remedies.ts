@@ -116,13 +116,19 @@ function bringBackDisk(situation: Situation): string {
     : `${check} It has the only copy of its shard. If the disk is lost, run ${replaceDisk('--force')}, and then ${rewindFromBackup}.`
 }
 
-export function resolveLosses({ setup, facts, command, rewindFromBackup }: Situation): string {
+export function resolveLosses({ setup, shard, facts, command, rewindFromBackup }: Situation): string {
+  const fromOrigins = [...(facts.model.buckets?.values() ?? [])]
+    .filter(({ origin, shards }) => origin !== undefined && shards.some(({ id }) => id === shard?.id))
+    .map(
+      ({ name }) =>
+        `First copy those from the origin of ${name} again with ${command(`bucket origin ${name} --replace-conflicts`)}, which shows no plan and replaces all its conflicts. `,
+    )
   // A restore or takeover drops the record of the backups, although one of them may have the photos.
   const fromBackup = hasNoBackup(facts)
     ? `If you have a backup, restore them with ${rewindFromBackup}. You can also upload them again.`
     : `Restore them with ${rewindFromBackup}, or upload them again.`
   const restore = setup === 'daemons' ? 'Upload them again.' : fromBackup
-  return `${command('lost')} lists them all. ${restore} Otherwise choose their earlier versions with ${command('lost --earlier')}, or give them up with ${command('lost --delete')}. The commands first show their plans.`
+  return `${command('lost')} lists them all. ${fromOrigins.join('')}${restore} Otherwise choose their earlier versions with ${command('lost --earlier')}, or give them up with ${command('lost --delete')}. The commands first show their plans.`
 }
 
 function hasNoBackup({ backups }: Situation['facts']): boolean {

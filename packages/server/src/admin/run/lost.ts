@@ -63,7 +63,7 @@ async function resolve(core: Core, args: LostArguments, signal: AbortSignal): Pr
   const report = await withAudit(core.tree, audited, work, countOutcomes)
   const left = yes ? (countOutcomes(report).unavailable ?? 0) : report.photos.length + report.leftovers
   if (left === 0) return exitCodes.done
-  if (!json) for (const line of advise(args, report)) printNote(line)
+  if (!json) for (const line of advise(args, report, core.snapshot())) printNote(line)
   return lossesRemainExitCode
 }
 
@@ -109,15 +109,23 @@ async function* render(args: LostArguments, report: LostReport, dryRun: boolean)
   }
 }
 
-function advise(args: LostArguments, { photos }: LostReport): string[] {
+function advise(args: LostArguments, { photos }: LostReport, { buckets }: ClusterSnapshot): string[] {
   const lost = (...options: string[]) =>
     commandText(args, ['lost', ...(args.photos === undefined ? [] : [args.photos]), ...options])
   if (args.action !== undefined && !args.yes)
     return [`Nothing was changed. To proceed, run: ${lost(`--${args.action}`, '--yes')}`]
   const giveUp = `To give them up: ${lost('--delete')}`
   if (photos.length === 0) return [giveUp]
-  const restore = `To restore them from a backup: ${commandText(args, ['rewind', 'BUCKET', '--to', 'now', '--from-backup', 'TARGET'])}`
+  const restore = [...buckets.values()]
+    .filter(({ name, origin }) => origin !== undefined && photos.some(({ bucket }) => bucket === name))
+    .map(
+      ({ name }) =>
+        `To copy those from the origin again, and replace its other conflicts: ${commandText(args, ['bucket', 'origin', name, '--replace-conflicts'])}`,
+    )
+    .concat(
+      `To restore them from a backup: ${commandText(args, ['rewind', 'BUCKET', '--to', 'now', '--from-backup', 'TARGET'])}`,
+    )
   return args.yes
-    ? ['The unavailable photos have no earlier version, and are still lost.', restore, giveUp]
-    : [restore, `To serve their earlier versions: ${lost('--earlier')}`, giveUp]
+    ? ['The unavailable photos have no earlier version, and are still lost.', ...restore, giveUp]
+    : [...restore, `To serve their earlier versions: ${lost('--earlier')}`, giveUp]
 }

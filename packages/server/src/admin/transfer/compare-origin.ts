@@ -167,10 +167,15 @@ export function describeComparison(report: ComparisonReport): string[] {
     'replaced or deleted in the bucket': report.supersededCount,
     'hidden or system files, which stay out': report.hiddenCount,
   }).flatMap(([what, number]) => (number === 0 ? [] : `${formatCount(number)} ${what}`))
+  // `lost --delete` leaves an ordinary deletion, although the origin may have the only copy.
+  const except =
+    report.supersededCount === 0 ? '' : ', except those that were replaced, deleted or given up as lost'
   return [
     `The origin has ${countOf(count, 'file')} (${formatBytes(sizeBytes)})${parts.length === 0 ? '' : `: ${parts.join(', ')}`}`,
     ...(problem === undefined ? [] : [problem]),
-    ...(leftBehind.length === 0 && problem === undefined ? ['None of its photos is left behind'] : []),
+    ...(leftBehind.length === 0 && problem === undefined
+      ? [`None of its photos is left behind${except}`]
+      : []),
     ...leftBehind.flatMap(describeLeftBehind),
   ].map((line) => `${showName(line)}.`)
 }

@@ -142,7 +142,7 @@ export function describeOrigin(report: OriginReport): string[] {
   const leftCount = leftBehind.reduce((sum, { count }) => sum + count, 0)
   const result =
     leftCount === 0
-      ? `Bucket ${bucket} is copied from ${source}, and verified`
+      ? `Bucket ${bucket} was copied from ${source}, and verified then`
       : `Bucket ${bucket} has left ${countOf(leftCount, 'file')} behind in ${source}`
   return [
     isCopied ? result : `Bucket ${bucket} is moving in from ${source}: ${states[phase]}`,

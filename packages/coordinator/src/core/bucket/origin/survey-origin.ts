@@ -7,17 +7,18 @@ import { setMaxListeners } from 'node:events'
 import { buffer } from 'node:stream/consumers'
 import pMap, { pMapIterable } from 'p-map'
 import { bucketOf } from '../../consistency/current-bucket.js'
+import { existingIn, findName, isLost } from '../../consistency/find-name.js'
 import { isPublicObject, publicAcl } from '../../object-attributes.js'
-import { arrivesPublic, setsAcls } from '../../origin-reader.js'
+import { arrivesPublic, fetchedVersionOf, setsAcls } from '../../origin-reader.js'
 import { measurementsOf } from '../../placement/choose-shard.js'
 import { needleBytes, roomOf } from '../../placement/exclude-shard.js'
 import { damageCheck } from '../find-damage.js'
 import { admitImage, checkAnnounced } from '../objects/admit-image.js'
-import { type BucketWriteScope, prefixOf } from '../objects/bucket-scope.js'
+import { type BucketWriteScope, prefixOf, storedNameOf } from '../objects/bucket-scope.js'
 import type { Bucket, InternalOptions, PhotoBody } from '../objects/bucket.js'
 import { EventGuard } from '../objects/event-guard.js'
 import { walkNames } from '../objects/list-names.js'
-import { headPhoto } from '../objects/read-photo.js'
+import { photoOf } from '../objects/photo-of.js'
 import {
   batchesOf,
   type Comparison,
@@ -251,11 +252,8 @@ class Surveyor {
   async #replace(item: SourceItem, storedEtag: string | undefined): Promise<Verdict> {
     const found = await readItem(this.#comparison, item, (each) => Promise.resolve(each))
     const { sizeBytes, expiresAtMs } = found
-    const { scope } = this.#comparison
-    const { contentType, headers, attributes } = metadataOfItem(scope, found)
-    // An upload needs an ACL. A file that is public only by its name gets that of the object which it replaces.
-    const isKept = attributes.acl === undefined && isPublicObject(bucketOf(scope), { name: item.name })
-    const staysPublic = isKept && isPublicObject(bucketOf(scope), await headPhoto(scope, item.name))
+    const { contentType, headers, attributes } = metadataOfItem(this.#comparison.scope, found)
+    const acl = await this.#aclOfReplacement(item.name, attributes.acl)
     const condition = storedEtag === undefined ? { ifNoneMatch: '*' } : { ifMatch: storedEtag }
     try {
       await this.#writer.put(item.name, found.open(), {
@@ -263,7 +261,7 @@ class Surveyor {
         expiresAtMs,
         contentType,
         headers,
-        attributes: staysPublic ? { ...attributes, acl: publicAcl } : attributes,
+        attributes: { ...attributes, acl },
         ...condition,
       })
     } catch (error) {
@@ -275,5 +273,22 @@ class Surveyor {
     this.#survey.replacedCount++
     this.#options.onReplaced?.(item.name)
     return { state: 'copied' }
+  }
+
+  /** `given` is the ACL that a fetch would store. */
+  async #aclOfReplacement(name: string, given: string | undefined): Promise<string | undefined> {
+    const { scope, setting, isDamaged } = this.#comparison
+    const bucket = bucketOf(scope)
+    if (bucket.objectAcls === undefined) return given
+    const live = existingIn(await findName(scope, storedNameOf(scope, name)))
+    const isFetched = live?.version === fetchedVersionOf(setting)
+    const wasPublic = isLost(live)
+      ? isFetched
+      : isPublicObject(bucket, live && photoOf(name, live.shard.id, live.blob))
+    // An upload needs an ACL. A file that is public only by its name gets that of the object which it replaces.
+    if (given === undefined && isPublicObject(bucket, { name })) return wasPublic ? publicAcl : undefined
+    // The repair of an object must not undo its withdrawal, even if that is lost too.
+    const isRepair = isLost(live) || (await isDamaged?.(name, undefined)) === true
+    return isRepair && !isFetched && !wasPublic ? undefined : given
   }
 }
