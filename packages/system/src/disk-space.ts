@@ -61,6 +61,10 @@ export class SpaceGuard {
   /** Bytes that were released, but that the disk still counts as used. */
   #removedBytes = 0
   #claimedBytes = 0
+  /** Bytes that were claimed, and that the disk may not count yet. */
+  #unwrittenBytes = 0
+  /** Only grows. */
+  #settledBytes = 0
   #checkedAtMs = 0
   #checking: Promise<void> | undefined
 
@@ -93,9 +97,17 @@ export class SpaceGuard {
   }
 
   async #measure(): Promise<void> {
+    const settledBefore = this.#settledBytes
     const { freeBytes, totalBytes } = await this.#disk.look()
     this.#totalBytes = totalBytes
-    this.#availableBytes = freeBytes + this.#removedBytes - this.#disk.reserveBytes(totalBytes)
+    // The figure may lack any write that has overlapped with the measurement. One that it includes counts twice until the next one.
+    const unseenBytes = this.#unwrittenBytes + this.#settledBytes - settledBefore
+    const certainBytes = freeBytes - unseenBytes - this.#disk.reserveBytes(totalBytes)
+    // It may also include a file that is being removed, so such a file only preserves what was available before.
+    this.#availableBytes = Math.max(
+      certainBytes,
+      Math.min(this.#availableBytes, certainBytes + this.#removedBytes),
+    )
     this.#urgentBytes = this.#disk.urgentBytes?.(totalBytes) ?? 0
     this.#checkedAtMs = Date.now()
   }
@@ -106,11 +118,18 @@ export class SpaceGuard {
     this.#urgentBytes = 0
   }
 
-  /** Counts bytes that are about to be written. Throws like check(). */
+  /** Counts bytes that are about to be written. Throws like check(). Otherwise settle() must follow. */
   claim(bytes: number, isUrgent = false): void {
     this.check(bytes, isUrgent)
     this.#availableBytes -= bytes
     this.#claimedBytes += bytes
+    this.#unwrittenBytes += bytes
+  }
+
+  /** The write of these claimed bytes has succeeded or failed. From now on, the disk itself tells what it has used. */
+  settle(bytes: number): void {
+    this.#unwrittenBytes -= bytes
+    this.#settledBytes += bytes
   }
 
   /** Throws the error from `full()` if this many bytes would use the reserve, or more of it than an urgent write may. */

@@ -7,6 +7,7 @@ import { historyMarkerName } from '../../src/engine/recovery/open-directory.js'
 import { canMount, fillDisk, mountSmallDisk } from '@backpack/test-cluster/small-disk'
 import { readdirSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { Readable } from 'node:stream'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { until } from '@backpack/test-cluster/until'
 import { faultCount } from '@backpack/test-cluster/fault-count'
@@ -15,7 +16,8 @@ import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { thrownBy } from '@backpack/test-cluster/thrown-by'
 import type { Store, StoreOptions } from '../../src/index.js'
 import { meaningOf } from '../../src/errors.js'
-import { nodeDiskFiles } from '../../src/engine/disk/disk-files.js'
+import { type DiskFiles, nodeDiskFiles } from '../../src/engine/disk/disk-files.js'
+import { chunkBytes } from '../../src/engine/volume/needle-format.js'
 import { LosingDisk } from '../helpers/losing-disk.js'
 import { openFilesBelow } from '../helpers/open-files.js'
 import { openStore } from '../helpers/open-store.js'
@@ -222,9 +224,6 @@ test('large uploads that fit one by one, but not together, do not use the reserv
   // With so little memory they go through files.
   const options = { reserveBytes: 10 * mebibyte, memoryBytesMax: 5 * mebibyte }
   const store = await openStore({ path, files: { ...nodeDiskFiles, space }, ...options })
-  // A second measurement would not count the chunks that are being written.
-  const clock = vi.spyOn(Date, 'now').mockReturnValue(Date.now())
-  onTestFinished(() => clock.mockRestore())
   let halves = 0
   let refused = 0
   let goOn = () => {}
@@ -250,6 +249,47 @@ test('large uploads that fit one by one, but not together, do not use the reserv
   await Promise.all(puts)
   expect(refused).toBeLessThan(8)
   expect(arrivedBytes()).toBe(0)
+})
+
+test.each([
+  ['a small blob', 500_000, 500_000, {}],
+  ['a large blob in memory', 1_500_000, 1_500_000, {}],
+  ['a blob that is written while it arrives', 3_000_000, chunkBytes, { memoryBytesMax: 5 * 1024 ** 2 }],
+])('a measurement counts %s until its write has ended', async (_, sizeBytes, claimedBytes, options) => {
+  vi.useFakeTimers({ toFake: ['Date'] })
+  onTestFinished(() => void vi.useRealTimers())
+  const freeBytes = 4_000_000
+  let hold: ((fail: (error: Error) => void) => void) | undefined
+  const files: DiskFiles = {
+    ...nodeDiskFiles,
+    space: async () => ({ freeBytes, totalBytes: freeBytes }),
+    open: async (...args) => {
+      const file = await nodeDiskFiles.open(...args)
+      const write = file.write.bind(file)
+      file.write = (buffers, position) =>
+        hold && buffers.some(({ length }) => length > 100_000)
+          ? new Promise((_, fail) => hold?.(fail))
+          : write(buffers, position)
+      return file
+    },
+  }
+  const store = await openStore({ path: temporaryDirectory(), files, reserveBytes: 0, ...options })
+  const measure = async () => {
+    vi.setSystemTime(Date.now() + 1_000)
+    return (await store.stats()).availableBytes
+  }
+  const put = () => store.put('blob', Readable.from([Buffer.alloc(sizeBytes)]), { sizeBytes })
+  const held = new Promise<(error: Error) => void>((resolve) => (hold = resolve))
+  const failing = thrownBy(put())
+  const fail = await held
+  hold = undefined
+  const whileHeld = await measure()
+  fail(Object.assign(new Error('I/O error'), { code: 'EIO' }))
+  await failing
+  expect(whileHeld).toBeLessThanOrEqual(freeBytes - claimedBytes)
+  expect(await measure()).toBe(freeBytes)
+  await put()
+  expect(await measure()).toBe(freeBytes)
 })
 
 test.skipIf(!canMount())('a store opens on a full disk although an index log lacks records', async () => {

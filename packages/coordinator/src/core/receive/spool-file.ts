@@ -88,6 +88,8 @@ export class SpoolFile {
       }
     } catch (cause) {
       throw spoolError(cause)
+    } finally {
+      this.#space.settle(bytes.length)
     }
     this.#writtenBytes += bytes.length
     this.#wake()

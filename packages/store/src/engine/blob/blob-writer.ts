@@ -155,8 +155,11 @@ export class BlobWriter {
     if (inMemory) this.#context.space.claim(dataLength, encoded.isUrgent)
     const writer =
       body.writer ?? (dataLength <= wholeChecksumBytesMax ? this.#context.small : this.#context.large)
-    const location = await writer.append(draftOf({ encoded, body, version, present }))
-    return resultAt(location, true)
+    try {
+      return resultAt(await writer.append(draftOf({ encoded, body, version, present })), true)
+    } finally {
+      if (inMemory) this.#context.space.settle(dataLength)
+    }
   }
 
   /**
@@ -167,17 +170,21 @@ export class BlobWriter {
     const { finder, small, space } = this.#context
     if (!finder.isUnknown(encoded.name) || !this.#locks.tryAcquire(name)) return false
     const version = options.version ?? this.#nextVersion(undefined)
+    let claimedBytes = 0
     const failed = (error: unknown) => {
+      space.settle(claimedBytes)
       this.#locks.release(name)
       onPut(error, undefined)
     }
     const stored = () => {
+      space.settle(claimedBytes)
       this.#locks.release(name)
       onPut(undefined, { created: true, version, checksum: body.dataChecksum })
     }
     try {
       checkPreconditions(undefined, options)
       space.claim(body.dataLength, encoded.isUrgent)
+      claimedBytes = body.dataLength
       small.add(draftOf({ encoded, body, version, present: undefined }), { stored, failed })
     } catch (error) {
       failed(error)

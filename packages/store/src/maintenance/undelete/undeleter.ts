@@ -145,17 +145,22 @@ export class Undeleter {
       const opened = await openReplaced(volumes, { ...record, name: nameBytes }, { withData: true })
       if (opened === 'moved') return undefined
       if (opened === 'unsound') continue
+      let claimedBytes = 0
       try {
         const draft = draftOf(opened.found)
         await space.refresh()
         // The writer claims the space of a blob in memory.
-        if (!Array.isArray(draft.data)) space.claim(draft.dataLength)
+        if (!Array.isArray(draft.data)) {
+          space.claim(draft.dataLength)
+          claimedBytes = draft.dataLength
+        }
         return await blobs.putHeld(name, {
           encoded: draft,
           body: { ...draft, release: () => undefined },
           options: { ...options, version: options.newVersion },
         })
       } finally {
+        space.settle(claimedBytes)
         opened.release()
       }
     }

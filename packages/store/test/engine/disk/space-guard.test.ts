@@ -53,3 +53,22 @@ test('free space is not checked twice within a second, but again after the clock
   vi.setSystemTime(Date.now() - 3_600_000)
   expect(guard.refresh()).toBeDefined()
 })
+
+test('a measurement gains nothing from a write or a removal that ends while it runs', async () => {
+  vi.useFakeTimers({ toFake: ['Date'] })
+  onTestFinished(() => void vi.useRealTimers())
+  const guard = await lookedAt(10_000, { reserveBytes: 0, volumeBytesMax: 1 })
+  const measure = () => {
+    vi.setSystemTime(Date.now() + 1_000)
+    return guard.refresh()
+  }
+  const measuring = measure()
+  guard.claim(4_000)
+  guard.settle(4_000)
+  await measuring
+  expect(guard.availableBytes).toBe(6_000)
+  // The disk already reports the space of the file as free.
+  guard.giveBack(4_000)
+  await measure()
+  expect(guard.availableBytes).toBe(10_000)
+})

@@ -93,6 +93,8 @@ export class ArrivingBody {
       await this.destination.write(pending, position)
     } catch (cause) {
       throw writeError(cause, 'An upload could not be written')
+    } finally {
+      this.#space.settle(lengthBytes)
     }
   }
 
