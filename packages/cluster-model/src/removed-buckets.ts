@@ -3,6 +3,8 @@ import { isBucketName, isNamespace } from '@backpack/protocol'
 import { parseJson } from '@backpack/system'
 import * as z from 'zod'
 import type { ClusterSnapshot, NamedBucket } from './cluster-snapshot.js'
+import { noPublicVariants } from './private-originals.js'
+import type { BucketEntry } from './schema/acl-schemas.js'
 import { bucketSettingsShape } from './schema/bucket-settings.js'
 import { idSchema } from './schema/znode-schemas.js'
 import type { ClusterTree } from './tree/cluster-tree.js'
@@ -11,6 +13,8 @@ import { treePaths } from './znode-paths.js'
 
 /** With 100 shards each, the records stay below the 1,000,000 bytes of a znode. */
 const recordsMax = { latest: 50, longestLived: 150 }
+/** As JSON. Longer patterns would exceed that limit, so the objects that they match return as private. */
+export const keptPublicBytesMax = 1_000
 
 const removedBucketSchema = z.object({
   name: z.string().refine(isBucketName),
@@ -19,6 +23,17 @@ const removedBucketSchema = z.object({
   grows: z.boolean(),
   etags: bucketSettingsShape.etags,
   hasObjectTags: bucketSettingsShape.hasObjectTags,
+  /** Missing if version 1.6.0 or earlier has written the records last. */
+  privacy: z
+    .object({
+      /** Whether anybody could read every object. */
+      wasPublic: z.boolean(),
+      objectAcls: bucketSettingsShape.objectAcls,
+      keptPublic: bucketSettingsShape.keptPublic,
+      hasPrivateOriginals: z.literal(true).optional(),
+      requiredMark: bucketSettingsShape.requiredMark,
+    })
+    .optional(),
   createdAtMs: z.number(),
   removedAtMs: z.number(),
 })
@@ -56,13 +71,24 @@ export function encodeRemovedBuckets(added: RemovedBucket, present: readonly Rem
   return Buffer.from(JSON.stringify({ format: 1, buckets: all.filter((each) => !dropped.has(each)) }))
 }
 
+/** The settings that return with the bucket. Its public variants do not, but its originals stay private. */
+export function recordedSettingsOf({
+  privacy,
+}: RemovedBucket): Pick<BucketEntry, 'objectAcls' | 'keptPublic' | 'publicVariants' | 'requiredMark'> {
+  if (privacy === undefined) return {}
+  const { wasPublic: _, hasPrivateOriginals, ...settings } = privacy
+  return { ...settings, ...(hasPrivateOriginals && { publicVariants: noPublicVariants }) }
+}
+
 /** The removed bucket as one that admits nobody, for reading its history. */
 export function asNamedBucket(
-  { shardIds, grows: _, removedAtMs: __, ...bucket }: RemovedBucket,
+  removed: RemovedBucket,
   { shards }: Pick<ClusterSnapshot, 'shards'>,
 ): NamedBucket {
+  const { shardIds, grows: _, removedAtMs: __, privacy: ___, ...bucket } = removed
   return {
     ...bucket,
+    ...recordedSettingsOf(removed),
     shards: shardIds.flatMap((id) => shards.get(id) ?? []),
     writableAtMs: new Map(shardIds.map((id) => [id, 0])),
     access: 'closed',

@@ -5,16 +5,21 @@ import { reservedUser } from '../src/cluster-snapshot.js'
 import {
   addBucket,
   createKey,
+  provisionAccess,
   recoverBucket,
   removeBucket,
   setBucketSettings,
+  setObjectAcls,
 } from '../src/edit/edit-buckets.js'
 import { addShard, initCluster } from '../src/edit/edit-cluster.js'
 import { setLocalStores } from '../src/edit/edit-local-stores.js'
 import { loadModel, readModelNodes } from '../src/edit/saved-model.js'
+import { noPublicVariants } from '../src/private-originals.js'
+import { publicRightsOf } from '../src/public-rights.js'
 import {
   decodeRemovedBuckets,
   encodeRemovedBuckets,
+  keptPublicBytesMax,
   readRemovedBuckets,
   type RemovedBucket,
 } from '../src/removed-buckets.js'
@@ -71,6 +76,55 @@ test('a removed bucket returns with its namespace and the shards added since, an
   )
 })
 
+const key = { accessKey: 'app', secretKey: new Secret('the secret of the app') }
+const startPublic = (bucket?: string) => provisionAccess(tree, { key, bucket, publicRead: true })
+const rightsOf = async (wanted: string) =>
+  publicRightsOf((await bucketNamed(wanted))!).map(({ kind, patterns }) => `${kind} ${patterns.join()}`)
+
+async function removeNamed(wanted: string): Promise<RemovedBucket> {
+  await removeBucket(tree, { name: wanted })
+  return (await readRemovedBuckets(tree))[0]!
+}
+
+test.each([
+  ['a rewind', (removed: RemovedBucket) => recoverBucket(tree, { name, removed })],
+  ['its namespace', ({ namespace }: RemovedBucket) => addBucket(tree, { name, namespace })],
+])('a bucket that returns by %s keeps its ACLs, so --public-read opens nothing', async (_, bringBack) => {
+  await startPublic(name)
+  await setObjectAcls(tree, { name, newId: 'a'.repeat(16), force: false, keptPrefixes: ['shop/'] })
+  const { objectAcls } = (await bucketNamed(name))!
+  await bringBack(await removeNamed(name))
+  await startPublic(name)
+  expect(await rightsOf(name)).toEqual(['acl *', 'kept shop/*'])
+  expect((await bucketNamed(name))?.objectAcls).toEqual(objectAcls)
+})
+
+test('private originals and the watermark stay required', async () => {
+  await startPublic(name)
+  await addBucket(tree, { name: 'marked' })
+  const settings = { publicVariants: { ...noPublicVariants, widths: [8] }, requiredMark: 'logo' }
+  await setBucketSettings(tree, { name: 'marked', settings })
+  await recoverBucket(tree, { name: 'marked', removed: await removeNamed('marked') })
+  expect(await bucketNamed('marked')).toMatchObject({ ...settings, publicVariants: noPublicVariants })
+})
+
+test('--public-read opens a recovered bucket only if its record says that every object was public', async () => {
+  await startPublic(name)
+  const removed = await removeNamed(name)
+  await addBucket(tree, { name: 'secret' })
+  const { privacy: _, ...ofEarlierRelease } = removed
+  for (const record of [await removeNamed('secret'), ofEarlierRelease]) {
+    await recoverBucket(tree, { name, removed: record })
+    await startPublic()
+    expect(await rightsOf(name)).toEqual([])
+    await removeBucket(tree, { name })
+  }
+  await recoverBucket(tree, { name: 'secret', removed: (await readRemovedBuckets(tree))[1]! })
+  await recoverBucket(tree, { name, removed })
+  await startPublic(name)
+  expect([await rightsOf('secret'), await rightsOf(name)]).toEqual([[], ['read *']])
+})
+
 test('the record is written before the bucket is removed, and a repeated removal leaves one', async () => {
   const beforeWrite = (path: string) =>
     path === treePaths.bucketsMap ? Promise.reject(new Error('killed')) : Promise.resolve()
@@ -109,6 +163,11 @@ test('short-lived buckets push out neither a long-lived one nor the latest, and 
     shardIds,
     etags: 'md5',
     hasObjectTags: true,
+    privacy: {
+      wasPublic: false,
+      objectAcls: { id: 'a'.repeat(16) },
+      keptPublic: ['x'.repeat(keptPublicBytesMax)],
+    },
   }
   expect(records.length * (JSON.stringify(largest).length + 1)).toBeLessThan(999_000)
 })

@@ -35,7 +35,7 @@ export const revokeKey = editBy(planRevokeKey, readAllLists)
 export const provisionAccess = editBy(planProvisioning, withDaemons(readAllLists), isNamedByCreation)
 
 /** The bucket gets a new namespace, so it is refused while a daemon is known not to support that. */
-export const addBucket = editBy(planAddBucket, withDaemons(readModel), isNamedByCreation)
+export const addBucket = editBy(planAddBucket, withDaemons(readRemovalModel), isNamedByCreation)
 
 /** Uploads continue. After some seconds they also go to the new shards. */
 export const growBucket = editBy(planGrowBucket, readModel)
@@ -43,8 +43,12 @@ export const growBucket = editBy(planGrowBucket, readModel)
 /** Deletes no photos: they stay in the bucket's namespace, of which a record remains. */
 export const removeBucket = editBy(planRemoveBucket, readRemovalModel)
 
-/** Serves the namespace of a removed bucket again, as a private bucket without rules. It restores no objects. */
-export const recoverBucket = editBy(planRecoverBucket, withDaemons(readModel))
+/** Serves the namespace of a removed bucket again, without keys, grants or rules, but with its object ACLs. It restores no objects. */
+export const recoverBucket = editBy(
+  planRecoverBucket,
+  withDaemons(readModel),
+  ({ right }) => right.kind === 'acl' || right.kind === 'kept',
+)
 
 /** Changes nothing if the bucket is closed already, or gone. Refused while a daemon is known not to support closing. */
 export const closeBucket = editBy(planCloseBucket, withDaemons(readModel))

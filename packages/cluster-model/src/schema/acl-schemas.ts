@@ -81,7 +81,7 @@ const bucketSchema = z.looseObject({
   createdAtMs: z.number(),
   /** The keys that starts of a one-process server have made writers. They do so only once. */
   provisionedKeys: z.array(z.string()).optional(),
-  /** Whether the last start of a one-process server asked for public reading. */
+  /** Whether the last start of a one-process server asked for public reading. A recovery sets it, so that the option opens nothing. */
   publicRead: z.boolean().optional(),
   /** Who has granted its anonymous access. public-grants.ts parses it, so that a bad record never makes the map unreadable. */
   grants: z.unknown().optional(),

@@ -1,12 +1,11 @@
 // Plans the removal of a bucket, which leaves a record of it, and its recovery from that record. Pure, except for the time and tokens.
-import { aclFlags, reservedUser } from '../../cluster-snapshot.js'
 import { encodeRemovedBuckets, type RemovedBucket } from '../../removed-buckets.js'
 import { treePaths } from '../../znode-paths.js'
 import { type GatedRequest, requireFeature } from '../feature-gate.js'
 import { type ClusterModel, type RemovalModel, requireInitialised } from '../read-model.js'
-import { generateToken, reservedEntryOf } from './access-lists.js'
 import { type BucketRequest, newBucket, requireBucket, writeBuckets } from './buckets.js'
 import { type EditPlan, refuse } from './edit-plan.js'
+import { closedListOf, privacyOf, withPrivacy } from './recorded-privacy.js'
 
 export interface RecoverBucketRequest extends BucketRequest, GatedRequest {
   readonly removed: RemovedBucket
@@ -29,6 +28,7 @@ export function planRemoveBucket(model: RemovalModel, { name }: BucketRequest): 
     grows,
     etags,
     hasObjectTags,
+    privacy: privacyOf(present),
     createdAtMs,
     removedAtMs: Date.now(),
   }
@@ -41,18 +41,16 @@ export function planRecoverBucket(model: ClusterModel, { name, removed }: Recove
   const { shards } = requireInitialised(model)
   const joined = grows ? [...shards].flatMap(([id, { read_only }]) => (read_only === true ? [] : id)) : []
   const { entry: created } = newBucket(model, { name, namespace, shardIds: [...removed.shardIds, ...joined] })
-  // An empty list would admit everybody. Not even the admin keys are added, as they are to a new bucket: this one has objects that
-  // they may never have had access to.
-  const acl = [
-    reservedEntryOf(model) ?? { user: reservedUser, token: generateToken(), flags: aclFlags.write },
-  ]
-  let entry: typeof created = { ...created, acl, grows, etags, hasObjectTags, createdAtMs }
+  // Not even the admin keys are added, as they are to a new bucket: this one has objects that they may never have had access to.
+  const acl = closedListOf(model)
+  let entry = withPrivacy(model, { ...created, acl, grows, etags, hasObjectTags, createdAtMs }, removed)
   const action = 'Recovering a bucket'
   if (etags !== undefined) entry = requireFeature(model, entry, { feature: 'md5-etags', action })
   if (hasObjectTags === true) entry = requireFeature(model, entry, { feature: 'object-tags', action })
+  const kind = entry.objectAcls === undefined ? 'private bucket' : 'bucket'
   return {
     writes: writeBuckets(model, [[name, entry]]),
-    done: [`Recovered the removed bucket ${removed.name} as the private bucket ${name}`],
+    done: [`Recovered the removed bucket ${removed.name} as the ${kind} ${name}`],
     warnings: [],
   }
 }

@@ -18,9 +18,10 @@ import {
   withEntry,
 } from './access-lists.js'
 import { type GatedRequest, requireFeature } from '../feature-gate.js'
-import { type ClusterModel, requireInitialised } from '../read-model.js'
+import { type ClusterModel, type RemovalModel, requireInitialised } from '../read-model.js'
 import { type EditPlan, listIds, type PlannedWrite, refuse } from './edit-plan.js'
 import { describeAnonymousAccess, describeClosing, rightsOfEntry, withGrants } from './public-access.js'
+import { withPrivacy } from './recorded-privacy.js'
 import * as z from 'zod'
 
 const bucketsMax = 1_000
@@ -71,14 +72,19 @@ export function whyReserved(name: string): string | undefined {
   return 'The name get is reserved for the addresses /get/SHARD/NAME of the image server: choose another name'
 }
 
-export function planAddBucket(model: ClusterModel, request: AddBucketRequest): EditPlan {
+export function planAddBucket(model: RemovalModel, request: AddBucketRequest): EditPlan {
   const { name, leavesReserve, anonymous, cannedAcl } = request
-  const { entry: created, warnings } = newBucket(model, request)
+  const { entry: blank, warnings } = newBucket(model, request)
+  const removed = model.removed?.find(({ namespace }) => namespace === request.namespace)
+  const created = removed === undefined ? blank : withPrivacy(model, blank, removed)
+  if (created.acl.length === 0)
+    warnings.push(`Everybody may read and write bucket ${name} until it has a user`)
   const grants = cannedAcl ? { acl: cannedAcl } : anonymous && withExactAccess({}, anonymous)
   const entry = grants === undefined ? created : withGrants(model, created, grants)
   const done = [`Added bucket ${name} with shards ${listIds(entry.shards.map(({ id }) => id))}`]
   if (reservedEntryOf(model) !== undefined) {
-    const kind = rightsOfEntry(entry).length === 0 ? 'private' : 'public'
+    const ofRights = rightsOfEntry(entry).length === 0 ? 'private' : 'public'
+    const kind = entry.objectAcls === undefined ? ofRights : 'public where its object ACLs say so'
     done.push(`It is ${kind}: admin keys may write to it, and "key create NAME --bucket ${name}" adds a key`)
   }
   return { writes: writeBuckets(model, [[name, entry]], leavesReserve), done, warnings }
@@ -106,7 +112,6 @@ export function newBucket(
   if (ids.length === 0)
     refuse(`Bucket ${name} would have no shard: enable a shard, or list the shards to use`)
   const warnings = checkShards(model, ids, ids.length)
-  if (acl.length === 0) warnings.push(`Everybody may read and write bucket ${name} until it has a user`)
   const entry = {
     shards: ids.map((id) => ({ id })),
     grows: shardIds === undefined,

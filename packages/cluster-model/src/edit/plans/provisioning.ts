@@ -106,9 +106,11 @@ function addAdmin({ lists, done }: Draft, key: Key): void {
 /** Without a name, the option must not publish another bucket than at the last start. */
 function impliedPublicBucket({ buckets }: AccessLists): string {
   const [only, second] = buckets.keys()
-  const [marked = second === undefined ? only : undefined] =
-    [...buckets].find(([, { publicRead }]) => publicRead === true) ?? []
-  return marked ?? refuse('Public reading needs a bucket: name it in BACKPACK_BUCKET')
+  const marked = [...buckets].filter(([, { publicRead }]) => publicRead === true)
+  // A recovered bucket can have the mark too.
+  const [name = second === undefined ? only : undefined] =
+    marked.find(([, entry]) => grantsOf(entry).startup === true) ?? marked[0] ?? []
+  return name ?? refuse('Public reading needs a bucket: name it in BACKPACK_BUCKET')
 }
 
 function allowPublicRead({ lists, done, warnings }: Draft, name: string): void {
@@ -133,7 +135,7 @@ function allowPublicRead({ lists, done, warnings }: Draft, name: string): void {
   } else if (!accessOfGrants(grants).objects.includes('*')) {
     const state = rightsOfEntry(bucket).length === 0 ? 'private' : 'only partly public'
     warnings.push(
-      `Bucket ${name} stays ${state}, because "bucket deny" removed the user *: "bucket allow ${name} '*'" makes it public again`,
+      `Bucket ${name} stays ${state}, because "bucket deny" or a recovery removed the user *. Only if every object in it may be public, run "bucket allow ${name} '*'"`,
     )
   }
 }

@@ -38,8 +38,12 @@ export async function planRecovery(
 }
 
 export function describeRecovery({ removed, name, replaces }: Recovery, isNameTaken: boolean): string[] {
+  const state =
+    removed.privacy?.objectAcls === undefined
+      ? `the private bucket ${name}, without its keys, public access and rules`
+      : `the bucket ${name}, without its keys and rules. It keeps its object ACLs, so its public objects return as public`
   const lines = [
-    `Bucket ${removed.name} was removed at ${formatLocalTime(removed.removedAtMs)}. It returns as the private bucket ${name}, without its keys, public access and rules.`,
+    `Bucket ${removed.name} was removed at ${formatLocalTime(removed.removedAtMs)}. It returns as ${state}.`,
   ]
   if (replaces)
     lines.push(`The present bucket ${name}, which is empty, is removed with its keys and settings.`)
@@ -64,14 +68,25 @@ export async function recover(
     printNote(`Warning: ${warning}.`)
 }
 
-export function describeGranting(args: CoreArguments, name: string): string[] {
-  return [
-    `Bucket ${name} is private, and no key can use it yet. To create a key for it, or to admit one that you have:`,
+/** It advises public access only for a bucket that is known to have had no private object. */
+export function describeGranting(args: CoreArguments, { name, removed: { privacy } }: Recovery): string[] {
+  const hasAcls = privacy?.objectAcls !== undefined
+  const lines = [
+    `Bucket ${name} ${hasAcls ? 'has its object ACLs' : 'is private'}, and no key can use it yet. To create a key for it, or to admit one that you have:`,
     `  ${commandText(args, ['key', 'create', 'NAME', '--bucket', name])}`,
     `  ${commandText(args, ['bucket', 'allow', name, 'KEY', '--write', '--token-file', 'SECRET_FILE'])}`,
-    'To let anybody read its objects by name:',
-    `  ${commandText(args, ['bucket', 'allow', name, '*'])}`,
   ]
+  if (privacy === undefined)
+    lines.push(
+      'An earlier version has not recorded which of its objects were private. Public access for the bucket would include them.',
+    )
+  else if (privacy.wasPublic)
+    lines.push(
+      'To let anybody read its objects by name:',
+      `  ${commandText(args, ['bucket', 'allow', name, '*'])}`,
+    )
+  else if (!hasAcls) lines.push('It was not wholly public before, so grant only the access that it had.')
+  return lines
 }
 
 function freeName(name: string, isTaken: (name: string) => boolean): string {

@@ -194,7 +194,7 @@ async function planAndRewind(
     throw error
   } finally {
     // A repeated command finds a bucket that exists, and so does not say this.
-    if (recovery !== undefined) for (const line of describeGranting(args, name)) printNote(line)
+    if (recovery !== undefined) for (const line of describeGranting(args, recovery)) printNote(line)
   }
 }
 

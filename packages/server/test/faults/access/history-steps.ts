@@ -1,9 +1,10 @@
 // The steps that bring earlier states back: undeletes, rewinds and restores.
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
+import { expect } from 'vitest'
 import type { View } from './look.js'
-import { copy, flipAcl, remove, rename, upload } from './object-steps.js'
+import { copy, endMove, flipAcl, remove, rename, upload } from './object-steps.js'
 import type { Owner } from './owner.js'
-import { covers, folders, names, objectsBelow, rightsIn } from './probes.js'
+import { covers, everything, folders, names, objectsBelow, rightsIn } from './probes.js'
 import { type Intent, sentences } from './rules.js'
 
 /** A version may return as public if it was public when it was last seen. One from before the ACLs needs a name that was kept public. */
@@ -92,6 +93,27 @@ export async function rewindRename(owner: Owner): Promise<void> {
   if (then.mode === 'acls')
     owner.memory.wasPublic.set(`${name} ${then.contents.get(name)}`, owner.isPublic(renamed))
   await rewindTo(owner, then)
+}
+
+/**
+ * The bucket is emptied, removed and rewound. The owner follows the printed advice, and the restart admits the key again. The bucket may
+ * return closed, but nothing opens that was private.
+ */
+export async function removeAndRecover(owner: Owner): Promise<void> {
+  await endMove(owner)
+  const { site, view, memory } = owner
+  // A site that has adopted ACLs may still have this option, which has no effect then.
+  if (view.mode === 'acls') memory.startOptions = ['--public-read']
+  const time = new Date().toISOString()
+  const listing = await site.request('GET', '/photos')
+  for (const [, name] of listing.output.matchAll(/<Key>(.*?)</g))
+    await site.request('DELETE', `/photos/${name}`)
+  expect(await site.request('DELETE', '/photos')).toMatchObject({ isDone: true })
+  const outcome = await site.command('rewind', 'photos', `--to=${time}`, '--yes')
+  await site.restart(memory.startOptions)
+  if (outcome.output.includes("bucket allow photos '*'")) await site.command('bucket', 'allow', 'photos', '*')
+  await owner.check(outcome, { mayClose: everything })
+  if (view.mode === 'acls' && owner.view.mode !== 'acls') owner.report('Intent: the bucket has lost its ACLs')
 }
 
 async function findPublic(owner: Owner): Promise<string> {

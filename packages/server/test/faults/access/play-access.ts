@@ -31,6 +31,7 @@ const tour: readonly (readonly Step[])[] = [
     history.backUp,
     settings.askDoctor,
   ],
+  [history.removeAndRecover],
   [settings.turnAclsOff],
   [history.restore],
 ]
