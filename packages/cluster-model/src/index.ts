@@ -253,6 +253,7 @@ export {
   syncWithMajority,
 } from './copies/copy-record.js'
 export {
+  planEarlyMiss,
   planJoined,
   planJoining,
   planLost,
@@ -269,4 +270,5 @@ export {
   requiredStoresOf,
   type ShardCopies,
   shardCopiesOf,
+  siblingsAheadOf,
 } from './copies/shard-copies.js'

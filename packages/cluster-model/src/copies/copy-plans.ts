@@ -34,6 +34,23 @@ export function planMissedWrite(
   return stores
 }
 
+/**
+ * Only these nodes have a write. Before the first comparison nobody knows which nodes have the earlier writes, so none becomes current
+ * or outdated. The others merely stop responding without them. It changes nothing if the record applies to the shard.
+ */
+export function planEarlyMiss(record: CopyRecord, { shard, nodes: holders }: ShardNodes): CopyEntries {
+  if (shardCopiesOf(record, shard) !== undefined) return record.stores
+  const stores = { ...record.stores }
+  const ids = holders.map(({ id }) => id)
+  for (const node of shard.nodes) {
+    // The caller's configuration may not have the present store yet.
+    if (ids.includes(node.id) || (stores[node.id]?.state ?? 'new') !== 'new') continue
+    const entry = copyEntryOf(record, shard, node) ?? entryFor(shard, node, 'new', record.revision + 1)
+    stores[node.id] = { ...entry, lacksWritesOf: [...new Set([...(entry.lacksWritesOf ?? []), ...ids])] }
+  }
+  return stores
+}
+
 /** A comparison of these nodes begins. */
 export function planJoining(record: CopyRecord, groups: readonly ShardNodes[]): CopyEntries {
   const stores = { ...record.stores }

@@ -22,6 +22,8 @@ export interface CopyEntry {
   readonly sinceMs?: number | undefined
   /** The revision in which its comparison began. A write that misses the store removes it. */
   readonly joining?: number | undefined
+  /** While the record does not apply to the shard: the ids of the stores that have taken the writes that this one has missed. */
+  readonly lacksWritesOf?: readonly string[] | undefined
   /** Set if the store was current until the owner promoted a sibling. It may have writes that the current stores lack. */
   readonly isUnmerged?: true | undefined
   /** Set if the owner has made the store current, and no comparison has done so since. */
@@ -35,7 +37,7 @@ export interface CopyRecord {
   readonly format: 1
   /** Each change adds one. 0: there is no record. */
   readonly revision: number
-  /** The last revision in which a store ceased to be current. */
+  /** The last revision in which a store ceased to be current, or its `lacksWritesOf` grew. */
   readonly reducedIn: number
   readonly stores: CopyEntries
 }
@@ -58,6 +60,7 @@ const plainCodec: ZnodeCodec<CopyRecord> = jsonCodec(
         revision: count,
         sinceMs: z.number().optional(),
         joining: count.optional(),
+        lacksWritesOf: z.array(z.string()).optional(),
         isPromoted: z.literal(true).optional(),
         isUnmerged: z.literal(true).optional(),
       }),
@@ -124,9 +127,14 @@ export async function changeCopyRecord(tree: ClusterTree, plan: CopyPlan): Promi
     const stores = await plan(before)
     if (isDeepStrictEqual(stores, before.stores)) return undefined
     const revision = before.revision + 1
-    const isReduced = Object.entries(before.stores).some(
-      ([id, { state }]) => state === 'current' && stores[id]?.state !== 'current',
-    )
+    const isReduced =
+      Object.entries(before.stores).some(
+        ([id, { state }]) => state === 'current' && stores[id]?.state !== 'current',
+      ) ||
+      Object.entries(stores).some(
+        ([id, { lacksWritesOf = [] }]) =>
+          lacksWritesOf.length > (before.stores[id]?.lacksWritesOf?.length ?? 0),
+      )
     return { ...before, revision, reducedIn: isReduced ? revision : before.reducedIn, stores }
   })
   return record ?? emptyCopyRecord

@@ -44,6 +44,18 @@ export function shardCopiesOf(record: Pick<CopyRecord, 'stores'>, shard: Shard):
   }
 }
 
+/**
+ * For a shard to which the record does not apply: the siblings that may have acknowledged writes that this node lacks.
+ */
+export function siblingsAheadOf(
+  record: Pick<CopyRecord, 'stores'>,
+  shard: Shard,
+  node: ServerNode,
+): ServerNode[] {
+  const { lacksWritesOf = [] } = copyEntryOf(record, shard, node) ?? {}
+  return shard.nodes.filter(({ id }) => lacksWritesOf.includes(id))
+}
+
 /** The ids of the stores that are current, or may become so without further notice. A write that misses one must change the record. */
 export function requiredStoresOf({ stores }: Pick<CopyRecord, 'stores'>, shardId: string): string[] {
   return Object.entries(stores).flatMap(([id, { shard, state, joining }]) =>

@@ -1,14 +1,18 @@
 // Before a start serves anything, it takes back what the record of current copies says wrongly after the time in which it was stopped.
 import {
+  changeCopyRecord,
+  type ClusterSnapshot,
   type ClusterTree,
   epochRecordCodec,
   hasOlderReleaseRun,
   judgeEpochs,
   type LocalQueue,
+  planEarlyMiss,
   planLost,
   readCopyRecord,
   readIfValid,
   reduceCopyRecord,
+  type ReplicationQueue,
   treePaths,
 } from '@backpack/cluster-model'
 import type { LocalStores } from '../disks/local-stores.js'
@@ -30,6 +34,28 @@ export async function checkCopyRecord(tree: ClusterTree, stores: LocalStores): P
 /** Call it as soon as both are open. An outdated disk serves the names without a task, unless it needs a repair. */
 export async function noteLostTasks(tree: ClusterTree, queue: LocalQueue): Promise<void> {
   if (queue.wasIntact) return
-  for (const [id, { state, sinceMs = Date.now() }] of Object.entries((await readCopyRecord(tree)).stores))
-    if (state === 'outdated') await queue.requireRepair(id, sinceMs)
+  for (const [id, { state, lacksWritesOf, sinceMs = Date.now() }] of Object.entries(
+    (await readCopyRecord(tree)).stores,
+  ))
+    if (state === 'outdated' || lacksWritesOf !== undefined) await queue.requireRepair(id, sinceMs)
+}
+
+/** Before the first comparison of a shard, version 1.6.0 and earlier leave only a task for a write that a node has missed. */
+export async function noteQueuedMisses(
+  tree: ClusterTree,
+  queue: Pick<ReplicationQueue, 'figures' | 'parked'>,
+  { shards }: Pick<ClusterSnapshot, 'shards'>,
+): Promise<void> {
+  const { byTarget = {}, needsRepair, parked } = await queue.figures()
+  const parkedFor = parked === 0 ? [] : (await queue.parked(parked)).map(({ task }) => task.to)
+  const targets = new Set([...Object.keys({ ...byTarget, ...needsRepair }), ...parkedFor])
+  for (const shard of shards.values())
+    for (const { id } of shard.nodes.filter((node) => targets.has(node.id))) {
+      const nodes = shard.nodes.filter((node) => node.id !== id)
+      await changeCopyRecord(tree, (record) =>
+        record.stores[id]?.lacksWritesOf === undefined && nodes.length > 0
+          ? planEarlyMiss(record, { shard, nodes })
+          : record.stores,
+      )
+    }
 }

@@ -28,7 +28,7 @@ import { openMember } from './open-member.js'
 import { openOwnConfiguration } from './open-own-configuration.js'
 import { waitForSiblings } from '../member/wait-for-siblings.js'
 import { planComparisons } from './plan-comparisons.js'
-import { checkCopyRecord } from './check-copy-record.js'
+import { checkCopyRecord, noteQueuedMisses } from './check-copy-record.js'
 
 const catchUpMsMax = 10_000
 /** The process ends too soon to remove a compacted volume later. */
@@ -87,6 +87,7 @@ export async function openServer(options: ServerOptions): Promise<OpenServer> {
     const version = await readIdentity(tree)
     const { retention, ...applied } = await setUp(stores)
     await checkCopyRecord(tree, stores)
+    if (member === undefined && queue !== undefined) await noteQueuedMisses(tree, queue, watch.snapshot)
     if (member === undefined && !isCommand) await planComparisons(tree, stores, log)
     const warnings = [...applied.warnings]
     if (!isCommand)

@@ -85,11 +85,12 @@ test('a disk that has missed writes serves only the unchanged names, while the q
 
 test('a disk that has missed a write before the record of its shard began does not serve alone', async () => {
   const { directory, a, b, start } = await serverWithTwoDisks()
-  {
-    // A server that stops just after `grow` is in this state.
+  const forgetRecord = async () => {
     await using tree = await FileTree.open({ path: join(directory, 'cluster.json') })
     await changeCopyRecord(tree, () => ({}))
   }
+  // A server that stops just after `grow` is in this state.
+  await forgetRecord()
   unmount(b)
   let server = await start()
   for (const name of ['replaced', 'new'])
@@ -104,6 +105,17 @@ test('a disk that has missed a write before the record of its shard began does n
   const reads = ['unchanged', 'replaced', 'new'].map((name) => server.signed.get(`/photos/${name}`))
   expect(await Promise.all(reads)).toEqual(['old', 503, 503])
   await expect(headAsCommand(directory, 'replaced')).rejects.toMatchObject({ code: 'NODES_AWAY' })
+  await server.stop()
+
+  // Version 1.6.0 leaves only the tasks.
+  await forgetRecord()
+  server = await start()
+  expect(await server.signed.get('/photos/replaced')).toBe(503)
+  await server.stop()
+
+  rmSync(join(directory, 'queue'), { recursive: true })
+  server = await start()
+  expect(await server.signed.get('/photos/replaced')).toBe(503)
   mount(a)
   await expect.poll(() => server.signed.get('/photos/replaced')).toBe('new')
   await server.stop()
@@ -154,7 +166,9 @@ test('a run of 1.4.0 voids the record, which begins again with a comparison', as
   mount(b)
   unmount(a)
   const server = await start()
-  expect(await states()).toEqual([])
+  // The only entry left says that the task of 1.4.0 still waits for this disk.
+  expect(await states()).toEqual(['new'])
+  expect(await server.signed.get('/photos/new')).toBe(503)
   mount(a)
   await expect.poll(states).toEqual(['current', 'current'])
   expect(await server.signed.get('/photos/new')).toBe('new')

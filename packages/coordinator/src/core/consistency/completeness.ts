@@ -23,7 +23,6 @@ import {
   type EpochRecord,
   judgeEpochs,
   lineageReportSchema,
-  type QueueFigures,
   readIncomplete,
   type ServerNode,
   type Shard,
@@ -35,22 +34,21 @@ import type { ConsistencyContext, ConsistencyScope } from './consistency-context
 import { bucketOf } from './current-bucket.js'
 import { noCurrentCopy } from './plan-outage.js'
 
-type ReadEvidence = Pick<
-  ConsistencyContext,
-  'currentCopies' | 'incompleteNodes' | 'health' | 'limits' | 'queue'
->
+type ReadEvidence = Pick<ConsistencyContext, 'currentCopies' | 'incompleteNodes' | 'health' | 'limits'>
 
 /**
  * The level 'read', for a request to all nodes of `shards`. Returns the shards whose responses cannot be relied on.
  *
  * If every node of a shard has responded, one of them has whatever was acknowledged. Otherwise the record of current copies decides.
- * `before` is that record from before the request. Throws NODES_AWAY if it is needed and cannot be read.
+ * `before` is that record from before the request. `vouched` have missed no write that concerns the request, whatever the record says.
+ * Throws NODES_AWAY if the record is needed and cannot be read.
  */
 export async function findUnreachable(
   context: ReadEvidence,
   shards: readonly Shard[],
   responses: readonly { readonly node: ServerNode }[],
   before: CopyRecord,
+  vouched: readonly ServerNode[] = [],
 ): Promise<{ unreachable: Shard[]; reason: unknown }> {
   const { currentCopies } = context
   const responded = new Set(responses.map(({ node }) => node.id))
@@ -59,9 +57,13 @@ export async function findUnreachable(
     const nodes = shard.nodes.filter(({ id }) => responded.has(id))
     if (nodes.length === 0) return false
     if (nodes.length === shard.nodes.length && !currentCopies.awaitsOwner(shard)) return true
+    if (currentCopies.of(shard) !== undefined && nodes.some((node) => vouched.includes(node))) return true
     const verdict = await currentCopies.suffice(shard, nodes, before)
     if (verdict === false) reason = noCurrentCopy(shard, currentCopies.of(shard))
-    return verdict ?? (nodes.length === shard.nodes.length || (await hasSteadyNode(context, nodes)))
+    if (verdict !== undefined || nodes.length === shard.nodes.length) return verdict ?? true
+    const isCaughtUp = (node: ServerNode) =>
+      vouched.includes(node) || !currentCopies.lacksWrites(shard, node, nodes, before)
+    return hasSteadyNode(context, nodes.filter(isCaughtUp))
   }
   const verdicts = await Promise.all(shards.map(isReachable))
   return { unreachable: shards.filter((_, at) => !verdicts[at]), reason }
@@ -70,27 +72,19 @@ export async function findUnreachable(
 /**
  * For a shard without a record of current copies: whether a node has no known reason to lack anything. For example, B is down while x
  * is written to A. Then B returns, and A fails before x is copied. B reports "not found", but it has failed recently, so the client gets
- * 503 instead of 404. A restart forgets that failure, but the queue of one server still has the task for B.
+ * 503 instead of 404.
  */
 async function hasSteadyNode(
-  { incompleteNodes, health, limits, currentCopies, queue }: ReadEvidence,
+  { incompleteNodes, health, limits }: ReadEvidence,
   nodes: readonly ServerNode[],
 ): Promise<boolean> {
-  let steady = nodes.filter(({ id }) => !health.hasFailedWithin(id, limits.nodeRecoveryMs))
-  if (currentCopies.isKept && nodes.every(({ machine }) => machine === undefined)) {
-    const figures = await queue.queryFigures()
-    steady = steady.filter((node) => !mayAwaitCopies(node, figures))
-  }
+  const steady = nodes.filter(({ id }) => !health.hasFailedWithin(id, limits.nodeRecoveryMs))
   if (steady.length === 0) return false
   const records = await incompleteNodes.records()
   // The store of a member has no epoch record after ZooKeeper has lost its data. It may have been outdated before.
   return steady.some(({ id, machine }) =>
     records.has(id) ? records.get(id)?.problem === undefined : machine === undefined,
   )
-}
-
-export function mayAwaitCopies({ id }: ServerNode, figures: QueueFigures | undefined): boolean {
-  return figures?.byTarget === undefined || (figures.byTarget[id] ?? 0) > 0 || id in figures.needsRepair
 }
 
 /**
@@ -141,12 +135,11 @@ export async function requireCaughtUp(
     (shard) => !shard.nodes.every(hasResponded) && currentCopies.of(shard) === undefined,
   )
   if (reduced.length === 0) return
-  const figures = await queue.queryFigures()
-  const { byTarget, parked = 0, servers, serversUp } = figures ?? {}
+  const { byTarget, needsRepair = {}, parked = 0, servers, serversUp } = (await queue.queryFigures()) ?? {}
   for (const { id, nodes } of reduced) {
     if (byTarget === undefined || parked > 0 || serversUp !== servers) throw incompleteError(`Shard ${id}`)
     for (const node of nodes.filter(hasResponded))
-      if (mayAwaitCopies(node, figures) || (await incompleteNodes.has(node.id)))
+      if ((byTarget[node.id] ?? 0) > 0 || node.id in needsRepair || (await incompleteNodes.has(node.id)))
         throw incompleteError(`Node ${node.id}`)
   }
 }

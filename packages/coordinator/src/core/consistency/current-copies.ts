@@ -19,6 +19,7 @@ import {
   type Shard,
   type ShardCopies,
   shardCopiesOf,
+  siblingsAheadOf,
   type Task,
   treePaths,
 } from '@backpack/cluster-model'
@@ -136,7 +137,8 @@ export class CurrentCopies {
 
   /**
    * The rule for reads: whether these nodes had every acknowledged write of the shard when they responded. `before` is `record` from
-   * before they were queried, because a node may have become current only since. Undefined if the record does not apply. Throws NODES_AWAY.
+   * before they were queried, because a node may have become current only since. Undefined if the record does not apply, and
+   * lacksWrites() can tell instead. Throws NODES_AWAY.
    */
   async suffice(
     shard: Shard,
@@ -145,11 +147,21 @@ export class CurrentCopies {
   ): Promise<boolean | undefined> {
     if (!this.isKept) return undefined
     await this.#recent()
-    if (this.of(shard) !== undefined && !this.#includeRequired(shard, responded)) await this.latest()
+    const isRecordNeeded =
+      this.of(shard) === undefined
+        ? responded.length < shard.nodes.length
+        : !this.#includeRequired(shard, responded)
+    if (isRecordNeeded) await this.latest()
     return this.of(shard)?.current.some(
       ({ id }) =>
         includes(responded, id) && before.stores[id]?.revision === this.#record.stores[id]?.revision,
     )
+  }
+
+  /** For a shard to which the record does not apply: whether the node has missed a write that none of `responded` may have. */
+  lacksWrites(shard: Shard, node: ServerNode, responded: readonly ServerNode[], before: CopyRecord): boolean {
+    const ahead = [before, this.#record].flatMap((record) => siblingsAheadOf(record, shard, node))
+    return this.isKept && ahead.some(({ id }) => !includes(responded, id))
   }
 
   /**
@@ -164,7 +176,7 @@ export class CurrentCopies {
       .sort()
       .join()}`
     // The first change may have begun before this write, and have been followed by a comparison. The second has not.
-    for (let changes = 0; changes < 2 && !this.#includeRequired(shard, holders); changes++)
+    for (let changes = 0; changes < 2 && !this.#isRecorded(shard, holders); changes++)
       await this.#share(key, () => this.#change(shard, holders))
     if (this.awaitsOwner(shard)) throw noCurrentCopy(shard, this.of(shard))
     const restMs = this.#reducedAtMs + this.#leaseMs - performance.now()
@@ -186,6 +198,17 @@ export class CurrentCopies {
   close(): Promise<void> {
     for (const stop of this.#stopWatching) stop()
     return this.#job.close()
+  }
+
+  /** Whether the record allows for a write that only these nodes have. */
+  #isRecorded(shard: Shard, holders: readonly ServerNode[]): boolean {
+    const isAllowedFor = (node: ServerNode) =>
+      includes(holders, node.id) ||
+      holders.every(({ id }) => includes(siblingsAheadOf(this.#record, shard, node), id))
+    return (
+      this.#includeRequired(shard, holders) &&
+      (this.of(shard) !== undefined || shard.nodes.every(isAllowedFor))
+    )
   }
 
   #includeRequired(shard: Shard, nodes: readonly ServerNode[]): boolean {

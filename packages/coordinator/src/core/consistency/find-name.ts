@@ -6,7 +6,7 @@ import { ClusterError, msOfVersion, pathOfName } from '@backpack/protocol'
 import { foundIfLost, type HeadResult, isLostBlob, isOutrun, type NodeBlob } from '@backpack/store-client'
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import { orderNodes } from '../nodes/node-order.js'
-import { mayAwaitCopies, mayBeSuperseded } from './completeness.js'
+import { mayBeSuperseded } from './completeness.js'
 import type { LeaseUse } from './read-leases.js'
 import {
   collectResponses,
@@ -102,8 +102,7 @@ export async function findIn(
   const mayBeOld =
     newest !== undefined &&
     unreachable.length > 0 &&
-    ((await mayBeSuperseded(context, newest.shard, unreachable)) ||
-      (await hasMissedWrite(context, found, name)))
+    (await mayBeSuperseded(context, newest.shard, unreachable))
   const isAllRead = isComplete && responses.every(({ result }) => result !== unread)
   return { responses, unreachable, isComplete: isAllRead, cause, newest, mayBeSuperseded: mayBeOld }
 }
@@ -121,33 +120,19 @@ async function findUnchanged(
   shards: readonly Shard[],
   name: string,
 ): Promise<ServerNode[]> {
+  const hasMissedWrites = (shard: Shard, node: ServerNode) => {
+    const entry = copyEntryOf(currentCopies.record, shard, node)
+    return currentCopies.of(shard) === undefined
+      ? entry?.lacksWritesOf !== undefined
+      : entry?.state === 'outdated'
+  }
   const outdated = shards.flatMap((shard) =>
-    shard.nodes.filter(
-      (node) => isUp(node) && copyEntryOf(currentCopies.record, shard, node)?.state === 'outdated',
-    ),
+    shard.nodes.filter((node) => isUp(node) && hasMissedWrites(shard, node)),
   )
   const verdicts = await Promise.all(
     outdated.map(async ({ id }) => queue.isDelivered?.(id, pathOfName(name))),
   )
   return outdated.filter((_, at) => verdicts[at] === true)
-}
-
-/** For a server's shards without a record, whose responses count although they are unreachable: whether the queue knows of a newer write. */
-async function hasMissedWrite(
-  { currentCopies, queue }: ConsistencyContext,
-  { responses, unreachable }: ShardResponses<HeadResult>,
-  name: string,
-): Promise<boolean> {
-  if (!currentCopies.isKept) return false
-  for (const { shard, node } of responses) {
-    if (!unreachable.includes(shard) || node.machine !== undefined) continue
-    // A command beside a running server gets only the figures of its queue.
-    const isDelivered =
-      (await queue.queue.isDelivered?.(node.id, pathOfName(name))) ??
-      !mayAwaitCopies(node, await queue.queryFigures())
-    if (!isDelivered) return true
-  }
-  return false
 }
 
 function reveal(

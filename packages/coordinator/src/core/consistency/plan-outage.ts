@@ -6,6 +6,8 @@
 // So the change of C1 covers shard 2 as well. A single failed disk says nothing about its machine, so the other nodes are probed first.
 import {
   type CopyPlan,
+  hasOlderRelease,
+  planEarlyMiss,
   planMissedWrite,
   type ServerNode,
   type Shard,
@@ -17,7 +19,7 @@ import { ClusterError, codeOf } from '@backpack/protocol'
 import { lazily, ProgressDeadline } from '@backpack/system'
 import type { ClusterContext } from '../cluster-context.js'
 
-type OutageContext = Pick<ClusterContext, 'watch' | 'nodes' | 'health' | 'limits'>
+type OutageContext = Pick<ClusterContext, 'tree' | 'watch' | 'nodes' | 'health' | 'limits'>
 
 /** `written` has the nodes that hold the write. The plan throws NODES_AWAY if the write must fail. */
 export function planOutage(context: OutageContext, written: ShardNodes): CopyPlan {
@@ -28,6 +30,9 @@ export function planOutage(context: OutageContext, written: ShardNodes): CopyPla
     const copies = shardCopiesOf(record, written.shard)
     let stores = planMissedWrite(record, written, nowMs)
     if (stores === undefined) throw noCurrentCopy(written.shard, copies)
+    // Beside an older release, no comparison would take the entries back.
+    if (copies === undefined && !(await hasOlderRelease(context.tree, context.watch.snapshot)))
+      return planEarlyMiss({ ...record, stores }, written)
     const missed =
       copies?.current.filter((node) => node.machine && !written.nodes.some(({ id }) => id === node.id)) ?? []
     if (missed.length === 0 || others.length === 0) return stores

@@ -7,7 +7,7 @@ import type { ConsistencyContext } from './consistency-context.js'
 
 export type LookupContext = Pick<
   ConsistencyContext,
-  'currentCopies' | 'incompleteNodes' | 'health' | 'isUp' | 'limits' | 'model' | 'queue'
+  'currentCopies' | 'incompleteNodes' | 'health' | 'isUp' | 'limits' | 'model'
 >
 
 export interface NodeResponse<Result> {
@@ -35,7 +35,7 @@ export function queryShards<Result>(
   return collectResponses(context, shards, (_, node) => context.model.send(() => request(node)))
 }
 
-/** Like queryShards(), for a request that repeats itself after a change of the configuration. `vouched` are outdated nodes that count as current for this request. */
+/** Like queryShards(), for a request that repeats itself after a change of the configuration. See findUnreachable() for `vouched`. */
 export async function collectResponses<Result>(
   context: LookupContext,
   shards: readonly Shard[],
@@ -60,13 +60,14 @@ export async function collectResponses<Result>(
   await Promise.all(requests)
   if (responses.length === nodeCount && !shards.some(currentCopies.awaitsOwner))
     return { responses, unreachable: [], isComplete: true, cause }
-  const doubted = shards.filter(
-    (shard) => !responses.some((each) => each.shard === shard && vouched.includes(each.node)),
-  )
-  const { unreachable, reason } = await findUnreachable(context, doubted, responses, before)
-  // What an outdated node has may have been replaced or deleted, so no caller gets to see it.
+  const { unreachable, reason } = await findUnreachable(context, shards, responses, before, vouched)
+  // What a node has after it has missed a write may have been replaced or deleted, so no caller gets to see it.
+  const responded = responses.map(({ node }) => node)
   const trusted = responses.filter(
-    ({ shard }) => !unreachable.includes(shard) || currentCopies.of(shard) === undefined,
+    ({ shard, node }) =>
+      !unreachable.includes(shard) ||
+      (currentCopies.of(shard) === undefined &&
+        (vouched.includes(node) || !currentCopies.lacksWrites(shard, node, responded, before))),
   )
   // Callers act on the code of a refusal, such as that of a name index that is not ready.
   return {

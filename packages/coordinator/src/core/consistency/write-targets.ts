@@ -32,7 +32,9 @@ export function nodesToAwait(
   shard: Shard,
 ): readonly ServerNode[] {
   const current = currentCopies.of(shard)?.current.filter(isUp) ?? []
-  if (tree.state !== 'connected')
-    return shard.nodes.filter((node) => isUp(node) && currentCopies.isRequired(node))
+  if (tree.state !== 'connected') {
+    const isUncompared = currentCopies.isKept && currentCopies.of(shard) === undefined
+    return shard.nodes.filter((node) => isUp(node) && (isUncompared || currentCopies.isRequired(node)))
+  }
   return current.length === 1 ? current : []
 }

@@ -35,6 +35,47 @@ test('a write that misses a node is not acknowledged while a reader has a lease 
   expect(await reader.read()).toBe('NODES_AWAY')
 })
 
+test('before the first comparison, a machine that has missed a write does not serve alone', async () => {
+  const { open, reachOnly } = await twoMachines({ isCompared: false })
+  const [writer, reader, cutOff] = [await open(), await open(), await open()]
+  await writer.write('old')
+  expect(await cutOff.read()).toBe('old')
+  await cutOff.zooKeeper.loseMajority()
+  reachOnly('A')
+  await writer.write('new')
+  expect(await writer.read()).toBe('new')
+  reachOnly('B')
+  expect([await reader.read(), await cutOff.read()]).toEqual(['NODES_AWAY', 'NODES_AWAY'])
+})
+
+/** On one server, B has missed the write of 'new' before the first comparison. Now only B responds. */
+async function missedOnServer({ isOverwrite }: { isOverwrite: boolean }) {
+  const server = await twoMachines({ isCompared: false, isServer: true })
+  const writer = await server.open()
+  if (isOverwrite) await writer.write('old')
+  server.reachOnly('A')
+  await writer.write('new')
+  server.reachOnly('B')
+  const claims = await server.queue.claim({ limit: 9, leaseMs: 60_000 })
+  return { ...server, taskIds: claims.map(({ id }) => id), reader: await server.open() }
+}
+
+test('before the first comparison, a disk does not serve a name whose task is parked', async () => {
+  const { queue, taskIds, reader } = await missedOnServer({ isOverwrite: true })
+  for (const id of taskIds) await queue.park(id, 'failed')
+  expect(await reader.read()).toBe('NODES_AWAY')
+})
+
+test('before the first comparison, a disk is queried again if its task ends during the read', async () => {
+  const { queue, taskIds, reader, storeOf } = await missedOnServer({ isOverwrite: false })
+  afterLookupAt('B', async () => {
+    const { data, info } = (await storeOf('A').get(storedName))!
+    await storeOf('B').put(storedName, data, { version: info.version })
+    await queue.complete(taskIds)
+  })
+  expect(await reader.read()).toBe('new')
+})
+
 test('a node that has responded before it became current is queried again', async () => {
   const { open, reachOnly, storeOf, recordBothCurrent } = await twoMachines()
   const writer = await open()

@@ -11,27 +11,34 @@ const ids = ['A', 'B']
 const { currentCopies: recordPath, serversMap } = model.treePaths
 const limits = { ...patientLimits, nameIndexMs: 30_000, recheckFirstMs: 10_000, recheckEveryMs: 10_000 }
 
-export async function twoMachines() {
+/** With `isCompared: false`, the record of the shard has not begun. With `isServer`, the nodes are disks of one server. */
+export async function twoMachines({ isCompared = true, isServer = false } = {}) {
   const { cluster, tree, stores, unreachable, holdRead } = await heldCluster({ 1: ids })
-  const servers = JSON.parse(String((await tree.get(serversMap))!.data)) as Record<string, object>
+  const servers = JSON.parse(String((await tree.get(serversMap))!.data)) as Record<string, { port?: string }>
   const machine = { cluster: randomUUID(), directory: 'store' }
-  for (const id of ids) servers[id] = { ...servers[id], machine: { ...machine, id: randomUUID() } }
+  for (const id of ids) {
+    const local = { directory: id, port: Number(servers[id]!.port) }
+    const place = isServer ? { local } : { machine: { ...machine, id: randomUUID() } }
+    servers[id] = { ...servers[id], ...place }
+  }
   await model.writeNode(tree, serversMap, Buffer.from(JSON.stringify(servers)))
   // Only the queue of one server can vouch for an outdated node.
-  Object.assign(cluster.queue, { isDelivered: undefined })
+  if (!isServer) Object.assign(cluster.queue, { isDelivered: undefined })
   const shard = (await model.readCluster(tree)).shards.get('1')!
   const recordBothCurrent = async () => {
     const both = [{ shard, nodes: shard.nodes }]
     const begun = await model.changeCopyRecord(tree, (record) => model.planJoining(record, both))
     await model.changeCopyRecord(tree, (record) => model.planJoined(record, begun, both))
   }
-  await recordBothCurrent()
+  if (isCompared) await recordBothCurrent()
+  else await model.writeNode(tree, recordPath, model.copyRecordCodec.encode(model.emptyCopyRecord))
   await until(
     () => [...stores.values()].every(({ store }) => store.leases.totalSum() !== undefined),
     'the stores have their sums',
   )
   return {
     holdRead,
+    queue: cluster.queue,
     recordBothCurrent,
     storeOf: (id: string) => stores.get(id)!.store,
     reachOnly: (reached: string) => {
