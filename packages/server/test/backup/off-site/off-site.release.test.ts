@@ -5,6 +5,7 @@ import { TcpProxy } from '@backpack/test-cluster/tcp-proxy'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { until } from '@backpack/test-cluster/until'
 import { runHosted } from '@backpack/test-cluster/command-host'
+import { execFileSync } from 'node:child_process'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
@@ -78,9 +79,15 @@ test('a backup to MinIO survives a bad link and a kill, shows nothing in clear, 
   const server = await serve({ directory: machine.directory })
   for (const name of Object.keys(objects)) await server.send('DELETE', name)
   expect(await machine.backUp({ env, args: ['--verify'] })).toMatchObject({ generations: 2, problems: [] })
-  const rewind = ['rewind', 'photos/secret', '--to', createdAt, '--from-backup', machine.target, '--yes']
+  const latest = ['rewind', 'photos/secret', '--to', 'now', '--from-backup', machine.target]
+  const { stdout } = await runCommand('backpack', [...latest, '--file', machine.directory], { env })
+  expect(stdout).not.toContain(env.BACKPACK_BACKUP_KEY)
+  const [, printed = ''] = /^ {2}backpack (rewind .*)$/m.exec(stdout) ?? []
+  const words = execFileSync('sh', ['-c', `printf '%s\\n' ${printed} --yes`], { encoding: 'utf8' })
+  const rewind = words.trim().split('\n')
+  expect(Date.parse(rewind[3]!)).toBe(Date.parse(createdAt))
   const bytesBefore = link.passedBytes
-  const rewound = await runCommand('backpack', [...rewind, '--file', machine.directory], { env })
+  const rewound = await runCommand('backpack', rewind, { env })
   expect([rewound.code, rewound.stderr]).toEqual([0, expect.not.stringContaining('MaxListeners')])
   expect(await server.objects()).toEqual({ 'secret-name.jpg': 'secret content' })
   expect(link.passedBytes - bytesBefore).toBeLessThan(500_000)
