@@ -171,7 +171,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "A store was restored from a backup and is catching up (node {{ $labels.node }} of shard {{ $labels.shard }})"
+          summary: "A store is an older copy or was restored from a backup, so it may lack writes (node {{ $labels.node }} of shard {{ $labels.shard }})"
           description: *remedy
       - alert: BackpackNodeIncomplete
         expr: max by (shard, node) (backpack_coordinator_alarms{code="NODE_INCOMPLETE"}) > 0

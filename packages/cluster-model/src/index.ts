@@ -263,6 +263,17 @@ export {
   planReturned,
   type ShardNodes,
 } from './copies/copy-plans.js'
+export {
+  acceptDisks,
+  changeDiskRecords,
+  type DiskDoubt,
+  type DiskRecord,
+  type DiskRecords,
+  doubtOf,
+  isRefused,
+  readDiskRecords,
+  unansweredDoubtOf,
+} from './copies/disk-records.js'
 export { hasOlderRelease, hasOlderReleaseRun } from './copies/older-releases.js'
 export {
   copyEntryOf,

@@ -2,6 +2,7 @@
 import { codeOf } from '@backpack/protocol'
 import { Sequence } from '@backpack/system'
 import { backupRecordsCodec } from './backup-records.js'
+import { diskRecordsCodec } from './copies/disk-records.js'
 import { privateUploadsCodec } from './ignored-acls.js'
 import { removedBucketsCodec } from './removed-buckets.js'
 import type { ClusterTree } from './tree/cluster-tree.js'
@@ -22,6 +23,7 @@ type Alarming = {
 
 const checks: Record<Alarming, { codec: ZnodeCodec<unknown>; question: string; isFolder?: true }> = {
   backups: { codec: backupRecordsCodec, question: 'whether the backups are recent and intact' },
+  diskRecords: { codec: diskRecordsCodec, question: 'whether a disk is an older copy' },
   massDeletions: {
     codec: massDeletionCodec,
     question: 'whether that bucket has had a mass deletion',

@@ -88,6 +88,8 @@ export const treePaths = {
   incompleteShards: '/incomplete-shards',
   /** Which stores have every acknowledged write of their shard. */
   currentCopies: '/current-copies',
+  /** How much each disk of `backpack start` has written, and whether a disk may be an older copy. */
+  diskRecords: '/disk-records',
   /** One child per shard: the progress of its repair, and the result of the last one. */
   repairStates: '/repair-state',
   /** The progress of a shard's repair, and the result of the last one. Written by the replicator that leads the shard. */

@@ -143,6 +143,14 @@ export const znodeTable = {
     ifUnreadable: 'refuse',
     unknownEnds: `${comparison}. If the record is unreadable, first run ${dismissal}`,
   },
+  diskRecords: {
+    kind: 'evidence',
+    ...survives.restart,
+    migration: 'member',
+    ifAbsent: 'Each disk is recorded as it is at its next start',
+    ifUnreadable: 'alarm',
+    unknownEnds: dismissal,
+  },
   lineage: {
     kind: 'evidence',
     ...survives.migration,

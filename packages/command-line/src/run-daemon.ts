@@ -52,7 +52,14 @@ async function runLifecycle<Opened>(
   { log, open, serve, close, finishing }: DaemonLifecycle<Opened>,
   signal: AbortSignal,
 ): Promise<number> {
-  const opened = await open()
+  let opened: Opened
+  try {
+    opened = await open()
+  } catch (error) {
+    // A stop that ends the opening of a large disk is as orderly as any other.
+    if (signal.aborted && error === signal.reason) return exitCodes.done
+    throw error
+  }
   try {
     if (signal.aborted) return exitCodes.done
     await serve(opened)

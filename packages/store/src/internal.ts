@@ -38,6 +38,7 @@ export { type Daemon, type DaemonOptions, startDaemon } from './http/start-daemo
 export { readDeadline } from './maintenance/erase/deadline-file.js'
 export { Tombstones } from './replication/digest/tombstones.js'
 export { Lineage } from './replication/epochs/lineage.js'
+export { identifyFolder } from './replication/epochs/volume-files.js'
 export { HistoryBounds, type OwnHistory } from './replication/history-bounds.js'
 export { Store } from './store.js'
 export { yieldingToClients } from './engine/disk/outside-share.js'

@@ -20,6 +20,7 @@ import { StoreClock } from './engine/store-clock.js'
 import { StoreRetention } from './engine/store-retention.js'
 import { Lineage } from './replication/epochs/lineage.js'
 import { statVolumeFiles } from './replication/epochs/volume-files.js'
+import { WrittenBytes } from './replication/epochs/written-bytes.js'
 import { HistoryBounds } from './replication/history-bounds.js'
 import { refuseForeignFiles } from './engine/new-directory.js'
 import { type ResolvedOptions, resolveOptions, type StoreOptions } from './engine/options.js'
@@ -31,6 +32,7 @@ import {
 } from './engine/recovery/open-directory.js'
 import { DamagedNeedles } from './engine/volume/damaged-needles.js'
 import { startErasureLog } from './engine/volume/erasure-log.js'
+import { addRemovedBytes, beginRemovedBytes, readRemovedBytes } from './engine/volume/removed-bytes.js'
 import { VolumeSet } from './engine/volume/volume-set.js'
 import { StoreDisk, testBuffer } from './engine/disk/store-disk.js'
 
@@ -44,6 +46,7 @@ export interface StoreContext extends LoadedVolumes {
   readonly volumes: VolumeSet
   readonly tombstones: Tombstones
   readonly lineage: Lineage
+  readonly written: WrittenBytes
   readonly history: HistoryBounds
   readonly clock: StoreClock
   readonly retention: StoreRetention
@@ -87,17 +90,20 @@ async function openComponents(
     if (writable) {
       await prepareFolders(path, files)
       await warnOfSmallDisk(files, path, options)
+      if (options.countsWrites === true) await beginRemovedBytes(options)
     }
     const { storeId, uuid } = identity
     const damaged = DamagedNeedles.open({ files, path, writable, log })
     const { volumeBytesMax, standalone } = options
     const tombstones = new Tombstones({ files, path, standalone, log })
-    const volumes = new VolumeSet({ files, directory, storeId, volumeBytesMax, damaged })
+    const beforeRemoval = (bytes: number) => addRemovedBytes(options, bytes)
+    const volumes = new VolumeSet({ files, directory, storeId, volumeBytesMax, damaged, beforeRemoval })
     let loaded: LoadedVolumes | undefined
     try {
       loaded = await loadVolumes({ options, hashKey: identity.hashKey, volumes, volumeFiles, cleanStop })
       disk.testRead = () => volumes.readAnywhere(testBuffer)
       const lineage = await Lineage.open({ files, path, log, volumes, volumeFiles, standalone, writable })
+      const written = new WrittenBytes(volumes, readRemovedBytes(options))
       const jobs = new Jobs(log)
       const retention = new StoreRetention({
         own: options,
@@ -132,6 +138,7 @@ async function openComponents(
         volumes,
         tombstones,
         lineage,
+        written,
         history,
         clock,
         retention,

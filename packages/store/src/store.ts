@@ -104,6 +104,8 @@ export class Store implements AsyncDisposable {
   /** @internal */
   readonly jobs: Jobs
   /** @internal */
+  readonly written: StoreContext['written']
+  /** @internal */
   readonly variants: VariantsWithOriginals
   deletes = 0
   readonly #context: StoreContext
@@ -125,6 +127,7 @@ export class Store implements AsyncDisposable {
     this.recovery = context.reports
     this.tombstones = context.tombstones
     this.lineage = context.lineage
+    this.written = context.written
     this.historyBounds = context.history
     this.clock = clock
     this.retention = context.retention

@@ -257,6 +257,11 @@ export const storeFileTable = {
     ifAbsent: 'The change index has not been checked',
     unknownEnds: 'It is checked again',
   },
+  'volumes/00000000.index.removed.tmp': {
+    ...ofStore,
+    ifAbsent: 'Only the newest volumes can show that the disk lacks writes',
+    unknownEnds: 'The next start begins a new count',
+  },
   'incoming/clean-stop.json': {
     ...ofStore,
     restart: 'rewrite',

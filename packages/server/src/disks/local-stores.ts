@@ -20,12 +20,16 @@ import {
   urlOf,
   type LineageReport,
 } from '@backpack/protocol'
+import { describeDoubt } from '@backpack/coordinator/core'
 import { type DirectStore, type DirectStores, readModelCopy, writeModelCopy } from '@backpack/store-client'
 import {
   type DaemonLog,
   isDiskFull,
+  type Jobs,
   makeDirectory,
+  type PeriodicJob,
   privateDirectoryMode,
+  Sequence,
   spaceOf,
   within,
 } from '@backpack/system'
@@ -39,6 +43,7 @@ import { describeFullDisk, isPresent, readStoreIdentity } from '../directory/dat
 import type { OpeningReport } from '../directory/opening-report.js'
 import { refuseSupersedingStore } from '../takeover/refuse-replaced.js'
 import { readIdentity } from '../takeover/server-identity.js'
+import { DiskRecorder, type Refusal } from './disk-recorder.js'
 import { compareWithStop, recordStop } from './stop-records.js'
 
 const mebibyte = 1024 ** 2
@@ -49,6 +54,7 @@ const retryMs = { missing: 2_000, full: 10_000, failed: 60_000 }
 const hangMs = 10_000
 /** How long a stop waits for a ZooKeeper that does not respond. */
 const recordStopMsMax = 3_000
+const recordEveryMs = 5_000
 
 export interface LocalStoresOptions {
   readonly directory: string
@@ -84,6 +90,12 @@ export class LocalStores {
   readonly #problems = new Map<string, { readonly text: string; readonly retryAtMs: number }>()
   /** The directories in which a check or the closing of a store has not returned. */
   readonly #hanging = new Set<string>()
+  readonly #recorder: DiskRecorder
+  /** The refusal of a store depends on its siblings, so stores begin to serve one at a time. */
+  readonly #admissions = new Sequence()
+  /** The ids of the stores that stay closed because they lack writes. */
+  readonly #refused = new Set<string>()
+  #recording: PeriodicJob | undefined
   #work: Promise<void> = Promise.resolve()
   #timer: NodeJS.Timeout | undefined
   #stopFollowing: (() => void) | undefined
@@ -91,6 +103,7 @@ export class LocalStores {
 
   constructor(options: LocalStoresOptions) {
     this.#options = options
+    this.#recorder = new DiskRecorder(options)
   }
 
   get running(): readonly LocalStore[] {
@@ -134,6 +147,11 @@ export class LocalStores {
     return this.#problems.get(id)?.text
   }
 
+  /** Whether a store stays closed because it lacks writes. */
+  get hasRefused(): boolean {
+    return this.#refused.size > 0
+  }
+
   /** What the smallest of the disks can hold. */
   async capacityBytes(): Promise<number> {
     const stats = await Promise.all([...this.#running.values()].map(({ store }) => store.stats()))
@@ -166,20 +184,41 @@ export class LocalStores {
       ...settings,
       log: withStoreId(log, wanted.id),
       onFatal: (error) => this.#fail(wanted.id, error),
+      countsWrites: true,
       openingSignal: this.#options.signal,
       onOpening: ({ doneBytes: done, totalBytes: total }) => opening.note(title, { done, total }),
     }).finally(() => opening.end(title))
     // The setting may have changed while the store was closed. offerRetention() or the coordinator brings it.
     store.retention.expectOffer()
     try {
-      await compareWithStop({ ...this.#options, id: wanted.id, lineage: store.lineage })
-      const daemon = await this.#listen(wanted, (options) => startDaemon({ store, ...options }))
-      this.#running.set(wanted.id, { ...wanted, port: daemon.port, storeUuid: store.uuid, store, daemon })
-      this.#direct.set(this.#urlAt(daemon.port), daemon.direct)
-      this.#problems.delete(wanted.id)
+      await this.#admissions.run(() => this.#serve(wanted, path, store))
     } catch (error) {
+      this.#recorder.forget(wanted.id)
       await store.close()
       throw error
+    }
+  }
+
+  async #serve(wanted: LocalStore, path: string, store: Store): Promise<void> {
+    const refusal = await this.#recorder.admit(wanted.id, path, store)
+    if (refusal !== undefined) {
+      await store.close()
+      return this.#refuse({ ...wanted, directory: path }, refusal)
+    }
+    await compareWithStop({ ...this.#options, id: wanted.id, lineage: store.lineage })
+    const daemon = await this.#listen(wanted, (options) => startDaemon({ store, ...options }))
+    this.#running.set(wanted.id, { ...wanted, port: daemon.port, storeUuid: store.uuid, store, daemon })
+    this.#direct.set(this.#urlAt(daemon.port), daemon.direct)
+    this.#problems.delete(wanted.id)
+  }
+
+  /** Closes the siblings too, which have waited for this store to supply what they lack. */
+  async #refuse(store: LocalStore, { ids, recordedAtMs }: Refusal): Promise<void> {
+    const problem = describeDoubt({ kind: 'lacking', recordedAtMs })
+    for (const { id, directory } of [store, ...this.running.filter((each) => ids.includes(each.id))]) {
+      await this.#stop(id)
+      this.#refused.add(id)
+      this.#noteProblem(id, `${resolve(this.#options.directory, directory)} ${problem}`, retryMs.missing)
     }
   }
 
@@ -230,7 +269,14 @@ export class LocalStores {
   }
 
   /** From now on, starts and stops stores as the model changes and disks return. */
-  follow(): void {
+  follow(jobs: Jobs): void {
+    this.#recording = jobs.start({
+      name: 'disk-records',
+      failure: 'the contents of the disks are not recorded, so an older copy of a disk may go unnoticed',
+      everyMs: recordEveryMs,
+      run: () => this.#recorder.record(),
+    })
+    void this.#recording.runNow()
     this.#stopFollowing = this.#options.watch.onChange(() => this.#enqueue(() => this.#followModel()))
     this.#enqueue(() => this.#followModel())
   }
@@ -242,6 +288,10 @@ export class LocalStores {
     await this.#work
     clearTimeout(this.#timer)
     const results = await Promise.allSettled([...this.#running.keys()].map((id) => this.#stop(id)))
+    await this.#recordStop(async () => {
+      await this.#recording?.close()
+      await this.#recorder.record()
+    })
     for (const result of results) if (result.status === 'rejected') throw result.reason
     if (this.#hanging.size === 0) return
     const message = `The disk of ${[...this.#hanging].join(' and ')} hangs. The other stores are closed, but this process may not end before that disk responds`
@@ -312,7 +362,9 @@ export class LocalStores {
     }
     for (const id of this.#problems.keys())
       if (!wanted.some((each) => each.id === id)) this.#problems.delete(id)
-    for (const each of wanted) {
+    // A large disk takes minutes to open, so a refused one is not tried again without a reason.
+    for (const id of this.#refused) if (!(await this.#recorder.isRefused(id))) this.#refused.delete(id)
+    for (const each of wanted.filter(({ id }) => !this.#refused.has(id))) {
       const isDue = (this.#problems.get(each.id)?.retryAtMs ?? 0) <= performance.now()
       if (!this.#running.has(each.id) && isDue)
         await this.start(each).catch((error: unknown) => this.noteFailure(each.id, error))
@@ -358,6 +410,8 @@ export class LocalStores {
     if (running === undefined) return
     this.#direct.delete(this.#urlAt(running.port))
     const { store, daemon } = running
+    const isClean = this.#isClosed && store.ready()
+    if (!isClean) this.#recorder.forget(id)
     let lastRun: string | undefined
     const close = async () => {
       try {
@@ -374,11 +428,16 @@ export class LocalStores {
       this.#noteHanging(resolve(this.#options.directory, running.directory), closing)
       return
     }
-    if (lastRun === undefined) return
+    if (isClean) this.#recorder.noteClosed(id)
+    const run = lastRun
+    if (run !== undefined)
+      await this.#recordStop(() => recordStop({ ...this.#options, id, lineage: store.lineage }, run))
+  }
+
+  async #recordStop(record: () => Promise<void>): Promise<void> {
     const { tree, log } = this.#options
-    const recording = recordStop({ ...this.#options, id, lineage: store.lineage }, lastRun).catch(
-      (err: unknown) =>
-        log.info({ err, store: id }, 'the stop was not recorded, so a copy of this disk counts as restored'),
+    const recording = record().catch((err: unknown) =>
+      log.info({ err }, 'the stop was not recorded, so a copy of a disk counts as restored'),
     )
     await (tree.machine === undefined ? recording : within(recordStopMsMax, recording))
   }

@@ -3,9 +3,11 @@
 import {
   type ClusterSnapshot,
   type ClusterTree,
+  ignoreUnreadable,
   loadModel,
   moveLocalStores,
   readCluster,
+  readDiskRecords,
 } from '@backpack/cluster-model'
 import { compareVersions, type ModelVersion, readModelCopy } from '@backpack/store-client'
 import { shellWord } from '@backpack/system'
@@ -53,7 +55,11 @@ export async function recordMovedDisks(
   const stores = recordedStores(await readCluster(tree), context.directory)
   const moves = await findMoves(stores, given, context.directory)
   if (moves.length === 0) return []
-  for (const move of moves) await checkOwnership(move, stores, context)
+  const records = await readDiskRecords(tree).catch(ignoreUnreadable)
+  for (const move of moves) {
+    const leavesOlderCopy = records?.[move.store.id]?.doubt?.kind === 'lacking'
+    await checkOwnership(move, stores, { ...context, leavesOlderCopy })
+  }
   const displaced = displace(stores, moves)
   // A relative directory stays relative, so that it still moves with the data directory.
   const directoryOf = (to: string) => stores.find(({ path }) => path === to)?.directory ?? to
@@ -152,7 +158,7 @@ function refuseCopy(path: string, original: RecordedStore): never {
 async function checkOwnership(
   { store, to }: Move,
   stores: readonly RecordedStore[],
-  { directory, version }: ServerDirectory,
+  { directory, version, leavesOlderCopy }: ServerDirectory & { readonly leavesOlderCopy: boolean },
 ): Promise<void> {
   const held = await readModelCopy(to).catch(() => undefined)
   // The UUID is enough for a member, which has no takeover.
@@ -160,7 +166,8 @@ async function checkOwnership(
   if (version === undefined || compareVersions(held, version) === 'foreign') return refuseForeignCopy(to)
   await refuseSupersedingStore(to, { directory, version })
   // A store that was copied from A to B leaves an original in A, whose model never learns of B. If B is not mounted one day, an
-  // option that still names A must not bring that original back.
+  // option that still names A must not bring that original back, unless B has turned out to be an older copy.
+  if (leavesOlderCopy) return
   const ownPath =
     held.nodes === null ? undefined : loadModel(held.nodes).servers.get(store.id)?.local?.directory
   if (ownPath !== undefined && resolve(directory, ownPath) === to && !stores.some(({ path }) => path === to))

@@ -135,7 +135,7 @@ export async function openServer(options: ServerOptions): Promise<OpenServer> {
     coordinator.exportMetrics(async () => [...(await stores.metrics()), await replicator.metrics()])
     // The watch may not have seen the stores that were added a moment ago, and they would be stopped.
     if (member !== undefined) await untilCurrent(tree, watch)
-    if (!isCommand) stores.follow()
+    if (!isCommand) stores.follow(jobs)
     if (!isTemporary) ballast.maintain(jobs, () => ballastBytes)
     closers.push(() => ballast.close())
     const backups = isCommand

@@ -194,13 +194,15 @@ async function startOrSkip(
   }
 }
 
-function refuseWithoutCopy({ shards }: ClusterSnapshot, stores: LocalStores): void {
+function refuseWithoutCopy({ shards, dataDirectory = '.' }: ClusterSnapshot, stores: LocalStores): void {
   const nodes = [...shards.values()].flatMap((shard) => shard.nodes)
   const problems = nodes.flatMap(({ id }) => stores.problemOf(id) ?? [])
   if (problems.length === 0 || problems.length < nodes.length) return
   refuseStart(
     `No copy of the photos is available: ${problems.join('; ')}`,
-    'Mount the disk. If it has a new path, give that to `backpack start` with --disk. If it is lost, restore a backup: backpack restore --help',
+    stores.hasRefused
+      ? `Mount the original disk or a complete copy. If it has another path, give that to \`backpack start\` with --disk. To serve without the missing writes, run: backpack machine promote --file ${shellWord(resolve(dataDirectory))}`
+      : 'Mount the disk. If it has a new path, give that to `backpack start` with --disk. If it is lost, restore a backup: backpack restore --help',
   )
 }
 

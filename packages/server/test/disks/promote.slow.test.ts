@@ -180,11 +180,13 @@ test('a snapshot of the running disk waits for the advised promotion, which surv
   await expect.poll(planTakeover).not.toContain('unmerged')
 })
 
-test('the alarm about a restored disk without a sibling ends with the advised repair', async () => {
+test('the alarm about a restored disk without a sibling ends with its promotion and the advised repair', async () => {
   const { directory, disks, snapshot, run } = await withOutdatedDisk()
   unmount(disks[1])
   expect(await run('disk', 'remove', disks[1], '--force')).toMatchObject({ code: 0 })
   putBack(snapshot, disks[0])
+  await expect(serve({ directory })).rejects.toThrow('lacks writes')
+  expect(await run('machine', 'promote')).toMatchObject({ code: 0 })
   await using server = await serve({ directory })
   const status = async () => (await run('status', '--check')).stdout
   await expect.poll(status).toContain('To accept it, run `backpack repair')

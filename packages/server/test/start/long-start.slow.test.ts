@@ -1,7 +1,10 @@
 import { Store } from '@backpack/store'
 import { runHosted } from '@backpack/test-cluster/command-host'
+import { runCommand } from '@backpack/test-cluster/run-command'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { until } from '@backpack/test-cluster/until'
+import { truncateSync } from 'node:fs'
+import { join } from 'node:path'
 import { pino } from 'pino'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { type DiskFiles, nodeDiskFiles } from '../../../store/src/engine/disk/disk-files.js'
@@ -68,6 +71,22 @@ test('a signal ends the opening of large disks, and the next start has all photo
   const { url } = await started(options)
   expect(await (await fetch(`${url}/photos/a`)).text()).toBe('a')
 })
+
+test.each(['SIGTERM', 'SIGINT'])(
+  '%s during the opening of a large disk ends the server with 0',
+  async (name) => {
+    const directory = temporaryDirectory()
+    const first = await started({ directory })
+    await fetch(`${first.url}/photos/a`, { method: 'PUT', body: 'a' })
+    await first.close()
+    // A disk counts as large by the size of its logs, and is then opened in a thread.
+    truncateSync(join(directory, 'store-1/volumes/00000001.index'), 257 * 1024 ** 2)
+    const preload = encodeURIComponent(`process.once('worker', () => process.kill(process.pid, '${name}'))`)
+    const env = { NODE_OPTIONS: `--import=data:text/javascript,${preload}` }
+    const { code, stderr } = await runCommand('backpack', ['start', directory, '--port', '0'], { env })
+    expect([code, stderr]).toEqual([0, expect.not.stringContaining('Serving')])
+  },
+)
 
 test('disks open together, and a start that fails at one of them leaves no other open', async () => {
   const disks = [temporaryDirectory(), temporaryDirectory()] as const

@@ -116,6 +116,8 @@ export interface StoreOptions {
   threadLogBytesMin?: number | undefined
   /** @internal While that thread reads, an abort makes the opening fail with the signal's reason. */
   openingSignal?: AbortSignal | undefined
+  /** @internal Begins the count of removed-bytes.ts. A store that has such a count continues it anyway. */
+  countsWrites?: boolean | undefined
   /** A logger with `info`, `warn` and `error`, such as pino. Default: no logging. */
   log?: DaemonLog | undefined
   /** For tests: replaces the file system. */
@@ -195,6 +197,7 @@ const optionsSchema = z
     hashBits: z.int().min(1).max(64).default(64),
     threadLogBytesMin: z.number().default(256 * 1024 * 1024),
     openingSignal: z.instanceof(AbortSignal).optional(),
+    countsWrites: z.boolean().optional(),
     log: z.custom<DaemonLog>((value) => typeof value === 'object' && value !== null).default(silentLog),
     files: z.custom<DiskFiles>((value) => typeof value === 'object' && value !== null).default(nodeDiskFiles),
     onOpening: z

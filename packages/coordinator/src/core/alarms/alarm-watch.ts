@@ -5,11 +5,13 @@ import type { PeriodicJob } from '@backpack/system'
 import {
   type BackupRecord,
   type ClusterTree,
+  type DiskRecords,
   type DroppedOption,
   type MassDeletion,
   massDeletionCodec,
   type QueueFigures,
   readBackupRecords,
+  readDiskRecords,
   readDroppedOptions,
   type RepairState,
   repairStateCodec,
@@ -80,6 +82,7 @@ export class AlarmWatch {
   #parked: ReadonlyMap<string, number> = new Map()
   #backups: readonly BackupRecord[] = []
   #droppedOptions: readonly DroppedOption[] = []
+  #diskRecords: DiskRecords = {}
   #parkedAtMs = Number.NEGATIVE_INFINITY
   readonly #job: PeriodicJob
 
@@ -203,9 +206,10 @@ export class AlarmWatch {
     const [epochs, repairs] = await Promise.all([incompleteNodes.records(), this.#repairs.read()])
     const parked = await this.#countParked(figures)
     if (watch.snapshot.setup !== 'daemons')
-      [this.#backups, this.#droppedOptions] = await Promise.all([
+      [this.#backups, this.#droppedOptions, this.#diskRecords] = await Promise.all([
         readBackupRecords(tree).catch(() => this.#backups),
         readDroppedOptions(tree).catch(() => this.#droppedOptions),
+        readDiskRecords(tree).catch(() => this.#diskRecords),
       ])
     return {
       ...(await this.#members?.read()),
@@ -213,6 +217,7 @@ export class AlarmWatch {
       failures: await this.#failures.read(),
       backups: this.#backups,
       droppedOptions: this.#droppedOptions,
+      diskRecords: this.#diskRecords,
       marks: this.#context.served.servesVariants ? this.#context.served.marks : undefined,
       events: await this.#context.events?.backlogs(),
       massDeletions: [...(await this.#massDeletions.read()).values()],

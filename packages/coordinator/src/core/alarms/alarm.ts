@@ -177,7 +177,7 @@ export const alarmKinds = {
     severity: 'warning',
   },
   NODE_PUT_BACK: {
-    meaning: 'A store was restored from a backup and is catching up',
+    meaning: 'A store is an older copy or was restored from a backup, so it may lack writes',
     severity: 'warning',
   },
   NODE_INCOMPLETE: {

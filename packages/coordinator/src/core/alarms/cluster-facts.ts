@@ -4,6 +4,7 @@ import type {
   BackupRecord,
   ClusterSnapshot,
   CopyRecord,
+  DiskRecords,
   DroppedOption,
   EpochRecord,
   MachineRecord,
@@ -77,6 +78,7 @@ export interface ClusterFacts {
   readonly epochs: ReadonlyMap<string, EpochRecord>
   /** Which stores are current. Undefined if that cannot be read. */
   readonly copyRecord?: CopyRecord | undefined
+  readonly diskRecords?: DiskRecords | undefined
   /** How many photos the shards had when a node of theirs last responded, by shard id. */
   readonly photosBefore: ReadonlyMap<string, number>
   /** The progress of repairs, by shard id. */

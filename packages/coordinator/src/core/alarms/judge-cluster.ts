@@ -18,6 +18,7 @@ import { alarmsOfBuckets } from './bucket-alarms.js'
 import type { ClusterFacts } from './cluster-facts.js'
 import { alarmsOfCopies } from './copy-alarms.js'
 import { isFull } from './disk-alarms.js'
+import { alarmsOfDoubts } from './doubted-disks.js'
 import { copiesOf, type ShardCopies, sumOfMissing } from './missing-copies.js'
 import { alarmsOfNode } from './node-alarms.js'
 import { alarmsOfProcesses } from './process-alarms.js'
@@ -71,6 +72,7 @@ export function judgeCluster(facts: ClusterFacts): ClusterCondition {
     ),
     ...ofNodes,
     ...alarmsOfCopies(facts, ofNodes),
+    ...alarmsOfDoubts(facts, ofNodes),
     ...alarmsOfSpool(facts),
     ...alarmsOfLosses(facts),
     ...alarmsOfBuckets(facts),

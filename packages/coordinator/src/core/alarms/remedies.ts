@@ -19,6 +19,7 @@ import {
   unlessStopped,
   whileCurrent,
 } from './conditional-remedies.js'
+import { unlessDoubted, unlessRefused } from './doubted-disks.js'
 import { generalSituation, type Remedy, type RemedyFacts, situationOf, textOf } from './situation.js'
 
 const growServer =
@@ -177,13 +178,15 @@ const remedies: Record<AlarmCode, Record<Setup, Remedy>> = {
   },
   NODE_PUT_BACK: {
     ...serverAndMember(
-      byCopies({
-        several: whileCurrent(
-          'No action is needed: it catches up with the other copies, which serve its requests until then.',
-        ),
-        one: ({ command, rewindFromBackup }) =>
-          `Check that the right disk is mounted. To accept it, run ${command('repair')}. If a backup is newer than the disk, then run ${rewindFromBackup}.`,
-      }),
+      unlessDoubted(
+        byCopies({
+          several: whileCurrent(
+            'No action is needed: it catches up with the other copies, which serve its requests until then.',
+          ),
+          one: ({ command, rewindFromBackup }) =>
+            `Check that the right disk is mounted. To accept it, run ${command('repair')}. If a backup is newer than the disk, then run ${rewindFromBackup}.`,
+        }),
+      ),
     ),
     daemons:
       'No action is needed: replicators copy what it missed, and the other stores serve its requests until then.',
@@ -342,7 +345,9 @@ const remedies: Record<AlarmCode, Record<Setup, Remedy>> = {
 
 export function withRemedy(alarm: RaisedAlarm, facts: RemedyFacts): Alarm {
   const situation = situationOf(alarm, facts)
-  return { ...alarm, remedy: textOf(remedies[alarm.code][situation.setup], situation) }
+  const usual = remedies[alarm.code][situation.setup]
+  const isOfClosedDisk = alarm.code === 'SHARD_AWAY' || alarm.code === 'NODE_DOWN'
+  return { ...alarm, remedy: textOf(isOfClosedDisk ? unlessRefused(usual) : usual, situation) }
 }
 
 /** The remedy for the usual case, with placeholders instead of paths and names. */

@@ -7,7 +7,7 @@ import type { ClusterFacts } from './cluster-facts.js'
 
 export type RemedyFacts = Pick<
   ClusterFacts,
-  'model' | 'node' | 'copyRecord' | 'backups' | 'events' | 'isStopped'
+  'model' | 'node' | 'copyRecord' | 'diskRecords' | 'backups' | 'events' | 'isStopped'
 > &
   Partial<Pick<ClusterFacts, 'isTreeUnreachable' | 'epochs'>>
 

@@ -1,10 +1,12 @@
 // The owner's choice to serve from a copy that has missed writes, or was restored. See docs/design/protocol.md#lost-nodes-and-the-owners-choice.
 import {
+  acceptDisks,
   type ClusterSnapshot,
   type ClusterTree,
   copyEntryOf,
   type CopyRecord,
   hasBeenFilled,
+  ignoreUnreadable,
   lineageReportSchema,
   nameOfStore,
   planPromotion,
@@ -100,6 +102,8 @@ export async function promoteCopies(
   await withAudit(tree, { actor: processActor('command'), events, onWarning }, () =>
     reduceCopyRecord(tree, plan),
   )
+  const accepted = promotions.flatMap(({ shard }) => shard.nodes)
+  await acceptDisks(tree, accepted).catch(ignoreUnreadable)
 }
 
 /**

@@ -20,6 +20,7 @@ import { dirname, resolve } from 'node:path'
 import * as z from 'zod'
 import { clusterShape } from '../cluster-options.js'
 import { coordinatorUrls } from '../coordinator-urls.js'
+import { dismissDoubts } from '../disks/accept-disks.js'
 import { requestJson } from '../request-json.js'
 import { readConfiguration, type Server, withServer } from '../with-server.js'
 
@@ -81,6 +82,7 @@ export function runAlarmDismiss(given: unknown): Promise<void> {
     const { tree } = server
     // The name of a bucket has no capitals.
     if (bucket === 'OPTIONS_DROPPED') return acceptDroppedOptions(server, { json })
+    if (bucket === 'NODE_PUT_BACK') return dismissDoubts(server, { json })
     if (bucket.startsWith('/')) return discardRecord(server, bucket, { force, json })
     const own = (await server.watch()).snapshot.buckets.get(bucket)?.namespace
     // The alarm may be for a bucket of that name that has been removed.

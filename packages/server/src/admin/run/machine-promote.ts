@@ -17,6 +17,7 @@ import * as z from 'zod'
 import { sessionEndMsMax } from '../../member/check-member.js'
 import { costOfMissedWrites } from '../../takeover/operator-messages.js'
 import { readEpochRecord } from '../../takeover/server-identity.js'
+import { promoteRefused } from '../disks/accept-disks.js'
 import { type DiskContext, diskContextOf, diskShape } from '../disks/disk-commands.js'
 import {
   choosePromotion,
@@ -43,6 +44,7 @@ export function runMachinePromote(given: unknown, signal: AbortSignal): Promise<
   const { dryRun, json } = args
   return withServer(args, async (server) => {
     const context = await diskContextOf(server, args, signal)
+    if (await promoteRefused(context, args)) return
     const plan = await planPromotions(context)
     const warnings = [
       ...plan.warnings,

@@ -9,11 +9,11 @@ const testCommand: SharedCommand = {
 
 const dismissCommand: SharedCommand = {
   usage: 'dismiss <bucket>',
-  describe: 'End the alarm for a mass deletion, dropped options or an unreadable record',
+  describe: 'End the alarm for a mass deletion, dropped options, a copied disk or an unreadable record',
   positionals: {
     bucket: {
       type: 'string',
-      describe: 'The name of the bucket, the path of the record, or OPTIONS_DROPPED',
+      describe: 'The name of the bucket, the path of the record, OPTIONS_DROPPED or NODE_PUT_BACK',
     },
   },
   options: {
@@ -33,6 +33,7 @@ const dismissCommand: SharedCommand = {
     ['$0 alarm dismiss photos', 'Accept the deletions so far; further ones raise the alarm again'],
     ['$0 alarm dismiss cache --always', 'For a bucket whose objects are short-lived'],
     ['$0 alarm dismiss OPTIONS_DROPPED', 'Accept that a restart has ended backups or alerts'],
+    ['$0 alarm dismiss NODE_PUT_BACK', 'Accept a copy of a disk that may lack recent writes'],
     ['$0 alarm dismiss /backups', 'Discard this record if it cannot be read'],
   ],
   epilogue: 'The trash stays as it is, so the bucket can still be rewound.',

@@ -258,6 +258,7 @@ export const table: Readonly<Record<string, Entry>> = {
   'job event-erasure': unmeasured('changes', needs.receiver),
   'job lost-events': unmeasured('changes', needs.receiver),
   'job alarms': nothing(job('alarms')),
+  'job disk-records': nothing(job('disk-records')),
   'job ballast': nothing(job('ballast')),
   'job bucket-checks': nothing({ ...job('bucket-checks'), allow: sampleOfUploads }),
   'job circuit-breakers': nothing(job('circuit-breakers')),

@@ -29,6 +29,7 @@ export interface Setting {
   readonly otherDisks: readonly string[]
   note(line: string): void
   stop(): Promise<unknown>
+  /** Resolves to true if the start has needed a promotion. */
   start(newPaths: string[]): Promise<unknown>
   removeOthers(): Promise<unknown>
   /** Returns the disks that are lost instead. */
@@ -76,14 +77,16 @@ export async function playDoubleFault(setting: Setting, fault: DoubleFault): Pro
   const newPaths = await causeAccident(setting, accident)
   const survives =
     isBackedUp || holdsText([...setting.disks, ...setting.otherDisks, ...newPaths], newest.edited)
-  await setting.start(newPaths)
+  const wasRefused = (await setting.start(newPaths)) === true
+  if (wasRefused && accident !== 'rolledBack')
+    throw new Violation(`Refusal: the start refuses disks that were only ${accident}`)
 
-  // A disk that was rolled back has no evidence of the changes. An outdated one may serve once it is promoted.
-  let allowed: Photos[] = accident === 'rolledBack' ? [newest, earlier] : [newest]
+  // A disk that is outdated or was rolled back may serve once it is promoted.
+  let allowed: Photos[] = wasRefused ? [newest, earlier] : [newest]
   let isPromoted = false
   const onDone = (command: string) => {
     isPromoted ||= command.startsWith('machine promote')
-    if (isPromoted && accident === 'exchanged') allowed = [newest, earlier]
+    if (isPromoted && (accident === 'exchanged' || accident === 'rolledBack')) allowed = [newest, earlier]
   }
   const findFault = async (mayFail: readonly string[] = []) => {
     const failed = (await findUnanswered(server, allowed)).filter((name) => !mayFail.includes(name))
@@ -100,8 +103,9 @@ export async function playDoubleFault(setting: Setting, fault: DoubleFault): Pro
   const lostDisks = await setting.returnOthers()
   const findUnmerged = async () =>
     (await findFault(damaged)) ??
-    (await readAlarms(server)).find(({ code }) => /^(COPY_OUTDATED|NODE_DOWN|NODE_INCOMPLETE)/.test(code))
-      ?.message
+    (await readAlarms(server)).find(({ code }) =>
+      /^(COPY_OUTDATED|NODE_DOWN|NODE_INCOMPLETE|NODE_PUT_BACK)/.test(code),
+    )?.message
   await followRemedies(server, findUnmerged, { lostDisks })
   await server.admin('repair', '--watch')
   if (survives) allowed = [newest]

@@ -61,6 +61,7 @@ function complete(printed: string, { lostDisks = [], target, givesUp }: Knowledg
   // With --watch, it would wait for a disk that is away.
   if (command.startsWith('repair')) return ['repair']
   if (command.startsWith('machine promote')) return [`${command} --yes`]
+  if (command === 'alarm dismiss NODE_PUT_BACK') return [command]
   if (command.startsWith('disk replace DISK ')) return lostDisks.map((disk) => command.replace('DISK', disk))
   if (lostDisks.some((disk) => command.startsWith(`disk replace ${disk} `))) return [command]
   if (command.includes('--from-backup'))

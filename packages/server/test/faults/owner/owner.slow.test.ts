@@ -7,6 +7,7 @@ import {
   emptyingWithThreshold,
   generate,
   lossDuringMove,
+  rollbackOfOnlyDisk,
   shrink,
   swapOfCurrentDisk,
   swapOfOldestDisk,
@@ -47,6 +48,7 @@ test.each([
   ],
   ['the trash of a replaced disk is not given up without a warning', swapOfOldestDisk],
   ['a trash that was emptied with a threshold retains later deletions', emptyingWithThreshold],
+  ['an older copy of the only disk serves only after the advised promotion', rollbackOfOnlyDisk],
 ])('%s', async (_title, sequence) => {
   const failure = await play(build, sequence)
   expect(failure?.message, `\n${failure?.transcript}\n`).toBeUndefined()

@@ -175,6 +175,19 @@ export const emptyingWithThreshold: Sequence = {
   hasHeartbeat: false,
 }
 
+/** A snapshot from the time of a kill returns, and later a snapshot from a clean stop. No sibling can show either. */
+export const rollbackOfOnlyDisk: Sequence = {
+  copies: 1,
+  shards: 1,
+  steps: [
+    { name: 'kill', choice: 0 },
+    { name: 'snapshot', choice: 0 },
+    { name: 'snapshot', choice: 0 },
+  ],
+  doubleFault: { accident: 'rolledBack', othersLeave: 'never', areOthersLost: false, hasBackup: false },
+  hasHeartbeat: false,
+}
+
 /** Removes steps for as long as the sequence still fails, and time remains. */
 export async function shrink(
   sequence: Sequence,

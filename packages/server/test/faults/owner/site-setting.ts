@@ -16,9 +16,11 @@ export function settingOf(site: Site, { accident, areOthersLost }: DoubleFault):
   if (accident === 'exchanged' && new Set(others.map(({ shard }) => shard)).size < struck.length)
     return undefined
   const start = async (disks: string[]) => {
+    const { promotions } = site
     if (!(await site.start({ disks })))
       throw new Violation(`Remedies: the server does not start: ${site.refusal}`)
     if (disks.length > 0) await site.readDisks()
+    return site.promotions > promotions
   }
   return {
     server: site,

@@ -64,6 +64,8 @@ export class Site implements Server {
   url: string | undefined
   /** Why the last start has failed. */
   refusal: string | undefined
+  /** How often a start has refused the disks, and the owner has accepted them. */
+  promotions = 0
   /** How far the clock is ahead of the real time. */
   clockErrorMs = 0
   readonly #build: Build
@@ -112,7 +114,7 @@ export class Site implements Server {
     return path
   }
 
-  /** Returns whether the server runs. */
+  /** Returns whether the server runs. If the start advises a promotion, the owner follows that advice. */
   async start({
     directory = this.directory,
     disks,
@@ -132,7 +134,10 @@ export class Site implements Server {
     this.note(`backpack start ${directory}${options} &${error === undefined ? '' : `  # ${error}`}`)
     this.url = url
     this.refusal = error
-    return url !== undefined
+    if (error?.includes('backpack machine promote') !== true) return url !== undefined
+    if ((await this.run('machine', 'promote', '--yes', '--file', directory)).code !== 0) return false
+    this.promotions++
+    return this.start({ directory })
   }
 
   async stop({ kills = false } = {}): Promise<void> {

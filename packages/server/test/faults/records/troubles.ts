@@ -131,6 +131,7 @@ export const troubles: Record<Evidence, Trouble | string> = {
   repairStates: 'It needs several disks, as in the model test',
   shardCoordinators: 'It needs several disks, as in plan-comparisons.slow.test.ts',
   currentCopies: 'It needs several disks, as in member/promote.slow.test.ts and current-disk.slow.test.ts',
+  diskRecords: 'It needs a copy of the disk, as in older-copy.slow.test.ts',
   incompleteShards: 'It needs several shards, as in the model test',
   checkpoints: 'It needs a cluster, as in older-zookeeper.slow.test.ts',
 }

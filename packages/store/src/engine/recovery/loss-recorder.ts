@@ -10,7 +10,8 @@ import type { StateFileContext } from '../disk/state-file.js'
 import { type IndexRecord, isErased } from '../volume/index-format.js'
 import { type LostNeedle, substituteFor } from '../volume/loss-markers.js'
 import { needleLength } from '../volume/needle-format.js'
-import type { Superblock } from '../volume/superblock.js'
+import { addRemovedBytes } from '../volume/removed-bytes.js'
+import { type Superblock, superblockBytes } from '../volume/superblock.js'
 import { Volume } from '../volume/volume.js'
 import { indexFileName, volumeIdMax } from '../volume/volume-file.js'
 import { noteRolledBack } from './rolled-back.js'
@@ -63,7 +64,10 @@ export class LossRecorder {
     const { volumeId, storeId, writer } = evidence.superblock
     const { writable, log } = this.#context
     const torn: IndexRecord[] = []
-    const needles = await this.write(lostNeedles(evidence, torn), storeId)
+    const known = { endBytes: evidence.broken.length === 0 ? 0 : endOf(evidence.broken.at(-1)) }
+    const needles = await this.write(lostNeedles(evidence, torn, known), storeId)
+    if (writable)
+      await addRemovedBytes(this.#context, known.endBytes - Math.max(evidence.endBytes, superblockBytes))
     if (needles > 0)
       log.warn(
         { volumeId, needles },
@@ -124,16 +128,18 @@ export class LossRecorder {
 
 /**
  * Yields the needles that were synced once, and cannot be read now. `torn` gets the broken ones that may never have been synced. Older
- * versions need no filter: whatever has replaced them outranks their markers too.
+ * versions need no filter: whatever has replaced them outranks their markers too. `known` gets the end of the last listed needle.
  */
 async function* lostNeedles(
   { listed, damage, broken, endBytes, sealedAtBytes = Number.POSITIVE_INFINITY }: LossEvidence,
   torn: IndexRecord[],
+  known: { endBytes: number },
 ): AsyncGenerator<IndexRecord, void, undefined> {
   let nextDamage = 0
   let nextBroken = 0
   for await (const record of listed ?? []) {
     if (record.offsetBytes >= sealedAtBytes) break
+    known.endBytes = Math.max(known.endBytes, endOf(record))
     for (; endOf(broken[nextBroken]) <= endOf(record); nextBroken++) {
       // Its own record is in a damaged block, but the log lists a later needle.
       if (endOf(broken[nextBroken]) <= record.offsetBytes) yield broken[nextBroken] as IndexRecord

@@ -13,6 +13,7 @@ import { StoreError } from '../../errors.js'
 import { hashKeyBytes } from '../key-map/name-hash.js'
 import { erasureLogName } from '../volume/erasure-log.js'
 import { IndexLogReader, salvageRecords, sharedWindow } from '../volume/index-log-reader.js'
+import { removedBytesName } from '../volume/removed-bytes.js'
 import { decodeSuperblock, superblockBytes } from '../volume/superblock.js'
 import type { Volume } from '../volume/volume.js'
 import {
@@ -147,7 +148,7 @@ export async function prepareFolders(path: string, files: DiskFiles): Promise<vo
   for (const name of await fs.readdir(path)) if (name.endsWith('.json')) await closeToOthers(join(path, name))
   for (const name of await fs.readdir(volumes)) {
     // The process that was writing it has died.
-    if (name.endsWith('.tmp') && name !== historyMarkerName && name !== erasureLogName)
+    if (name.endsWith('.tmp') && ![historyMarkerName, erasureLogName, removedBytesName].includes(name))
       await files.remove(join(volumes, name))
     else await closeToOthers(join(volumes, name))
   }

@@ -26,6 +26,8 @@ export class VolumeSet {
   replacedNeedles = 0
   /** The loss markers that the store has opened with, or has recorded since. */
   markersNoted = 0
+  /** The size of the needles in the volumes that were removed since the store was opened. */
+  removedBytes = 0
   readonly files: DiskFiles
   readonly directory: string
   readonly storeId: number
@@ -41,6 +43,7 @@ export class VolumeSet {
   readonly #spare: Volume[] = []
   /** The volumes that each kind of writer filled when the store was closed. The newest is last. */
   readonly #last = new Map<WriterName, Volume[]>()
+  readonly #beforeRemoval: ((bytes: number) => Promise<void>) | undefined
   #idMax = 0
 
   constructor(options: {
@@ -49,7 +52,10 @@ export class VolumeSet {
     storeId: number
     volumeBytesMax: number
     damaged?: DamagedNeedles
+    /** Gets the size of the volume's needles. */
+    beforeRemoval?: (bytes: number) => Promise<void>
   }) {
+    this.#beforeRemoval = options.beforeRemoval
     this.files = options.files
     this.directory = options.directory
     this.storeId = options.storeId
@@ -167,6 +173,7 @@ export class VolumeSet {
   async remove(volume: Volume): Promise<void> {
     if (!this.all().some(({ id }) => id > volume.id)) await this.addSpare()
     await volume.index.stopRewriting()
+    await this.#beforeRemoval?.(volume.usedBytes)
     const { files, directory } = this
     // In this order: a log without its volume looks like a lost volume, and a volume without its seal would resurrect rejected writes.
     for (const fileName of [indexFileName, volumeFileName, sealFileName]) {
@@ -174,6 +181,7 @@ export class VolumeSet {
       await files.syncDirectory(directory)
     }
     this.#volumes.delete(volume.id)
+    this.removedBytes += volume.usedBytes
     this.#growing.delete(volume)
     volume.closeWhenUnread()
     this.damaged.forgetVolume(volume.id)

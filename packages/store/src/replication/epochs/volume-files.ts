@@ -34,6 +34,15 @@ export async function statVolumeFiles(directory: string): Promise<VolumeFiles> {
   return files
 }
 
+/** What a copy of the folder does not preserve. A new file may get the inode of one that was just removed, so the time counts too. */
+export async function identifyFolder(
+  directory: string,
+): Promise<{ inode: number; existsSinceMs?: number | undefined }> {
+  const { ino: inode, birthtimeMs, ctimeMs } = await stat(directory)
+  const isKnown = birthtimeMs > 0 && birthtimeMs !== ctimeMs
+  return { inode, existsSinceMs: isKnown ? Math.floor(birthtimeMs) : undefined }
+}
+
 async function volumesIn(directory: string): Promise<string[]> {
   return (await readdir(directory)).filter((each) => volumeFilePattern.test(each))
 }
