@@ -3,10 +3,7 @@ import { test } from 'vitest'
 import { seedsToPlay } from '../owner/seeds.js'
 import { playAccess } from './play-access.js'
 
-/** It renames a photo to a name that has had the same bytes before, withdraws it there, and rewinds. */
-const repeatedContentSeed = 299_132
-
-test.for(seedsToPlay(faultCount('seeds', { short: 4, full: 40 }), [repeatedContentSeed]))(
+test.for(seedsToPlay(faultCount('seeds', { short: 4, full: 40 })))(
   'with seed %i, strangers read what is described, and nothing opens unannounced',
   (seed) => playAccess(seed, { furtherSteps: 60, workers: seed % 2 === 0 ? 2 : 1 }),
 )

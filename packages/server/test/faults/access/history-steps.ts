@@ -57,6 +57,9 @@ async function rewindTo(owner: Owner, then: View, { prefix = '', target = '' } =
   const outcome = await (random.chance(0.7) || target
     ? site.command('rewind', `photos/${prefix}`, ...time, '--yes', '--json')
     : site.callConsole('rewind', { prefix, toMs: then.atMs }))
+  // The backup's private objects would return as public.
+  if (!outcome.isDone && target && then.mode === 'acls' && view.mode !== 'acls' && view.open.size > 0)
+    return owner.check(outcome, { mayBeRefused: true })
   const leftPrivate = /"leftPrivate":\s*\[[^\]]*/.exec(outcome.output)?.[0] ?? ''
   const wasPublic = new Map(memory.wasPublic)
   await owner.check(outcome, {
@@ -84,11 +87,16 @@ export async function rewindWithdrawal(owner: Owner, byCopy = owner.random.chanc
   await rewindTo(owner, then)
 }
 
-/** A public photo is withdrawn under a new name, and the rewind brings the old name back. */
-export async function rewindRename(owner: Owner): Promise<void> {
+/** A public photo is withdrawn under a new name, and the rewind brings the old name back. With `isRepeated`, the new name has had it before. */
+export async function rewindRename(owner: Owner, isRepeated = owner.random.chance(0.5)): Promise<void> {
   const name = await findPublic(owner)
+  const renamed = owner.random.pick(names.filter((other) => other !== name))
+  if (isRepeated) {
+    await copy(owner, { from: name, to: renamed, isPublic: true })
+    await copy(owner, { from: renamed, to: name, isPublic: true })
+  }
   const then = owner.view
-  const renamed = await rename(owner, name)
+  await rename(owner, name, renamed)
   await flipAcl(owner, renamed)
   if (then.mode === 'acls')
     owner.memory.wasPublic.set(`${name} ${then.contents.get(name)}`, owner.isPublic(renamed))

@@ -74,14 +74,16 @@ export async function remove(owner: Owner, name = owner.random.pick(owner.existi
 }
 
 /** Returns the new name. */
-export async function rename(owner: Owner, key = owner.random.pick(owner.existing)): Promise<string> {
-  const to = owner.random.pick(names.filter((name) => name !== key))
+export async function rename(
+  owner: Owner,
+  key = owner.random.pick(owner.existing),
+  to = owner.random.pick(names.filter((name) => name !== key)),
+): Promise<void> {
   if (owner.view.contents.has(to)) await remove(owner, to)
   await owner.check(
     await owner.site.callConsole('move', { moves: [{ key, to }] }),
     asking(owner, to, owner.isPublic(key)),
   )
-  return to
 }
 
 export async function flipAcl(owner: Owner, name = owner.random.pick(owner.existing)): Promise<void> {

@@ -28,6 +28,7 @@ const tour: readonly (readonly Step[])[] = [
     history.undelete,
     history.rewind,
     (owner) => history.rewindWithdrawal(owner, true),
+    (owner) => history.rewindRename(owner, true),
     history.backUp,
     settings.askDoctor,
   ],
