@@ -96,7 +96,7 @@ async function openComponents(
     const damaged = DamagedNeedles.open({ files, path, writable, log })
     const { volumeBytesMax, standalone } = options
     const tombstones = new Tombstones({ files, path, standalone, log })
-    const beforeRemoval = (bytes: number) => addRemovedBytes(options, bytes)
+    const beforeRemoval = (bytes: number) => addRemovedBytes(options, bytes, 'compacted')
     const volumes = new VolumeSet({ files, directory, storeId, volumeBytesMax, damaged, beforeRemoval })
     let loaded: LoadedVolumes | undefined
     try {

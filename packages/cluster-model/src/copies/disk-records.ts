@@ -19,6 +19,7 @@ const recordSchema = z.object({
   /** See WrittenFigures in the store. */
   countId: z.string().optional(),
   writtenBytes: count,
+  lostBytes: count,
   ends: z.record(z.string(), count),
   /** Whether the store has taken no write after these figures. */
   isFinal: z.boolean(),
@@ -27,14 +28,15 @@ const recordSchema = z.object({
   dataDirectory: folderSchema,
   doubt: z
     .object({
-      /** 'lacking': the disk provably has less than it had. 'copied': it is a copy, and nothing proves that it is complete. */
+      /**
+       * 'lacking': the disk provably has less than the figures, which then stay as they are, so that the right disk can end the doubt.
+       * 'copied': it seems to be a copy, and nothing proves that it is complete.
+       */
       kind: z.enum(['lacking', 'copied']),
       /** The writes after this time may be missing, and for 'lacking' some before it are. */
       recordedAtMs: z.number(),
       /** The revision of the record of current copies when the doubt arose. */
       revision: count,
-      /** Set while the figures are still those that the disk lacks. The right disk can then end the doubt. */
-      isOpen: z.boolean(),
     })
     .optional(),
 })
@@ -78,7 +80,9 @@ export function doubtOf(
 
 /** Whether every copy of the shard provably lacks writes. None of them is opened then, until the owner accepts the loss. */
 export function isRefused(records: DiskRecords | undefined, { nodes, leaving = [] }: Shard): boolean {
-  return nodes.length > 0 && [...nodes, ...leaving].every((node) => doubtOf(records, node)?.isOpen === true)
+  return (
+    nodes.length > 0 && [...nodes, ...leaving].every((node) => doubtOf(records, node)?.kind === 'lacking')
+  )
 }
 
 /** The doubt about this node, unless a sibling that has been current ever since can supply what the node lacks. */
@@ -101,7 +105,7 @@ export function unansweredDoubtOf(
 export function acceptDisks(tree: ClusterTree, nodes: readonly ServerNode[]): Promise<void> {
   return changeDiskRecords(tree, (records) => {
     for (const { id } of nodes) {
-      if (records[id]?.doubt?.isOpen === true) delete records[id]
+      if (records[id]?.doubt?.kind === 'lacking') delete records[id]
       else delete records[id]?.doubt
     }
   })

@@ -4,18 +4,22 @@ import {
   type ClusterTree,
   copyEntryOf,
   FileTree,
+  ignoreUnreadable,
   type ModelNodes,
+  nameOfStore,
   type QueueAddresses,
   readCarriedRecords,
   readCluster,
   readCopyRecord,
+  readDiskRecords,
   readModelNodes,
   readOwnBackupRecords,
   readRemovedBuckets,
   type ServerNode,
   shardCopiesOf,
+  unansweredDoubtOf,
 } from '@backpack/cluster-model'
-import { describeLag } from '@backpack/coordinator/core'
+import { describeDoubt, describeLag } from '@backpack/coordinator/core'
 import { sleep } from '@backpack/system'
 import { existsSync } from 'node:fs'
 import { join, resolve } from 'node:path'
@@ -101,17 +105,25 @@ export async function readSource(directory: string): Promise<Source> {
       return localDirectory !== undefined || (isUnmarked && existsSync(path)) ? path : undefined
     }
     const record = await readCopyRecord(tree)
+    const facts = { copyRecord: record, diskRecords: await readDiskRecords(tree).catch(ignoreUnreadable) }
     const found: SourceShard[] = []
     for (const shard of shards.values()) {
       const { id, nodes: members, leaving = [], isWaiting } = shard
       if (isWaiting) continue
       const mayLack = await awaitsComparison(tree, snapshot, shard)
       const copies = shardCopiesOf(record, shard)
+      const lagOf = (node: ServerNode) => {
+        if (copies?.behind.includes(node)) return describeLag(snapshot, record, { shard, node })
+        const doubt = unansweredDoubtOf(facts, shard, node)
+        return doubt?.kind === 'lacking'
+          ? `${nameOfStore(snapshot, 'Node', node.id)} ${describeDoubt(doubt)}`
+          : undefined
+      }
       const describe = async (node: ServerNode) => ({
         ...(await describeNode(tree, node, pathOf(node))),
         isLeaving: leaving.includes(node),
         mayLack,
-        lag: copies?.behind.includes(node) ? describeLag(snapshot, record, { shard, node }) : undefined,
+        lag: lagOf(node),
         isUnmerged: copies?.unmerged.includes(node),
         isPromoted: copies?.current.includes(node) && copyEntryOf(record, shard, node)?.isPromoted,
       })

@@ -66,16 +66,16 @@ export class DiskRecorder {
     const disk: AdmittedDisk = { store, place, unsaved: undefined, isFinal: false }
     const before = records?.[id]?.uuid === place.uuid ? records[id] : undefined
     const kind = before && judgeDisk(before, disk)
-    let record = recordOf(disk, before?.doubt?.isOpen === true ? undefined : before?.doubt)
+    let record = recordOf(disk, before?.doubt?.kind === 'copied' ? before.doubt : undefined)
     let refusal: Refusal | undefined
     if (before !== undefined && kind !== undefined) {
       const { revision } = await readCopyRecord(tree).catch(() => emptyCopyRecord)
-      const doubt = { kind, recordedAtMs: before.atMs, revision, isOpen: kind === 'lacking' }
-      record = doubt.isOpen ? { ...before, doubt } : { ...record, doubt: record.doubt ?? doubt }
+      const doubt = { kind, recordedAtMs: before.atMs, revision }
+      record = kind === 'lacking' ? { ...before, doubt } : { ...record, doubt: record.doubt ?? doubt }
       log.warn({ store: id, ...doubt }, 'a disk may have less than the server has recorded')
       const shard = shardOf((await readCluster(tree)).shards.values(), id)
       const ids = shard?.nodes.map((node) => node.id) ?? []
-      if (doubt.isOpen && ids.length > 1) await store.lineage.markUnverified(id, {})
+      if (kind === 'lacking' && ids.length > 1) await store.lineage.markUnverified(id, {})
       if (shard !== undefined && isRefused({ ...records, [id]: record }, shard))
         refusal = { ids, recordedAtMs: before.atMs }
     }
@@ -113,18 +113,21 @@ export class DiskRecorder {
     const isSaved = await this.#change((diskRecords) => {
       for (const [id, disk] of disks) {
         const before = diskRecords[id]?.uuid === disk.place.uuid ? diskRecords[id] : undefined
-        const doubt = disk.unsaved ?? before?.doubt
-        const next = recordOf(disk, doubt && { ...doubt, isOpen: false })
-        const isNeeded = before === undefined || disk.isFinal || disk.unsaved !== undefined || doubt?.isOpen
-        if (isNeeded || (isDue && next.writtenBytes !== before.writtenBytes)) diskRecords[id] = next
-
+        if (before !== undefined && disk.unsaved !== undefined) before.doubt = disk.unsaved
         const shard = shardOf(watch.snapshot.shards.values(), id)
-        const node = shard?.nodes.find((each) => each.id === id)
-        if (copyRecord === undefined || shard === undefined || node === undefined) continue
-        const isCurrent = copyEntryOf(copyRecord, shard, node)?.state === 'current'
-        const isAnswered = unansweredDoubtOf({ diskRecords, copyRecord }, shard, node) === undefined
-        if (isCurrent && isAnswered && !disk.store.lineage.isUnverified && node.storeUuid === next.uuid)
-          delete diskRecords[id]?.doubt
+        const node = shard?.nodes.find((each) => each.id === id && each.storeUuid === disk.place.uuid)
+        const isAnswered =
+          before?.doubt !== undefined &&
+          copyRecord !== undefined &&
+          shard !== undefined &&
+          node !== undefined &&
+          copyEntryOf(copyRecord, shard, node)?.state === 'current' &&
+          !disk.store.lineage.isUnverified &&
+          unansweredDoubtOf({ diskRecords, copyRecord }, shard, node) === undefined
+        const next = recordOf(disk, isAnswered ? undefined : before?.doubt)
+        if (next.doubt?.kind === 'lacking') continue
+        const hasChanged = isDue && next.writtenBytes !== before?.writtenBytes
+        if (before === undefined || isAnswered || disk.isFinal || hasChanged) diskRecords[id] = next
       }
     })
     if (!isSaved) return
@@ -147,7 +150,10 @@ export class DiskRecorder {
 function judgeDisk(before: DiskRecord, { store, place }: AdmittedDisk): DiskDoubt['kind'] | undefined {
   if (store.written.lacks(before)) return 'lacking'
   const { countId, writtenBytes } = store.written.figures()
-  const isComplete = before.isFinal && countId === before.countId && writtenBytes === before.writtenBytes
+  const isEqual = countId === before.countId && writtenBytes === before.writtenBytes
+  // Another program may have written to the older copy, so a larger total does not show that the right disk is back.
+  if (before.doubt?.kind === 'lacking' && !isEqual) return 'copied'
+  const isComplete = before.isFinal && isEqual
   // A data directory that was copied with the disk has no later writes to compare with.
   const isCopiedAlone =
     isCopy(before.volumesFolder, place.volumesFolder) && !isCopy(before.dataDirectory, place.dataDirectory)

@@ -54,7 +54,7 @@ async function expectHealthy(directory: string, objects: object, disks?: string[
 }
 
 test('an older copy of the only disk does not start until the owner accepts it, and the original still starts', async () => {
-  const { directory, disks } = new Machine()
+  const { directory, disks, target } = new Machine()
   const [disk] = disks
   await using first = await serve({ directory, disks: [disk] })
   await first.send('PUT', 'cat', 'cat')
@@ -69,6 +69,10 @@ test('an older copy of the only disk does not start until the owner accepts it, 
     expect([code, stderr]).toEqual([1, expect.stringMatching(refusal)])
     expect(stderr).toContain(`backpack machine promote --file ${directory}`)
   }
+  for (const command of ['status', 'doctor'])
+    expect((await run(directory, command)).stdout).toMatch(/lacks\s+writes[^]*machine\s+promote/)
+  const backup = await runHosted('backpack', ['backup', directory, target, '--json'])
+  expect([backup.code, JSON.parse(backup.stdout)]).toMatchObject([3, { isUncertain: true }])
   expect(await run(directory, 'alarm', 'dismiss', 'NODE_PUT_BACK')).toMatchObject({ code: 1 })
   expect(await run(directory, 'machine', 'promote', '--dry-run')).toMatchObject({ code: 0 })
   await expect(serve({ directory })).rejects.toThrow(refusal)
@@ -127,6 +131,22 @@ test('after a run of an older release, compaction is no loss, but a rollback to 
   await expect(serve({ directory, store })).rejects.toThrow(refusal)
 })
 
+test('an older copy does not become healthy because its compaction writes more than it lacks', async () => {
+  const machine = new Machine()
+  const { directory } = machine
+  const disk = join(directory, 'store-1')
+  await machine.put({ ...photos(3, 20_000), big: 'big'.padEnd(20_000) }, { store })
+  await machine.put({ '0.jpg': 'new' }, { store })
+  expect(await run(directory, 'retention', '--keep-deleted', '0')).toMatchObject({ code: 0 })
+  await machine.put({}, { store: { ...store, compactGarbageRatio: undefined } })
+  const older = copyOf(disk)
+  await machine.put({ dog: 'dog' }, { store: { ...store, compactGarbageRatio: undefined } })
+  rollBack(disk, older)
+  await machine.compact()
+  const alarms = await serve({ directory, store }).then(() => alarmsOf(directory), String)
+  expect(alarms).toContain('older or incomplete copy')
+})
+
 test('complete copies, a moved data directory and old file times raise no alarm', async () => {
   const machine = new Machine()
   const { directory, disks } = machine
@@ -161,7 +181,7 @@ test('after a kill, the disk serves, a rollback is refused, and a copy has an al
 
   rollBack(directory, killedDirectory)
   unmount(disk)
-  const alarm = /^NODE_PUT_BACK .* is a copy, and may lack writes .*alarm dismiss NODE_PUT_BACK/
+  const alarm = /^NODE_PUT_BACK .* may be an older or incomplete copy .*alarm dismiss NODE_PUT_BACK/
   for (const _start of [1, 2]) {
     await using server = await serve({ directory, disks: [whole] })
     expect(await server.objects()).toEqual({ cat: 'cat' })
@@ -192,6 +212,9 @@ test('a current sibling supplies a missing volume, but two older copies do not v
   await expectHealthy(directory, all)
 
   for (const [at, disk] of disks.entries()) rollBack(disk, older[at]!)
+  const mountOlder = unmount(disks[1])
+  await (await serve({ directory, store })).close()
+  mountOlder()
   await expect(serve({ directory, store })).rejects.toThrow(refusal)
   expect(await run(directory, 'machine', 'promote')).toMatchObject({ code: 0 })
   await using accepted = await serve({ directory, store })

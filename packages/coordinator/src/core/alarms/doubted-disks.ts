@@ -30,7 +30,7 @@ export function alarmsOfDoubts(facts: ClusterFacts, others: readonly RaisedAlarm
 export function describeDoubt({ kind, recordedAtMs }: Pick<DiskDoubt, 'kind' | 'recordedAtMs'>): string {
   return kind === 'lacking'
     ? `lacks writes that it had at ${formatTime(recordedAtMs)}, so it is an older or incomplete copy`
-    : `is a copy, and may lack writes that the original took after ${formatTime(recordedAtMs)}`
+    : `may be an older or incomplete copy of the disk that was recorded at ${formatTime(recordedAtMs)}`
 }
 
 /** For a remedy that takes a closed disk for missing. */

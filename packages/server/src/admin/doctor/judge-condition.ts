@@ -45,11 +45,17 @@ export function judgeCondition({
   return [...findings, judgeCopies(shards, servers), ...found('now', (code) => !known.has(code))]
 }
 
-/** The alarms of a stopped server would all have that one cause. */
-export function judgeStopped(directory: string, { problems, shards, servers }: ClusterStatus): Finding[] {
+/** The alarms of a stopped server would all have that one cause, except for an older copy of a disk. */
+export function judgeStopped(
+  directory: string,
+  { alarms, problems, shards, servers }: ClusterStatus,
+): Finding[] {
   const says = 'The server is not running, so its replicas, queue and alarms were not checked'
   return [
     { check: 'server', state: 'warn', says, remedy: `Start it: backpack start ${shellWord(directory)}` },
+    ...alarms.flatMap(({ code, message, remedy }): Finding[] =>
+      code === 'NODE_PUT_BACK' ? [{ check: 'stores', state: 'warn', says: message, remedy }] : [],
+    ),
     ...problems.map((problem): Finding => ({ check: 'model', state: 'warn', says: problem })),
     judgeCopies(shards, servers),
   ]

@@ -140,9 +140,12 @@ export function renderCheck(
   return (problems.length > 0 ? problems : unchecked).map(showName)
 }
 
-export function describeStopped({ work = [] }: ClusterStatus, directory: string): string {
+export function describeStopped({ work = [], alarms, atMs }: ClusterStatus, directory: string): string {
   if (work.length > 0) return 'The server is not serving yet: its disks are being opened.'
-  return showName(`The server is not running. Start it: backpack start ${shellWord(directory)}`)
+  // The other alarms follow from the stop, but this one can be its cause.
+  const ofDisks = alarms.flatMap((alarm) => (alarm.code === 'NODE_PUT_BACK' ? renderAlarm(alarm, atMs) : []))
+  const lines = [`The server is not running. Start it: backpack start ${shellWord(directory)}`, ...ofDisks]
+  return lines.map(showName).join('\n')
 }
 
 /** Problems of the model are already listed. */

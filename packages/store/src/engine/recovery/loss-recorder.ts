@@ -66,8 +66,8 @@ export class LossRecorder {
     const torn: IndexRecord[] = []
     const known = { endBytes: evidence.broken.length === 0 ? 0 : endOf(evidence.broken.at(-1)) }
     const needles = await this.write(lostNeedles(evidence, torn, known), storeId)
-    if (writable)
-      await addRemovedBytes(this.#context, known.endBytes - Math.max(evidence.endBytes, superblockBytes))
+    const cutBytes = known.endBytes - Math.max(evidence.endBytes, superblockBytes)
+    if (writable) await addRemovedBytes(this.#context, cutBytes, 'lost')
     if (needles > 0)
       log.warn(
         { volumeId, needles },

@@ -14,9 +14,16 @@ export interface RemovedBytes {
   /** Only counts with the same ID can be compared. */
   readonly countId: string
   readonly bytes: number
+  /** The part of `bytes` that recovery has reported as lost or rolled back. */
+  readonly lostBytes: number
 }
 
-const schema = z.object({ format: z.literal(1), countId: z.string(), bytes: z.int().min(0) })
+const schema = z.object({
+  format: z.literal(1),
+  countId: z.string(),
+  bytes: z.int().min(0),
+  lostBytes: z.int().min(0),
+})
 
 function fileOf(context: StateFileContext): StateFile<RemovedBytes> {
   return new StateFile(context, `volumes/${removedBytesName}`, schema)
@@ -30,15 +37,20 @@ export function readRemovedBytes(context: StateFileContext): RemovedBytes | unde
 /** Begins a count unless the store has one. A full disk prevents that without an error. */
 export async function beginRemovedBytes(context: StateFileContext): Promise<void> {
   if (readRemovedBytes(context) === undefined)
-    await save(context, { format: 1, countId: randomBytes(8).toString('hex'), bytes: 0 })
+    await save(context, { format: 1, countId: randomBytes(8).toString('hex'), bytes: 0, lostBytes: 0 })
 }
 
 /** Call it before the bytes leave, because a count that is too low would make an intact disk look incomplete. Throws the errors of the disk. */
-export async function addRemovedBytes(context: StateFileContext, bytes: number): Promise<void> {
+export async function addRemovedBytes(
+  context: StateFileContext,
+  bytes: number,
+  cause: 'compacted' | 'lost',
+): Promise<void> {
   const file = fileOf(context)
   if (bytes <= 0 || !existsSync(file.path)) return
   const count = file.read()
-  await save(context, count && { ...count, bytes: count.bytes + bytes })
+  const lostBytes = (count?.lostBytes ?? 0) + (cause === 'lost' ? bytes : 0)
+  await save(context, count && { ...count, bytes: count.bytes + bytes, lostBytes })
 }
 
 /** Compaction must be able to free a disk that has no room for the file. The count then ends. */

@@ -14,6 +14,8 @@ export interface WrittenFigures {
   readonly countId?: string | undefined
   /** The needles in the volumes, and those that have left them since the count began. */
   readonly writtenBytes: number
+  /** See RemovedBytes. */
+  readonly lostBytes: number
   /** Of the newest volumes that clients have written to. */
   readonly ends: VolumeEnds
 }
@@ -41,19 +43,21 @@ export class WrittenBytes {
       counts.set(writer, count + 1)
       if (count < endsPerWriter) ends[id] = file.syncedBytes
     }
-    return { countId: this.#removed?.countId, writtenBytes, ends }
+    return { countId: this.#removed?.countId, writtenBytes, lostBytes: this.#removed?.lostBytes ?? 0, ends }
   }
 
   /**
    * Whether the store provably lacks writes that it had when figures() returned `earlier`. A loss that recovery has reported does not count.
    *
-   * Without a common count, only the ends can prove that. Volumes never shrink, and compaction removes one only if a higher one exists.
+   * The total is not enough. The count may have begun again, and the compaction of an older copy raises its total. But volumes never
+   * shrink, and compaction removes one only if a higher one exists.
    */
   lacks(earlier: WrittenFigures): boolean {
-    const { countId, writtenBytes } = this.figures()
-    if (countId !== undefined && countId === earlier.countId) return writtenBytes < earlier.writtenBytes
+    const { countId, writtenBytes, lostBytes } = this.figures()
+    const isSameCount = countId !== undefined && countId === earlier.countId
+    if (isSameCount && writtenBytes < earlier.writtenBytes) return true
     // Recovery may have shortened one of these volumes.
-    if ((this.#removed?.bytes ?? 0) > 0 && this.#volumes.markersNoted > 0) return false
+    if (lostBytes > (isSameCount ? earlier.lostBytes : 0)) return false
     const highestId = this.#volumes.all().at(-1)?.id ?? 0
     return Object.entries(earlier.ends).some(([id, endBytes]) => {
       const volume = this.#volumes.get(Number(id))
