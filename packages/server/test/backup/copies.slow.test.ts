@@ -161,6 +161,8 @@ test('a store that went back in time does not replace the backup', async () => {
   await machine.backUp()
   cpSync(earlier, volumes, { recursive: true })
   await machine.expectRejection(/lacks data that it had/)
+  await expect(machine.put({})).rejects.toThrow('lacks writes')
+  await runHosted('backpack', ['machine', 'promote', '--file', machine.directory])
   await machine.put({ fox: 'a longer needle in the place of the dog' })
   await machine.expectRejection(/lacks data that it had/)
   await machine.backUp({ args: ['--force'], endsWith: 'problems' })

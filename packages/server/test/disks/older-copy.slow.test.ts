@@ -227,7 +227,7 @@ test('the other shards serve beside a refused one, which is promoted without a r
   await using first = await serve({ directory })
   await first.send('PUT', 'cat', 'cat')
   expect(await run(directory, 'grow', disks[0])).toMatchObject({ code: 0 })
-  expect(await run(directory, 'repair')).toMatchObject({ code: 0 })
+  await untilSettled(directory)
   const older = copyOf(disks[0])
   const volumes = join(disks[0], 'volumes')
   for (let at = 0; !readdirSync(volumes).some((name) => name.endsWith('.volume')); at++)
