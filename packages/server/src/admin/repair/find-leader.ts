@@ -4,8 +4,8 @@ import { type ClusterTree, readCluster, treePaths } from '@backpack/cluster-mode
 import { CliError } from '@backpack/command-line'
 import * as z from 'zod'
 
-/** A replicator that was just started, or takes the place of another one, needs a moment. */
-const leaderWaitMs = 8_000
+/** A replicator that was just started, or takes the place of another one, needs a moment. It looks for new shards every 10 s. */
+const leaderWaitMs = 15_000
 const pollMs = 250
 
 const leaderSchema = z.looseObject({
