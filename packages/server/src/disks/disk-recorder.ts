@@ -65,16 +65,21 @@ export class DiskRecorder {
     }
     const disk: AdmittedDisk = { store, place, unsaved: undefined, isFinal: false }
     const before = records?.[id]?.uuid === place.uuid ? records[id] : undefined
-    const kind = before && judgeDisk(before, disk)
+    const verdict = before && judgeDisk(before, disk)
     let record = recordOf(disk, before?.doubt?.kind === 'copied' ? before.doubt : undefined)
     let refusal: Refusal | undefined
-    if (before !== undefined && kind !== undefined) {
-      const { revision } = await readCopyRecord(tree).catch(() => emptyCopyRecord)
+    if (before !== undefined && verdict !== undefined) {
+      const copies = await readCopyRecord(tree).catch(() => emptyCopyRecord)
+      const shard = shardOf((await readCluster(tree)).shards.values(), id)
+      const ids = shard?.nodes.map((node) => node.id) ?? []
+      // A sibling that has become current since an earlier doubt arose may have got its photos from this disk.
+      const revision = before.doubt?.revision ?? copies.revision
+      // A refill copies only the newest versions, so the disk may never reach its old figures again.
+      const entry = ids.length > 1 && before.doubt?.kind === 'lacking' ? copies.stores[id] : undefined
+      const kind = entry?.state === 'current' && entry.revision > revision ? 'copied' : verdict
       const doubt = { kind, recordedAtMs: before.atMs, revision }
       record = kind === 'lacking' ? { ...before, doubt } : { ...record, doubt: record.doubt ?? doubt }
       log.warn({ store: id, ...doubt }, 'a disk may have less than the server has recorded')
-      const shard = shardOf((await readCluster(tree)).shards.values(), id)
-      const ids = shard?.nodes.map((node) => node.id) ?? []
       if (kind === 'lacking' && ids.length > 1) await store.lineage.markUnverified(id, {})
       if (shard !== undefined && isRefused({ ...records, [id]: record }, shard))
         refusal = { ids, recordedAtMs: before.atMs }

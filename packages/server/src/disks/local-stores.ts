@@ -9,6 +9,7 @@ import {
   type LocalStore,
   readCluster,
   setLocalStores,
+  treePaths,
 } from '@backpack/cluster-model'
 import { maintenanceDefaults } from '@backpack/command-line'
 import {
@@ -98,7 +99,7 @@ export class LocalStores {
   #recording: PeriodicJob | undefined
   #work: Promise<void> = Promise.resolve()
   #timer: NodeJS.Timeout | undefined
-  #stopFollowing: (() => void) | undefined
+  #stopFollowing: readonly (() => void)[] = []
   #isClosed = false
 
   constructor(options: LocalStoresOptions) {
@@ -277,14 +278,18 @@ export class LocalStores {
       run: () => this.#recorder.record(),
     })
     void this.#recording.runNow()
-    this.#stopFollowing = this.#options.watch.onChange(() => this.#enqueue(() => this.#followModel()))
+    this.#stopFollowing = [
+      this.#options.watch.onChange(() => this.#enqueue(() => this.#followModel())),
+      // A doubt must end while the sibling that has answered it is still current.
+      this.#options.tree.watchNode(treePaths.currentCopies, () => this.#recording?.runWithin(0)),
+    ]
     this.#enqueue(() => this.#followModel())
   }
 
   /** Throws if a disk hangs, but only after all other stores have closed. */
   async close(): Promise<void> {
     this.#isClosed = true
-    this.#stopFollowing?.()
+    for (const stop of this.#stopFollowing) stop()
     await this.#work
     clearTimeout(this.#timer)
     const results = await Promise.allSettled([...this.#running.keys()].map((id) => this.#stop(id)))

@@ -2,7 +2,7 @@
 import { runHosted } from '@backpack/test-cluster/command-host'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { untilSettled } from '@backpack/test-cluster/until-settled'
-import { FileTree, readDiskRecords } from '@backpack/cluster-model'
+import { changeDiskRecords, FileTree, readDiskRecords } from '@backpack/cluster-model'
 import { cpSync, readdirSync, renameSync, rmSync, utimesSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
@@ -220,6 +220,22 @@ test('a current sibling supplies a missing volume, but two older copies do not v
   await using accepted = await serve({ directory, store })
   await expect.poll(() => alarmsOf(directory)).toBe('')
   expect(await accepted.objects()).toEqual(photos(4, 20_000))
+})
+
+test('a disk that was refilled stays current if a kill has left its doubt behind', async () => {
+  const machine = new Machine()
+  const { directory, disks } = machine
+  await machine.put({ cat: 'cat' }, { disks })
+  {
+    await using tree = await FileTree.open({ path: join(directory, 'cluster.json') })
+    await changeDiskRecords(tree, (records) => {
+      const doubt = { kind: 'lacking', recordedAtMs: Date.now(), revision: 0 } as const
+      records['1'] = { ...records['1']!, writtenBytes: 1_000_000, doubt }
+    })
+  }
+  unmount(disks[1])
+  await using server = await serve({ directory })
+  expect(await server.objects()).toEqual({ cat: 'cat' })
 })
 
 test('the other shards serve beside a refused one, which is promoted without a restart', async () => {

@@ -62,7 +62,7 @@ export async function playDamage(seed: number): Promise<void> {
 
   harmSource(play)
   if (play.restoresBeforeStart) await checkRestore(play)
-  await server.start()
+  await startAfterDamage(play)
   const lost = await checkReads(play, server)
   await expectAlarm(server, lost)
   for (const name of names)
@@ -112,6 +112,18 @@ function harmSource({ random, server, fates, firstHarm, harmsLog }: Play): void 
   if (harmsLog) server.transcript.push(harm(volume.replace(/volume$/, 'index'), random.pick(harms), random))
   for (const [name, fate] of files.fates()) fates.set(name, fate)
   server.transcript.push(`# ${[...fates].map((entry) => entry.join(' is ')).join(', ')}`)
+}
+
+/** A start refuses the disk if its logs do not account for what the volumes have lost. The owner then accepts that loss. */
+async function startAfterDamage({ server, harmsLog }: Play): Promise<void> {
+  try {
+    await server.start()
+  } catch (error) {
+    if (!harmsLog || !server.process?.stderr.includes('lacks writes')) throw error
+    await server.stop()
+    await server.run('machine', 'promote', '--yes')
+    await server.start()
+  }
 }
 
 /** With `--keep 1`, only a loss keeps an earlier generation. A source that cannot know what it has lost may need `--force`. */
