@@ -37,7 +37,7 @@ import { ClusterError } from '@backpack/protocol'
 import { join, resolve, sep } from 'node:path'
 import { randomUUID } from 'node:crypto'
 import { readMember, refuseStart } from '../directory/data-directory.js'
-import { volumeBytesFor } from './local-stores.js'
+import { volumeBytesFor } from './inspect-disk.js'
 import {
   type CheckedPlace,
   checkEmptyPlaces,

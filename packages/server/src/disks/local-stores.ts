@@ -31,7 +31,6 @@ import {
   type PeriodicJob,
   privateDirectoryMode,
   Sequence,
-  spaceOf,
   within,
 } from '@backpack/system'
 import { type Daemon, type DaemonOptions, startDaemon, Store } from '@backpack/store/internal'
@@ -40,15 +39,14 @@ import { isIP } from 'node:net'
 import { utimes } from 'node:fs/promises'
 import { isAbsolute, resolve } from 'node:path'
 import type { StoreSettings } from '../backpack-options.js'
-import { describeFullDisk, isPresent, readStoreIdentity } from '../directory/data-directory.js'
+import { describeFullDisk } from '../directory/data-directory.js'
 import type { OpeningReport } from '../directory/opening-report.js'
 import { refuseSupersedingStore } from '../takeover/refuse-replaced.js'
 import { readIdentity } from '../takeover/server-identity.js'
 import { DiskRecorder, type Refusal } from './disk-recorder.js'
+import { volumeBytesFor, whyAbsent } from './inspect-disk.js'
 import { compareWithStop, recordStop } from './stop-records.js'
 
-const mebibyte = 1024 ** 2
-const volumeBytes = { min: 8 * mebibyte, max: 3500 * mebibyte, diskRatioMax: 0.1 }
 /** How often a missing disk is looked for, and how long a store that has failed or found its disk full stays closed. */
 const retryMs = { missing: 2_000, full: 10_000, failed: 60_000 }
 /** Neither the start nor the end of the server waits longer for a disk that finishes nothing. */
@@ -472,27 +470,6 @@ export function listenHostOf(advertised: string): string {
 function allAddresses(): string {
   const addresses = Object.values(networkInterfaces()).flatMap((each = []) => each)
   return addresses.some(({ family }) => family === 'IPv6') ? '::' : '0.0.0.0'
-}
-
-/** An empty mount point looks like a new disk. So only a store that the model has never seen is created. */
-export async function whyAbsent(
-  path: string,
-  { directory, storeUuid }: Pick<LocalStore, 'directory' | 'storeUuid'>,
-): Promise<string | undefined> {
-  if (storeUuid === undefined)
-    return isAbsolute(directory) && !(await isPresent(path)) ? 'does not exist' : undefined
-  const found = await readStoreIdentity(path)
-  if (found === undefined) return 'does not contain its store: the disk is probably not mounted'
-  return (found.uuid ?? storeUuid) === storeUuid
-    ? undefined
-    : 'contains another store: the wrong disk is mounted'
-}
-
-/** A store keeps the space of one volume free for compaction, so a small disk needs small volumes. */
-export async function volumeBytesFor(path: string): Promise<number> {
-  const { min, max, diskRatioMax } = volumeBytes
-  const { totalBytes } = await spaceOf(path)
-  return Math.floor(Math.min(max, Math.max(min, diskRatioMax * totalBytes)))
 }
 
 function withStoreId(log: DaemonLog, store: string): DaemonLog {

@@ -15,7 +15,7 @@ import { shareRoom } from '@backpack/coordinator/core'
 import { hostOf, type Layout, type Place, placeOf } from '@backpack/coordinator/internal'
 import { formatBytes, formatLocalTime, identifyDisk, locateDisks } from '@backpack/system'
 import { roomOf } from '../../disks/add-places.js'
-import { whyAbsent } from '../../disks/local-stores.js'
+import { whyAbsent } from '../../disks/inspect-disk.js'
 import { queryStats } from '../../disks/query-stats.js'
 
 /** The commands treat a store that does not respond as failed, so a busy one must have enough time. */

@@ -8,7 +8,8 @@ import { examineProcess, examineStore, type StoreSize } from '@backpack/store/in
 import { countOf, shellWord, untilDiskResponds, within } from '@backpack/system'
 import { resolve } from 'node:path'
 import { countDamaged } from '../../disks/count-damaged.js'
-import { localStoresIn, volumeBytesFor, whyAbsent } from '../../disks/local-stores.js'
+import { volumeBytesFor, whyAbsent } from '../../disks/inspect-disk.js'
+import { localStoresIn } from '../../disks/local-stores.js'
 import { queryStats } from '../../disks/query-stats.js'
 import { optionIn, parseStartOptions, readStartOptions } from '../../options/start-options.js'
 

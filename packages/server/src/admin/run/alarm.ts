@@ -18,6 +18,7 @@ import { CliError, parseArguments, printJson, printLine, printNote, showName } f
 import { detailOf, messageOf } from '@backpack/protocol'
 import { dirname, resolve } from 'node:path'
 import * as z from 'zod'
+import { whyAbsent } from '../../disks/inspect-disk.js'
 import { clusterShape } from '../cluster-options.js'
 import { coordinatorUrls } from '../coordinator-urls.js'
 import { dismissDoubts } from '../disks/accept-disks.js'
@@ -171,7 +172,6 @@ async function discardRecord(
 
 /** Without the record of current copies, only all stores of a shard together are known to have every write. */
 async function requireAllStores(server: Server): Promise<void> {
-  const { whyAbsent } = await import('../../disks/local-stores.js')
   const { snapshot } = await server.watch()
   const dataDirectory = 'file' in server.address ? dirname(server.address.file) : '.'
   for (const { id, localDirectory: directory, storeUuid } of snapshot.servers.values()) {
