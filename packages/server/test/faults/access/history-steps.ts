@@ -104,7 +104,7 @@ export async function rewindRename(owner: Owner, isRepeated = owner.random.chanc
 }
 
 /**
- * The bucket is emptied, removed and rewound. The owner follows the printed advice, and the restart admits the key again. The bucket may
+ * The bucket is emptied, removed and rewound. The owner restarts, and follows the printed advice. The bucket may
  * return closed, but nothing opens that was private.
  */
 export async function removeAndRecover(owner: Owner): Promise<void> {
@@ -119,6 +119,7 @@ export async function removeAndRecover(owner: Owner): Promise<void> {
   expect(await site.request('DELETE', '/photos')).toMatchObject({ isDone: true })
   const outcome = await site.command('rewind', 'photos', `--to=${time}`, '--yes')
   await site.restart(memory.startOptions)
+  if (site.machines.length > 1) await site.admitKey()
   if (outcome.output.includes("bucket allow photos '*'")) await site.command('bucket', 'allow', 'photos', '*')
   await owner.check(outcome, { mayClose: everything })
   if (view.mode === 'acls' && owner.view.mode !== 'acls') owner.report('Intent: the bucket has lost its ACLs')

@@ -95,6 +95,21 @@ export class Site {
     await server.run('bucket', 'object-acls', 'other')
   }
 
+  /** A server does this at each start, but a member applies the key of its environment only once. */
+  async admitKey(): Promise<void> {
+    const token = join(this.#files, 'app-token')
+    writeFileSync(token, key.secretAccessKey, { mode: 0o600 })
+    await this.machines[0]!.run(
+      'bucket',
+      'allow',
+      'photos',
+      key.accessKeyId,
+      '--write',
+      '--token-file',
+      token,
+    )
+  }
+
   newPhoto(): Buffer {
     return Buffer.concat([picture, Buffer.from(`photo ${++this.#photoCount}`)])
   }
