@@ -16,7 +16,8 @@ test('a name that MinIO cannot store is missing, and one that it does not list i
       path: `/old/${name.split('/').map(encodeURIComponent).join('/')}`,
       body: 'cat',
     }
-    const { headers } = aws4.sign({ ...request }, key)
+    // fetch() adds the length itself. It refuses a second one if an earlier file has loaded the package undici.
+    const { 'Content-Length': _length, ...headers } = aws4.sign({ ...request }, key).headers ?? {}
     const response = await fetch(`http://${host}${request.path}`, {
       ...request,
       headers: headers as Record<string, string>,
