@@ -168,6 +168,7 @@ export class WorkerPool {
         new ClusterError(
           'COORDINATOR_BUSY',
           'The client closed its side of the connection while the image was waiting for a worker',
+          { isAbandoned: true },
         ),
       )
     }
@@ -199,5 +200,7 @@ export class WorkerPool {
 }
 
 function busy(): ClusterError {
-  return new ClusterError('COORDINATOR_BUSY', 'Too many images are waiting to be resized: try again')
+  return new ClusterError('COORDINATOR_BUSY', 'Too many images are waiting to be resized: try again', {
+    isOverloaded: true,
+  })
 }
