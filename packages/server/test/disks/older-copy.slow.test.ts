@@ -222,6 +222,23 @@ test('a current sibling supplies a missing volume, but two older copies do not v
   expect(await accepted.objects()).toEqual(photos(4, 20_000))
 })
 
+test('an older copy still starts after the owner has given up its missing sibling', async () => {
+  const machine = new Machine()
+  const { directory, disks } = machine
+  await machine.put({ cat: 'cat' }, { disks })
+  const older = copyOf(disks[0])
+  await machine.put({ dog: 'dog'.padEnd(20_000) })
+  rollBack(disks[0], older)
+  unmount(disks[1])
+  await using server = await serve({ directory })
+  expect(await run(directory, 'disk', 'remove', disks[1])).toMatchObject({ code: 1 })
+  expect(await run(directory, 'disk', 'remove', disks[1], '--force')).toMatchObject({ code: 0 })
+  await expect.poll(() => server.send('PUT', 'new', 'new')).toBeDefined()
+  await server.close()
+  await using restarted = await serve({ directory })
+  await expect.poll(() => restarted.objects()).toEqual({ cat: 'cat', new: 'new' })
+})
+
 test('a disk that was refilled stays current if a kill has left its doubt behind', async () => {
   const machine = new Machine()
   const { directory, disks } = machine

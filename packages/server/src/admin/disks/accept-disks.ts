@@ -8,6 +8,7 @@ import {
   isRefused,
   nameOfStore,
   processActor,
+  readCluster,
   readCopyRecord,
   readDiskRecords,
   type ServerNode,
@@ -66,6 +67,13 @@ export async function promoteRefused(
   if (json) printJson({ dryRun, promoted, done, warnings })
   else printReport({ changed: true, done, warnings: answer === true ? [] : warnings }, args)
   return true
+}
+
+/** The owner has given up a disk of this shard. If all others lack writes, they serve now, so the next start must not refuse them. */
+export async function acceptLastDisks(tree: ClusterTree, shardId: string): Promise<void> {
+  const shard = (await readCluster(tree)).shards.get(shardId)
+  const records = await readDiskRecords(tree).catch(ignoreUnreadable)
+  if (shard !== undefined && isRefused(records, shard)) await acceptDisks(tree, shard.nodes)
 }
 
 /** `backpack alarm dismiss NODE_PUT_BACK`. A disk that does not serve needs a promotion instead. */

@@ -1,6 +1,7 @@
 // What `backpack disk` and `backpack machine` share to take a disk out of its shard.
 import { confirmEdits, dropCopies, removeServer, type ServerNode, type Shard } from '@backpack/cluster-model'
 import { placeOf } from '@backpack/coordinator/internal'
+import { acceptLastDisks } from '../disks/accept-disks.js'
 import { isAvailable, surveyDisks } from '../disks/survey-disks.js'
 import { promoteCopies } from '../disks/promote-copies.js'
 import { findLoss, type Loss, warnOfTrash } from '../disks/what-only-disk-has.js'
@@ -73,6 +74,7 @@ export async function retire(context: DiskContext, old: OldDisk, args: ServerArg
   } else if (shard !== undefined) {
     if (old.promotion !== undefined) await promoteCopies(context, [old.promotion])
     await dropCopies(tree, { id: shard.id, nodes: [node.id] }, { signal })
+    await acceptLastDisks(tree, shard.id)
   }
   const { warnings } = await removeServer(tree, { id: node.id }, { signal })
   return [...warnings, ...(await confirmEdits(tree, { signal }))]
