@@ -43,6 +43,8 @@ export interface Refusal {
   /** All nodes of the shard. */
   readonly ids: readonly string[]
   readonly recordedAtMs: number
+  /** False if the data directory is full. No command then knows of the refusal. */
+  readonly isSaved: boolean
 }
 
 export class DiskRecorder {
@@ -67,7 +69,7 @@ export class DiskRecorder {
     const before = records?.[id]?.uuid === place.uuid ? records[id] : undefined
     const verdict = before && judgeDisk(before, disk)
     let record = recordOf(disk, before?.doubt?.kind === 'copied' ? before.doubt : undefined)
-    let refusal: Refusal | undefined
+    let refusal: Omit<Refusal, 'isSaved'> | undefined
     if (before !== undefined && verdict !== undefined) {
       const copies = await readCopyRecord(tree).catch(() => emptyCopyRecord)
       const shard = shardOf((await readCluster(tree)).shards.values(), id)
@@ -87,7 +89,7 @@ export class DiskRecorder {
     const isSaved = await this.#change((present) => void (present[id] = record))
     if (!isSaved) disk.unsaved = record.doubt
     if (refusal === undefined) this.#disks.set(id, disk)
-    return refusal
+    return refusal && { ...refusal, isSaved }
   }
 
   /** Whether the node's shard still waits for the owner. Throws the errors of the tree. */

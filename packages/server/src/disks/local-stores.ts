@@ -212,12 +212,15 @@ export class LocalStores {
   }
 
   /** Closes the siblings too, which have waited for this store to supply what they lack. */
-  async #refuse(store: LocalStore, { ids, recordedAtMs }: Refusal): Promise<void> {
-    const problem = describeDoubt({ kind: 'lacking', recordedAtMs })
+  async #refuse(store: LocalStore, { ids, recordedAtMs, isSaved }: Refusal): Promise<void> {
+    const unsaved =
+      '. The data directory is too full to record that. Before a promotion, free a few megabytes there and start the server again'
+    const problem = describeDoubt({ kind: 'lacking', recordedAtMs }) + (isSaved ? '' : unsaved)
+    const waitMs = isSaved ? retryMs.missing : retryMs.full
     for (const { id, directory } of [store, ...this.running.filter((each) => ids.includes(each.id))]) {
       await this.#stop(id)
       this.#refused.add(id)
-      this.#noteProblem(id, `${resolve(this.#options.directory, directory)} ${problem}`, retryMs.missing)
+      this.#noteProblem(id, `${resolve(this.#options.directory, directory)} ${problem}`, waitMs)
     }
   }
 

@@ -1,10 +1,14 @@
 // A server on a real file system that fills up and grows.
 // @module-tag flock
 // @module-tag linux
-import { canMount, mountSmallDisk } from '@backpack/test-cluster/small-disk'
+import { runHosted } from '@backpack/test-cluster/command-host'
+import { canMount, fillDisk, mountSmallDisk } from '@backpack/test-cluster/small-disk'
+import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { randomBytes } from 'node:crypto'
+import { cpSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
+import { dataFiles } from '../../src/directory/data-directory.js'
 import { started } from './started.js'
 
 /** It spans several rounds of statistics. */
@@ -37,5 +41,29 @@ test.skipIf(!canMount())(
     for (let more = 0; more < 20; more++) expect(await status('PUT', `/photos/more-${more}`, photo)).toBe(200)
     expect(await status('PUT', '/photos/larger-than-a-volume', Buffer.alloc(20_000_000, 'a'))).toBe(200)
     expect(await get('/photos/larger-than-a-volume')).toHaveLength(20_000_000)
+  },
+)
+
+test.skipIf(!canMount())(
+  'the refusal of an older disk says that a full data directory comes first',
+  async () => {
+    const { path } = mountSmallDisk('16m')
+    const [directory, disk, older] = [join(path, 'data'), temporaryDirectory(), temporaryDirectory()]
+    const first = await started({ directory, disks: [disk] })
+    cpSync(disk, older, { recursive: true })
+    expect(await first.status('PUT', '/photos/cat', 'cat')).toBe(200)
+    await first.close()
+    rmSync(disk, { recursive: true })
+    renameSync(older, disk)
+    writeFileSync(join(directory, dataFiles.ballast), '')
+    const free = fillDisk(path)
+
+    await expect(started({ directory })).rejects.toThrow(/lacks writes.*too full.*start the server again/)
+    free()
+    await expect(started({ directory })).rejects.toThrow(/older or incomplete copy(?!.*too full)/)
+    expect(await runHosted('backpack', ['machine', 'promote', '--file', directory])).toMatchObject({
+      code: 0,
+    })
+    expect(await (await started({ directory })).keys('photos')).toEqual([])
   },
 )
