@@ -1,9 +1,9 @@
 // Nothing here may import render/ or decode/: they load sharp, which belongs in the child processes.
 export { declaredFrames } from './containers/declared-frames.js'
-export type { Capture, Header, ImageFacts, Picture } from './job.js'
-export { timerMsMax } from './limits.js'
+export type { Capture, Header, ImageFacts, Picture, SharedPhoto } from './job.js'
+export { type Limits, timerMsMax } from './limits.js'
 export { freeOriginal } from './pool/free-original.js'
-export type { Priority, Waiter } from './pool/job-queue.js'
+export type { Priority, Waiter } from './pool/priority.js'
 export type { Worker } from './pool/worker.js'
 export { WorkerPool } from './pool/worker-pool.js'
 export { sniff, sniffBytes } from './sniff.js'
@@ -25,4 +25,5 @@ export {
   type Sides,
   type Variant,
   withinSide,
+  withoutMark,
 } from './variant.js'

@@ -14,6 +14,17 @@ export interface Job {
   readonly limitsEnlargement?: boolean | undefined
   /** The image itself must be decoded, even if its thumbnail is large enough. */
   readonly refusesPreview?: boolean | undefined
+  /** Lets the job share its decode with the other jobs of this photo. */
+  readonly photo?: SharedPhoto | undefined
+}
+
+export interface SharedPhoto {
+  /** The `photoId` of the job's priority. */
+  readonly id: string
+  /** Undefined for an upload, whose pixels then belong to the version that it creates. */
+  readonly version?: string | undefined
+  /** The variants that will follow, without watermarks. The pool adds those that are waiting. */
+  readonly upcoming?: readonly Variant[] | undefined
 }
 
 export type JobOutput = Picture | ImageFacts | Header

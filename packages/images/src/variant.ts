@@ -107,6 +107,13 @@ export function withinSide(variant: Variant, side: number): Variant {
   return { ...variant, edits: { ...edits, widthMax, heightMax } }
 }
 
+/** Returns the variant without its watermark, which has no effect on what must be decoded. */
+export function withoutMark({ mark: _, ...variant }: Variant): Variant {
+  return variant.edits === undefined
+    ? variant
+    : { ...variant, edits: { ...variant.edits, markName: undefined } }
+}
+
 export function enlarges(fit: Fit): boolean {
   return fit !== 'max' && fit !== 'min' && fit !== 'fillmax'
 }

@@ -100,7 +100,14 @@ export { ThreadSlices } from './thread-slices.js'
 export { Throttle } from './throttle.js'
 export { ReusedBuffers } from './reused-buffers.js'
 export { parseDuration, parseSize, withUnit } from './units.js'
-export { memoryGroups, spareMemoryBytes, usableCores, usableMemoryBytes } from './usable-machine.js'
+export {
+  memoryGroups,
+  spareMemoryBytes,
+  spareUnderLimitBytes,
+  usableCores,
+  usableMemoryBytes,
+  userCpuMs,
+} from './usable-machine.js'
 export {
   Backoff,
   type BackoffLimits,

@@ -43,12 +43,26 @@ export function usableMemoryBytes(root = '/'): number {
   return Math.min(totalmem(), process.constrainedMemory() || Number.POSITIVE_INFINITY, ...limits)
 }
 
-/** How much more all processes of its cgroup may allocate together. Infinity without a limit. Swap does not count. */
+/** How much more memory the machine has, or less under the limit of a cgroup. Infinity if neither is known. Swap does not count. */
 export function spareMemoryBytes(root = '/'): number {
-  return Math.max(
-    0,
-    Math.min(...memoryGroups(root).map(({ limitBytes, usedBytes }) => limitBytes - usedBytes)),
-  )
+  return Math.min(spareUnderLimitBytes(root), spareOf(machineMemory(root)))
+}
+
+/** How much more all processes of its cgroup may allocate together. Infinity without a limit. */
+export function spareUnderLimitBytes(root = '/'): number {
+  return Math.min(...memoryGroups(root).map(spareOf))
+}
+
+function spareOf(use: MemoryUse | undefined): number {
+  return use === undefined ? Number.POSITIVE_INFINITY : Math.max(0, use.limitBytes - use.usedBytes)
+}
+
+/** The CPU time that all threads of a process have used outside the kernel. Undefined unless Linux reports it. */
+export function userCpuMs(pid: number | undefined): number | undefined {
+  const stat = readIfPresent(`/proc/${pid}/stat`)
+  // Field 14 of proc(5), in hundredths of a second. The name before it may contain spaces.
+  const ticks = stat.slice(stat.lastIndexOf(')') + 2).split(' ')[11]
+  return ticks === undefined ? undefined : Number(ticks) * 10
 }
 
 export interface MemoryUse {

@@ -35,6 +35,8 @@ export interface PartsOwner {
 }
 
 export interface UploadedImage {
+  /** The name on the stores. Undefined if the image will not be stored. */
+  readonly name?: string | undefined
   readonly body: Buffer | (() => Readable | Promise<Readable>)
   readonly sizeBytes: number
   readonly contentType: string | undefined
@@ -46,7 +48,8 @@ export interface UploadedImage {
   readonly requester?: Requester | undefined
 }
 
-export interface UploadToInspect extends Pick<UploadedImage, 'body' | 'sizeBytes' | 'client' | 'requester'> {
+export interface UploadToInspect
+  extends Pick<UploadedImage, 'name' | 'body' | 'sizeBytes' | 'client' | 'requester'> {
   readonly bucketName: string
   readonly accepted: AcceptedImages
 }

@@ -56,6 +56,8 @@ export const coordinatorLimits = {
   answerBufferBytesMax: 128 * 1024,
   /** The memory for image variants that wait for slow clients. */
   imageResponseBytesMax: 256 * mebibyte,
+  /** How many requests can wait for variants that are not generated yet. They also get at most half of the connections. */
+  imageRequestsWaitingMax: 4_000,
   /** How many uploads can push their tasks to the queue in one batch. */
   pushesPerBatchMax: 256,
   /** After the queue has accepted nothing, it counts as unreachable for this long. */

@@ -32,7 +32,7 @@ export class ServedCounts {
   /** The lines that workers could not write to the request log. */
   lostLinesOfWorkers = 0
   readonly responses = new ResponseCounts()
-  readonly listeners = new Set<{ readonly connections: number }>()
+  readonly listeners = new Set<{ readonly connections: number; readonly connectionsMax: number }>()
   /** Where this coordinator serves S3 now, as an error message names it. */
   readonly s3Endpoints = new Set<string>()
   connectionsRefused = 0

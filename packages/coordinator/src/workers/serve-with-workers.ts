@@ -19,6 +19,7 @@ import { type Attendant, WorkerGroup, type WorkerGroupOptions } from './worker-g
 const dividedLimits = [
   'bodyMemoryBytesMax',
   'connectionsMax',
+  'imageRequestsWaitingMax',
   'imageResponseBytesMax',
   'nodeConnectionsMax',
   'sentEarlyMax',

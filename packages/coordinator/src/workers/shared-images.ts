@@ -7,7 +7,7 @@ import type { Channel } from './channel.js'
 
 type ImageJob = Parameters<Worker['run']>[0]
 
-interface SentPriority extends Pick<Priority, 'isUrgent' | 'photoId' | 'originalBytes'> {
+interface SentPriority extends Omit<Priority, 'waiters'> {
   readonly waiters: readonly { readonly client: string; readonly isGone: boolean }[]
 }
 
@@ -98,11 +98,10 @@ export class BorrowedPool implements ImagePool {
         throw error
       })
     }
-    const sent = describe(priority)
-    this.#jobs.set(id, { priority, sent: JSON.stringify(sent), use })
+    this.#jobs.set(id, { priority, sent: stateOf(priority), use })
     this.#timer ??= setInterval(() => this.schedule(), reportEveryMs)
     try {
-      await this.#parent.call('borrowImageProcess', id, sent)
+      await this.#parent.call('borrowImageProcess', id, describe(priority))
       return result as Result
     } catch (error) {
       // The original has its class and its cause.
@@ -125,10 +124,9 @@ export class BorrowedPool implements ImagePool {
 
   schedule(): void {
     for (const [id, job] of this.#jobs) {
-      const priority = describe(job.priority)
-      const text = JSON.stringify(priority)
-      if (text !== job.sent) this.#parent.notify('changeImagePriority', id, priority)
-      job.sent = text
+      const state = stateOf(job.priority)
+      if (state !== job.sent) this.#parent.notify('changeImagePriority', id, describe(job.priority))
+      job.sent = state
     }
   }
 
@@ -136,6 +134,11 @@ export class BorrowedPool implements ImagePool {
     clearInterval(this.#timer)
     this.#timer = undefined
   }
+}
+
+/** Changes whenever the priority does, because waiters are only added, and none returns. */
+function stateOf({ isUrgent, waiters }: Priority): string {
+  return `${isUrgent} ${waiters.length} ${waiters.filter(({ isGone }) => isGone?.() === true).length}`
 }
 
 function describe({ waiters, ...rest }: Priority): SentPriority {

@@ -2,6 +2,7 @@
 import { ClusterError, codeOf, isShortage, storedVariantBytesMax, messageOf } from '@backpack/protocol'
 import { readSync, writeFileSync } from 'node:fs'
 import { sniff } from '../sniff.js'
+import { KeptPixels } from './kept-pixels.js'
 import { startMemoryWatch } from './memory-watch.js'
 import { OriginalMemory, originalsDescriptor } from '../pool/original-memory.js'
 import type { Job } from '../job.js'
@@ -16,6 +17,7 @@ try {
 
 const memoryWatch = startMemoryWatch()
 const memory = new OriginalMemory()
+const keptPixels = new KeptPixels((report) => process.send?.(report))
 
 process.on('message', ({ originalBytes, ...rest }: JobMessage) => {
   const job = { ...rest, original: readOriginal(originalBytes) }
@@ -65,7 +67,8 @@ async function work(job: Job): Promise<JobResult> {
         `Resizing requires sharp: npm install sharp (${firstLineOf(error)})`,
       )
     })
-    const result = await render(job, (timeFactor) => process.send?.({ timeFactor } satisfies TimeExtension))
+    const extendTime = (timeFactor: number) => process.send?.({ timeFactor } satisfies TimeExtension)
+    const result = await render(job, extendTime, keptPixels.keeperFor(job))
     if (!('data' in result) || result.data.length <= storedVariantBytesMax) return { result }
     return {
       code: 'IMAGE_TOO_LARGE',

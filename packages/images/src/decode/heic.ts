@@ -33,22 +33,27 @@ export async function openHeic(original: Buffer, limits: Limits): Promise<Source
     header: { type: 'image/heic', width, height, frames: 1, hasAlpha },
     metadata,
     timeFactor: (width * height) / pixelsPerTimeLimit,
+    keepsPixels: true,
     async decode(request) {
       const space = heifColourSpace(original)
       const channels = hasAlpha ? 4 : 3
       // Only a conversion gains from more than 8 bits.
       const isDeep = space !== undefined && metadata.depth === 'ushort'
-      const { size, data, premultiplied } = withPixels(
-        { original, hasAlpha, isDeep, limits },
-        request,
-        (pixels) => ({
+      const decode = () =>
+        withPixels({ original, hasAlpha, isDeep, limits }, request, (pixels, scaleMax) => ({
+          scaleMax,
           size: { width: pixels.width, height: pixels.height },
           premultiplied: pixels.isPremultiplied,
           data: isDeep
             ? samplesOf(pixels, channels)
             : pixelsAsTiff({ ...pixels, channels, icc: space === undefined ? icc : undefined }, pixels.rowAt),
-        }),
-      )
+        }))
+      // The decode is most of the cost, so its result is kept for the next widths, which may be up to 1,920 pixels.
+      const keeper = request.sharing?.keeper
+      const kept = keeper?.find() as ReturnType<typeof decode> | undefined
+      const decoded = kept !== undefined && request.scale <= kept.scaleMax ? kept : decode()
+      if (decoded !== kept && decoded.scaleMax > 0) keeper?.keep(decoded, decoded.data.byteLength)
+      const { size, data, premultiplied } = decoded
       const rest = { ...request, scale: (request.scale * width) / size.width }
       if (space === undefined) return (await openWithLibvips(data as Buffer, limits)).decode(rest)
       const raw = isDeep ? ({ raw: { ...size, channels, premultiplied } } as const) : {}
@@ -64,11 +69,14 @@ interface Decoding {
   readonly limits: Limits
 }
 
-/** Decodes the least that the request needs: a thumbnail, reduced tiles, or the whole image. */
+/**
+ * Decodes the least that the request needs: a thumbnail, reduced tiles, or the whole image. `scaleMax` is the largest scale of a variant
+ * that can be made of the pixels, and 0 if they are not worth keeping.
+ */
 function withPixels<Result>(
   decoding: Decoding,
   request: DecodeRequest,
-  use: (pixels: HeifPixels) => Result,
+  use: (pixels: HeifPixels, scaleMax: number) => Result,
 ): Result {
   const { original, hasAlpha, isDeep, limits } = decoding
   const thumbnails = hasAlpha || request.refusesPreview === true ? [] : matchingThumbnails(original)
@@ -80,7 +88,7 @@ function withPixels<Result>(
             thumbnails
               .map((id) => primary.thumbnail(id))
               .find((thumbnail) => suffices(thumbnail, primary, request))
-              ?.decode(use),
+              ?.decode((pixels) => use(pixels, 0)),
           )
     if (previewed !== undefined) return previewed
   } catch {
@@ -96,9 +104,14 @@ function withPixels<Result>(
     if (tiling !== undefined && tiling.columns * tiling.rows > 1) {
       const least = Math.sqrt((memoryBytes * (isDeep ? 2 : 1)) / (limits.memoryBytesMax * reducedMemoryShare))
       // Averaging is a poor filter, so the last halving is left to libvips.
-      const factor = factorFor(tiling, 1 / (2 * request.scale), least)
-      if (factor !== undefined)
-        return use(decodeTiles(primary, tiling, { factor, isSampled: request.isPlaceholder === true }))
+      const isSampled = request.isPlaceholder === true
+      const { keeper, scale = request.scale } = (isSampled ? undefined : request.sharing) ?? {}
+      const keptFactor = keeper && factorFor(tiling, 0, Math.sqrt((width * height) / keeper.pixelsMax))
+      const factor = factorFor(tiling, Math.min(1 / (2 * scale), keptFactor ?? Infinity), least)
+      if (factor !== undefined) {
+        const scaleMax = isSampled ? 0 : factor === 1 ? Infinity : Math.max(scale, 1 / (2 * factor))
+        return use(decodeTiles(primary, tiling, { factor, isSampled }), scaleMax)
+      }
     }
     // The memory watch would find that out only after many seconds of decoding.
     if (memoryBytes > limits.memoryBytesMax)
@@ -106,7 +119,7 @@ function withPixels<Result>(
         'IMAGE_TOO_LARGE',
         `A HEIC of ${width} x ${height} pixels needs more than ${limits.memoryBytesMax} bytes of memory`,
       )
-    return primary.decode(use)
+    return primary.decode((pixels) => use(pixels, Infinity))
   })
 }
 

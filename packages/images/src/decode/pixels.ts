@@ -4,7 +4,7 @@ import type { DecodeRequest } from './source.js'
 import type { Header } from '../job.js'
 
 /** Some detail is left for the final resize, which would blur an image of almost the right size. */
-const oversampling = 1.5
+export const oversampling = 1.5
 
 /** Drops the pixels that the variant does not need. `size` is that of one frame of `image`. */
 export function reduce(

@@ -12,6 +12,20 @@ export interface DecodeRequest {
   readonly isPlaceholder?: boolean
   /** The image itself must be decoded, even if its thumbnail is large enough. */
   readonly refusesPreview?: boolean | undefined
+  /** Only for a Source with `keepsPixels`. `scale` is that of the largest variant of the photo that is waiting. */
+  readonly sharing?: { readonly keeper: PixelKeeper; readonly scale: number } | undefined
+}
+
+/** Keeps what one job has decoded for the next jobs of the same version of a photo. */
+export interface PixelKeeper {
+  /** A job should not decode more pixels than this for the sake of other jobs. */
+  readonly pixelsMax: number
+  /** Returns what keep() was given, if it is still kept. */
+  find(): unknown
+  /** Replaces what was kept, unless it is too large. `pixels` must not refer to the original, whose memory is reused. */
+  keep(pixels: unknown, sizeBytes: number): void
+  /** Tells the pool that the other variants of the photo need not wait for this job's decoder any longer. */
+  reportDecoded(): void
 }
 
 /** An original of which only the header has been read. */
@@ -21,6 +35,8 @@ export interface Source {
   readonly metadata: Pick<Metadata, 'exif' | 'xmp' | 'iptc' | 'delay' | 'loop' | 'bitsPerSample'>
   /** Above 1, the job may take this many times the time limit. */
   readonly timeFactor?: number
+  /** Whether decode() uses `sharing`, and keeps pixels in a form of its own. Otherwise the caller keeps what decode() returns. */
+  readonly keepsPixels?: boolean
   /** Returns a pipeline whose output is upright and in sRGB. The caller has checked the header against the pixel limits. */
   decode(request: DecodeRequest): Promise<Sharp>
 }

@@ -1,5 +1,5 @@
 import { collectGarbage, spareMemoryBytes } from '@backpack/system'
-import type { Priority } from './job-queue.js'
+import type { Priority } from './priority.js'
 import { keptBytesMax } from './original-memory.js'
 
 /** With this much to spare, the copies keep no job from running. */

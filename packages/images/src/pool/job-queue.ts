@@ -1,34 +1,11 @@
-// Decides which image job runs next, which is refused when the queue is full, and which makes way for another. It has no timers and
-// starts nothing.
+// Decides which image job runs next, which has waited too long, and which makes way for another. It has no timers and starts nothing.
 //
 // Clients take turns, and a turn is measured in the time of a worker, because one image can cost a thousand times as much as another.
 // With one worker, suppose that A queues three jobs of 5 s, and B then queues three of 10 ms. The order is A1 B1 B2 B3 A2 A3: after
 // its first job A has used 5 s, so B is next until it has used as much.
 import type { Limits } from '../limits.js'
-
-export interface Waiter {
-  /** Identifies the client, for taking turns. Empty for this process. */
-  readonly client: string
-  /** Whether it has given up. Default: never. */
-  readonly isGone?: (() => boolean) | undefined
-}
-
-export interface Priority {
-  /** Whether a client waits for the result. After a change, call WorkerPool.schedule(). */
-  isUrgent: boolean
-  /** Those for whom the job is done. More may be added, and those that are gone are removed. */
-  waiters: Waiter[]
-  /** The same for all variants of a photo, which are likely to be equally slow. */
-  readonly photoId?: string
-  /** The size of the original. A large one is not read until there is memory for it. */
-  readonly originalBytes?: number
-  /** How often the original is in memory at once. Default: twice, in this process and in the child. */
-  readonly originalCopies?: number
-}
-
-export interface QueuedJob {
-  readonly priority: Priority
-}
+import type { Priority, QueuedJob, Waiter } from './priority.js'
+import { type PlaceLimits, QueuePlaces } from './queue-places.js'
 
 export interface Turn {
   readonly client: string
@@ -36,14 +13,20 @@ export interface Turn {
   readonly begunAtMs: number
 }
 
-const backgroundWaitingMax = 1_000
+/** Of one client's jobs, the one with the lowest rank begins first. With Infinity, a job cannot begin now. */
+export type RankOf = (priority: Priority, waitingSinceMs: number) => number
+
+type QueueLimits = PlaceLimits & Pick<Limits, 'workers' | 'waitMs' | 'shortWaitMs'>
 
 export class JobQueue<Job extends QueuedJob> {
-  /** In order of arrival. */
-  readonly waiting = new Set<Job>()
   /** In the order in which they began. */
   readonly running = new Map<Job, Turn>()
-  readonly #limits: Pick<Limits, 'workers' | 'waitingMax'>
+  readonly #limits: QueueLimits
+  readonly #places: QueuePlaces<Job>
+  /** In order of arrival. The time of a background job begins again when it becomes urgent. */
+  readonly #waiting = new Map<Job, { readonly sinceMs: number; readonly isUrgent: boolean }>()
+  /** When a job of each client last ran, if the client still has jobs. */
+  readonly #servedAtMs = new Map<string, number>()
   /** The worker time of each client that has jobs. */
   readonly #usedMs = new Map<string, number>()
   /**
@@ -52,41 +35,74 @@ export class JobQueue<Job extends QueuedJob> {
    */
   #presentMs = 0
 
-  constructor(limits: Pick<Limits, 'workers' | 'waitingMax'>) {
+  constructor(limits: QueueLimits) {
     this.#limits = limits
+    this.#places = new QueuePlaces(limits)
   }
 
-  /**
-   * Queues the job. If there is no room, returns the job that gets no place, which need not be this one: see displacedBy(). Urgent and
-   * background jobs have separate places. One photo can take half of them, so that its variants cannot crowd out all other photos.
-   */
-  add(job: Job): Job | undefined {
-    const { isUrgent, photoId } = job.priority
-    const places = isUrgent ? this.#limits.waitingMax : backgroundWaitingMax
-    const alike = [...this.waiting].filter(({ priority }) => priority.isUrgent === isUrgent)
-    const ofPhoto = alike.filter(({ priority }) => photoId !== undefined && priority.photoId === photoId)
-    const rivals = ofPhoto.length >= places / 2 ? ofPhoto : alike.length >= places ? alike : undefined
-    const refused = rivals && displacedBy(job, rivals)
-    this.waiting.add(job)
-    if (refused !== undefined) this.waiting.delete(refused)
+  get waiting(): Job[] {
+    return [...this.#waiting.keys()]
+  }
+
+  get waitingCount(): number {
+    return this.#waiting.size
+  }
+
+  /** Queues the job. If there is no room, returns the job that gets no place, which need not be this one. */
+  add(job: Job, nowMs: number): Job | undefined {
+    const refused = this.#places.findDisplaced(job)
+    if (refused !== undefined) this.remove(refused)
+    if (refused !== job) this.put(job, nowMs)
     return refused
+  }
+
+  /** Queues a job that was admitted before, even if there is no room. */
+  put(job: Job, nowMs: number): void {
+    this.#places.give(job)
+    this.#places.take(job)
+    this.#waiting.set(job, { sinceMs: nowMs, isUrgent: job.priority.isUrgent })
+  }
+
+  remove(job: Job): void {
+    this.#places.give(job)
+    this.#waiting.delete(job)
   }
 
   /** Forgets the waiters that are gone, and removes and returns the waiting jobs that have none left. */
   removeAbandoned(): Job[] {
-    const abandoned = [...this.waiting].filter(isAbandoned)
-    for (const job of abandoned) this.waiting.delete(job)
-    return abandoned
+    return this.#removeAll(this.waiting.filter(isAbandoned))
+  }
+
+  /**
+   * Removes and returns the urgent jobs that have waited too long. A page of 500 photos can take `waitMs`, because its pictures keep
+   * arriving. A client of which no job has run for `shortWaitMs` is behind too many others, and should learn that soon.
+   */
+  removeOverdue(nowMs: number): Job[] {
+    const { waitMs, shortWaitMs = waitMs } = this.#limits
+    for (const job of this.running.keys()) this.#noteServed(job, nowMs)
+    const isAdvancing = ({ client }: Waiter) =>
+      nowMs - (this.#servedAtMs.get(client) ?? -Infinity) < shortWaitMs
+    const overdue: Job[] = []
+    for (const [job, { sinceMs, isUrgent }] of this.#waiting) {
+      const { priority } = job
+      if (priority.isUrgent !== isUrgent) this.put(job, nowMs)
+      else if (isUrgent && nowMs - sinceMs >= Math.min(shortWaitMs, waitMs)) {
+        const mayStay =
+          priority.isUpload !== true && nowMs - sinceMs < waitMs && priority.waiters.some(isAdvancing)
+        if (!mayStay) overdue.push(job)
+      }
+    }
+    return this.#removeAll(overdue)
   }
 
   /** Moves the next job to `running`. Undefined if none may begin now. A job that does not fit keeps its turn. */
-  begin(nowMs: number, fits: (job: Job) => boolean = () => true): Job | undefined {
-    const next = this.#next()
+  begin(nowMs: number, fits: (job: Job) => boolean = () => true, rankOf?: RankOf): Job | undefined {
+    const next = this.#next(rankOf)
     if (next === undefined || !fits(next.job)) return undefined
     const { job, client, usedMs } = next
     this.#presentMs = Math.max(this.#presentMs, usedMs)
     this.#usedMs.set(client, usedMs)
-    this.waiting.delete(job)
+    this.remove(job)
     this.running.set(job, { client, isUrgent: job.priority.isUrgent, begunAtMs: nowMs })
     return job
   }
@@ -95,9 +111,12 @@ export class JobQueue<Job extends QueuedJob> {
     const { client, begunAtMs } = this.running.get(job) as Turn
     this.running.delete(job)
     this.#usedMs.set(client, (this.#usedMs.get(client) ?? this.#presentMs) + nowMs - begunAtMs)
+    this.#noteServed(job, nowMs)
     const active = new Set([...this.running.values()].map((turn) => turn.client))
-    for (const { priority } of this.waiting) for (const waiter of priority.waiters) active.add(waiter.client)
-    for (const each of this.#usedMs.keys()) if (!active.has(each)) this.#usedMs.delete(each)
+    for (const { priority } of this.#waiting.keys())
+      for (const waiter of priority.waiters) active.add(waiter.client)
+    for (const byClient of [this.#usedMs, this.#servedAtMs])
+      for (const each of byClient.keys()) if (!active.has(each)) byClient.delete(each)
   }
 
   /**
@@ -109,8 +128,8 @@ export class JobQueue<Job extends QueuedJob> {
    *   interrupt each other for ever. So if A has both of two workers, one goes to B; if A and B have one each, C waits.
    * - Its photo has all of several workers, and the waiting client has none and wants another photo.
    */
-  findYielding(beforeMs: number): Job | undefined {
-    const next = this.#next()
+  findYielding(beforeMs: number, rankOf?: RankOf): Job | undefined {
+    const next = this.#next(rankOf)
     if (next?.job.priority.isUrgent !== true) return undefined
     const running = [...this.running]
     const candidates = running.filter(([, turn]) => turn.begunAtMs <= beforeMs)
@@ -128,21 +147,34 @@ export class JobQueue<Job extends QueuedJob> {
     return found?.[0]
   }
 
+  #removeAll(jobs: Job[]): Job[] {
+    for (const job of jobs) this.remove(job)
+    return jobs
+  }
+
+  #noteServed({ priority }: Job, nowMs: number): void {
+    for (const { client } of priority.waiters) this.#servedAtMs.set(client, nowMs)
+  }
+
   /**
-   * The first job of the client with the fewest workers, and among those with the least worker time. Background jobs get at most half
-   * of the workers, and only if no urgent job is queued.
+   * The first job with the lowest rank of the client with the fewest workers, and among those with the least worker time. Background
+   * jobs get at most half of the workers, and only if no urgent job is queued.
    */
-  #next() {
-    const urgent = [...this.waiting].filter(({ priority }) => priority.isUrgent)
+  #next(rankOf: RankOf = () => 0) {
     const inBackground = [...this.running.values()].filter(({ isUrgent }) => !isUrgent).length
-    const mayIdle = urgent.length === 0 && inBackground < Math.max(1, Math.floor(this.#limits.workers / 2))
-    let best: { job: Job; client: string; count: number; usedMs: number } | undefined
-    for (const job of mayIdle ? this.waiting : urgent) {
+    const mayIdle =
+      inBackground < Math.max(1, Math.floor(this.#limits.workers / 2)) &&
+      !this.waiting.some(({ priority }) => priority.isUrgent)
+    let best: { job: Job; client: string; count: number; usedMs: number; rank: number } | undefined
+    for (const [job, { sinceMs }] of this.#waiting) {
+      const rank = job.priority.isUrgent || mayIdle ? rankOf(job.priority, sinceMs) : Infinity
+      if (rank === Infinity) continue
       for (const { client } of job.priority.waiters) {
         const count = this.#countOf(client)
         const usedMs = this.#usedMs.get(client) ?? this.#presentMs
-        const isBetter = best === undefined || (count - best.count || usedMs - best.usedMs) < 0
-        if (isBetter && this.#mayBegin(job.priority, client)) best = { job, client, count, usedMs }
+        const isBetter =
+          best === undefined || (count - best.count || usedMs - best.usedMs || rank - best.rank) < 0
+        if (isBetter && this.#mayBegin(job.priority, client)) best = { job, client, count, usedMs, rank }
       }
     }
     return best
@@ -153,12 +185,13 @@ export class JobQueue<Job extends QueuedJob> {
    * workers, three generate variants of a panorama, and the fourth stays free for other photos. Background jobs do not count against an
    * urgent one.
    */
-  #mayBegin({ photoId, isUrgent }: Priority, client: string): boolean {
+  #mayBegin({ photoId, isUrgent, isUpload }: Priority, client: string): boolean {
+    if (photoId === undefined || isUpload === true) return true
     const others = [...this.running].filter(
       ([{ priority }, turn]) =>
         turn.client === client && priority.photoId === photoId && (priority.isUrgent || !isUrgent),
     )
-    return photoId === undefined || others.length < Math.max(1, this.#limits.workers - 1)
+    return others.length < Math.max(1, this.#limits.workers - 1)
   }
 
   #countOf(client: string): number {
@@ -169,22 +202,10 @@ export class JobQueue<Job extends QueuedJob> {
 }
 
 function isAbandoned({ priority }: QueuedJob): boolean {
-  priority.waiters = priority.waiters.filter(({ isGone }) => isGone?.() !== true)
+  if (priority.waiters.some(hasGone)) priority.waiters = priority.waiters.filter((waiter) => !hasGone(waiter))
   return priority.waiters.length === 0
 }
 
-/**
- * Chooses the job to refuse: the newest of the client with the most. If A has filled all four places and B adds a job, A loses its
- * fourth. A job that several clients share counts for each of them, but is judged by the one with the fewest jobs. So if C waits only
- * for A's fourth job, A loses its third instead.
- */
-function displacedBy<Job extends QueuedJob>(job: Job, rivals: readonly Job[]): Job {
-  const all = [...rivals, job]
-  const clients = all.map(({ priority }) => [...new Set(priority.waiters.map(({ client }) => client))])
-  const counts = new Map<string, number>()
-  for (const client of clients.flat()) counts.set(client, (counts.get(client) ?? 0) + 1)
-  const loads = clients.map((own) =>
-    own.reduce((least, client) => Math.min(least, counts.get(client) ?? 0), all.length),
-  )
-  return all[loads.lastIndexOf(Math.max(...loads))] as Job
+function hasGone({ isGone }: Waiter): boolean {
+  return isGone?.() === true
 }

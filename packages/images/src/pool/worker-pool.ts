@@ -1,20 +1,21 @@
 // Runs jobs in the child processes, in the order of a JobQueue. An original is read only when its job starts, so queued jobs use no memory.
 //
-// In a container, the processes share the memory that the daemon leaves. What a decoder will need is unknown, so the pool watches the
-// spare memory, and stops processes before the kernel would kill one.
+// The processes share the memory that is spare in the container or on the machine. What a decoder will need is unknown, so the pool
+// watches the spare memory, and stops processes before the kernel would kill one.
 import { ClusterError } from '@backpack/protocol'
-import { spareMemoryBytes } from '@backpack/system'
+import { spareMemoryBytes, spareUnderLimitBytes } from '@backpack/system'
 import { freeOriginal } from './free-original.js'
-import { JobQueue, type Priority } from './job-queue.js'
+import { JobQueue, type RankOf } from './job-queue.js'
+import { rankByPixels } from './pixel-holders.js'
+import type { Priority } from './priority.js'
 import { Worker } from './worker.js'
 import type { Limits } from '../limits.js'
+import type { Variant } from '../variant.js'
 
 interface PoolJob {
   readonly priority: Priority
   readonly work: (worker: Worker) => Promise<void>
   readonly reject: (error: unknown) => void
-  /** Since when a client has been waiting for it to begin. */
-  urgentSinceMs?: number | undefined
   worker?: Worker
   isInterrupted?: boolean
 }
@@ -23,6 +24,8 @@ interface PoolJob {
 const checkEveryMs = 100
 /** Only a job that has run this long makes way for another. Stopping it loses its work, and a new process must start. */
 const slowJobMs = 2_000
+/** How many waiting variants a job considers when it chooses the size of its decode. */
+const upcomingMax = 32
 
 /** What must stay spare for each running job. It covers the growth between two checks, and the kernel's own needs. */
 const marginBytes = 32 * 1024 ** 2
@@ -36,39 +39,46 @@ const shortageReason = 'the memory limit of the server leaves too little for thi
 
 export class WorkerPool {
   readonly counts = { abandoned: 0, interrupted: 0 }
-  readonly #limits: Limits
   readonly #all: readonly Worker[]
   readonly #free: Worker[]
   readonly #queue: JobQueue<PoolJob>
   readonly #spareBytes: () => number
+  readonly #spareAloneBytes: () => number
   #timer: NodeJS.Timeout | undefined
   #memoryTimer: NodeJS.Timeout | undefined
   #throttle = { runningMax: 0, untilMs: 0 }
   #closed = false
 
-  /** `findProgram` returns the path of the bundled child/main.ts whenever a process starts. If it throws, the job fails. */
-  constructor(limits: Limits, findProgram: () => string, spareBytes: () => number = spareMemoryBytes) {
-    this.#spareBytes = spareBytes
-    this.#limits = limits
+  /**
+   * `findProgram` returns the path of the bundled child/main.ts whenever a process starts. If it throws, the job fails. Other programs
+   * can fill a machine, so a job that runs alone is judged by `spareAloneBytes`, which counts only a limit of the server's own.
+   */
+  constructor(
+    limits: Limits,
+    findProgram: () => string,
+    spareBytes?: () => number,
+    spareAloneBytes = spareBytes,
+  ) {
+    this.#spareBytes = spareBytes ?? spareMemoryBytes
+    this.#spareAloneBytes = spareAloneBytes ?? spareUnderLimitBytes
     this.#all = Array.from({ length: limits.workers }, () => new Worker(findProgram))
     this.#free = [...this.#all]
     this.#queue = new JobQueue(limits)
   }
 
   get waiting(): number {
-    return this.#queue.waiting.size
+    return this.#queue.waitingCount
   }
 
   /** `work` is called again if it had to make way for another job. Throws COORDINATOR_BUSY, IMAGE_FAILED, and what `work` throws. */
   run<Result>(priority: Priority, work: (worker: Worker) => Promise<Result>): Promise<Result> {
     return new Promise((resolve, reject) => {
       const job = { priority, reject, work: async (worker: Worker) => resolve(await work(worker)) }
-      // Abandoned jobs are dropped before this one is added, so it always runs if a worker is free. That matters because `isGone` can
-      // be wrong: a client that closes its sending side right after asking looks gone, but still waits for the result.
-      this.#dropAbandoned()
-      const refused = this.#closed ? job : this.#queue.add(job)
+      const refused = this.#closed ? job : this.#queue.add(job, performance.now())
       refused?.reject(busy())
-      this.schedule()
+      // Abandoned jobs are not dropped first, so this one always runs if a worker is free. That matters because `isGone` can be wrong:
+      // a client that closes its sending side right after asking looks gone, but still waits for the result.
+      if (refused !== job) this.schedule()
     })
   }
 
@@ -76,12 +86,13 @@ export class WorkerPool {
   schedule(): void {
     const nowMs = performance.now()
     while (this.#hasFreeWorker) {
-      const job = this.#queue.begin(nowMs, (next) => this.#admits(next))
+      const job = this.#queue.begin(nowMs, (next) => this.#admits(next), this.#rankByPixels(nowMs))
       if (job === undefined) break
       this.#memoryTimer ??= setTimeout(() => this.#checkMemory(), memoryCheckMsMin)
-      void this.#lend(this.#free.pop() as Worker, job)
+      // Without such a worker the index is -1, which takes the one that was used last.
+      const at = this.#free.findIndex(({ kept }) => kept.has(job.priority.photoId ?? ''))
+      void this.#lend(this.#free.splice(at, 1)[0] as Worker, job)
     }
-    for (const job of this.#queue.waiting) if (job.priority.isUrgent) job.urgentSinceMs ??= nowMs
     if (this.waiting > 0) this.#timer ??= setTimeout(() => this.#check(), checkEveryMs)
   }
 
@@ -90,13 +101,30 @@ export class WorkerPool {
     this.#closed = true
     clearTimeout(this.#timer)
     clearTimeout(this.#memoryTimer)
-    for (const job of this.#queue.waiting) this.#refuse(job)
+    for (const job of this.#queue.waiting) {
+      this.#queue.remove(job)
+      job.reject(busy())
+    }
     for (const worker of this.#all) worker.stop()
   }
 
   get #hasFreeWorker(): boolean {
     const { runningMax, untilMs } = this.#throttle
     return this.#free.length > 0 && (this.#queue.running.size < runningMax || performance.now() >= untilMs)
+  }
+
+  #rankByPixels(nowMs: number): RankOf {
+    const busy = [...this.#queue.running].map(([{ worker, priority }, { begunAtMs }]) => ({
+      worker: worker as Worker,
+      priority,
+      begunAtMs,
+    }))
+    return rankByPixels(this.#free, busy, nowMs)
+  }
+
+  #upcomingOf({ photoId }: Priority): Variant[] {
+    const alike = this.#queue.waiting.filter(({ priority }) => priority.photoId === photoId)
+    return alike.slice(0, upcomingMax).flatMap(({ priority }) => priority.variant ?? [])
   }
 
   /** Stopping a process does not free the daemon's copy of an original, so that must fit beforehand. Fails a job that does not fit alone. */
@@ -108,7 +136,8 @@ export class WorkerPool {
     )
     if (neededBytes <= marginBytes || neededBytes + marginBytes <= this.#spareBytes()) return true
     if (running.length > 0 || this.#releaseIdle()) return false
-    this.#queue.waiting.delete(job)
+    if (neededBytes + marginBytes <= this.#spareAloneBytes()) return true
+    this.#queue.remove(job)
     job.reject(
       new ClusterError('IMAGE_FAILED', `The original was not read: ${shortageReason}`, { isUnread: true }),
     )
@@ -136,6 +165,7 @@ export class WorkerPool {
   #shed(running: readonly PoolJob[]): void {
     const runningMax = Math.ceil(running.length / 2)
     this.#throttle = { runningMax, untilMs: performance.now() + throttleMs }
+    if (running.length === 1 && this.#spareAloneBytes() >= marginBytes) return
     // The other jobs are still reading their originals.
     const decoding = running.filter(({ worker }) => worker?.isRunning === true)
     for (const job of decoding.slice(Math.floor(decoding.length / 2))) {
@@ -154,9 +184,10 @@ export class WorkerPool {
     this.#timer = undefined
     this.#dropAbandoned()
     const nowMs = performance.now()
-    for (const job of this.#queue.waiting)
-      if (nowMs - (job.urgentSinceMs ?? nowMs) >= this.#limits.waitMs) this.#refuse(job)
-    const yielding = this.#hasFreeWorker ? undefined : this.#queue.findYielding(nowMs - slowJobMs)
+    for (const job of this.#queue.removeOverdue(nowMs)) job.reject(busy())
+    const yielding = this.#hasFreeWorker
+      ? undefined
+      : this.#queue.findYielding(nowMs - slowJobMs, this.#rankByPixels(nowMs))
     if (yielding?.worker?.isRunning === true) this.#interrupt(yielding)
     this.schedule()
   }
@@ -174,13 +205,9 @@ export class WorkerPool {
     }
   }
 
-  #refuse(job: PoolJob): void {
-    this.#queue.waiting.delete(job)
-    job.reject(busy())
-  }
-
   async #lend(worker: Worker, job: PoolJob): Promise<void> {
-    Object.assign(job, { worker, isInterrupted: false, urgentSinceMs: undefined })
+    Object.assign(job, { worker, isInterrupted: false })
+    worker.findUpcoming = () => this.#upcomingOf(job.priority)
     try {
       try {
         await job.work(worker)
@@ -188,7 +215,7 @@ export class WorkerPool {
         await freeOriginal(job.priority, this.#spareBytes)
       }
     } catch (error) {
-      if (job.isInterrupted === true && !this.#closed) this.#queue.waiting.add(job)
+      if (job.isInterrupted === true && !this.#closed) this.#queue.put(job, performance.now())
       else job.reject(error)
     }
     this.#queue.end(job, performance.now())

@@ -1,18 +1,26 @@
 // One child process as the daemon sees it. It starts with its first job, and ends when it is idle, too slow or too large.
 import { ClusterError, shortageError } from '@backpack/protocol'
-import { forkWorker } from '@backpack/system'
+import { forkWorker, userCpuMs } from '@backpack/system'
 import type { ChildProcess } from 'node:child_process'
 import type { Duplex } from 'node:stream'
 import type { Capture, Header, ImageFacts, Job, JobOutput, Picture } from '../job.js'
 import { timerMsMax } from '../limits.js'
-import type { JobMessage, JobResult, TimeExtension } from './messages.js'
+import type { JobMessage, JobResult, KeptReport, TimeExtension } from './messages.js'
 import type { Variant } from '../variant.js'
 import { OriginalMemory, originalsDescriptor } from './original-memory.js'
 
 /** Memory that a decoder has freed often stays with its process. */
 const jobsMax = 500
+/** A job that has computed for this share of its time limit was slow by itself, and not because the machine was busy. */
+const tooSlowCpuRatio = 0.8
 
 export class Worker {
+  /** By photo, the pixels that its process keeps. Times are on the clock of performance.now(). */
+  kept: ReadonlyMap<string, { readonly keptAtMs: number; readonly decodeMs: number }> = new Map()
+  /** When a job last had the pixels that it needs. */
+  decodedAtMs = 0
+  /** Returns the waiting variants of the photo for which the worker is lent. */
+  findUpcoming: () => readonly Variant[] = () => []
   readonly #findProgram: () => string
   #child: ChildProcess | undefined
   #killed: ChildProcess | undefined
@@ -46,26 +54,26 @@ export class Worker {
     return this.#memory.take(sizeBytes)
   }
 
-  /** One job at a time. Throws IMAGE_UNSUPPORTED, IMAGE_TOO_LARGE, SIZE_REFUSED, IMAGE_FAILED, OUT_OF_RESOURCES and NOT_CONFIGURED. */
+  /**
+   * One job at a time. Throws IMAGE_UNSUPPORTED, IMAGE_TOO_LARGE, SIZE_REFUSED, IMAGE_FAILED, OUT_OF_RESOURCES and NOT_CONFIGURED. After
+   * the time limit, IMAGE_FAILED has the detail `isTooSlow` if the image was the cause, and otherwise `isOverloaded`.
+   */
   run(job: Job & { readonly output: Variant }): Promise<Picture>
   run(job: Job & { readonly output: 'facts' }): Promise<ImageFacts>
   run(job: Job & { readonly output: 'header' }): Promise<Header>
   run(job: Job & { readonly output: 'capture' }): Promise<Header & Capture>
   run(job: Job): Promise<JobOutput>
   async run(job: Job): Promise<JobOutput> {
-    const { original, ...rest } = job
+    const { original, photo, ...rest } = job
+    const shared = photo && { ...photo, upcoming: [...(photo.upcoming ?? []), ...this.findUpcoming()] }
     const { workMs, idleMs, memoryBytesMax } = job.limits
     const child = (this.#child ??= this.#start())
-    const allow = (ms: number) => {
-      clearTimeout(this.#timer)
-      this.#timer = setTimeout(() => this.stop(`it took longer than ${ms} ms`), ms)
-    }
-    allow(workMs)
-    this.#onExtension = ({ timeFactor }) => allow(Math.min(Math.round(workMs * timeFactor), timerMsMax))
+    this.#allow(workMs)
+    this.#onExtension = ({ timeFactor }) => this.#allow(Math.min(Math.round(workMs * timeFactor), timerMsMax))
     const outcome = await new Promise<JobResult | 'out of memory'>((resolve) => {
       this.#onEnd = resolve
       if (!child.connected) return
-      child.send({ ...rest, originalBytes: original.length } satisfies JobMessage)
+      child.send({ ...rest, photo: shared, originalBytes: original.length } satisfies JobMessage)
       pipeOf(child)?.write(original)
     })
     this.#onEnd = undefined
@@ -73,8 +81,8 @@ export class Worker {
     clearTimeout(this.#timer)
     if (outcome === 'out of memory') {
       // Earlier images may have left 400 MiB in the process, so that one of 700 MiB exceeds a limit of 1 GiB through no fault of its own.
-      // Only a new process proves that the image is too large. Starting one resets the count, so there is at most one retry.
-      if (this.#jobs > 0) return this.run(job)
+      // Only a new process that decodes nothing for other jobs proves that the image is too large. So there is at most one retry.
+      if (this.#jobs > 0 || photo !== undefined) return this.run({ ...job, photo: undefined })
       throw new ClusterError('IMAGE_TOO_LARGE', `The image needs more than ${memoryBytesMax} bytes of memory`)
     }
     if (outcome.isSpent || ++this.#jobs >= jobsMax) this.stop()
@@ -84,16 +92,38 @@ export class Worker {
   }
 
   /** Fails the running job. Idempotent. */
-  stop(reason = 'the daemon is stopping', cause?: Error): void {
+  stop(reason = 'the daemon is stopping', details: ClusterError['details'] = {}): void {
     clearTimeout(this.#timer)
     if (this.#child?.kill('SIGKILL') === true) this.#killed = this.#child
     // A write that has not ended holds its original.
     pipeOf(this.#child ?? {})?.destroy()
     this.#child = undefined
     this.#memory = new OriginalMemory()
+    this.kept = new Map()
     this.#onEnd?.(
-      shortageError(cause) ?? new ClusterError('IMAGE_FAILED', `The variant was not generated: ${reason}`),
+      shortageError(details['cause']) ??
+        new ClusterError('IMAGE_FAILED', `The variant was not generated: ${reason}`, details),
     )
+  }
+
+  #allow(ms: number): void {
+    const usedMs = () => userCpuMs(this.#child?.pid) ?? Number.NaN
+    const beforeMs = usedMs()
+    clearTimeout(this.#timer)
+    this.#timer = setTimeout(() => {
+      const isTooSlow = usedMs() - beforeMs >= ms * tooSlowCpuRatio
+      this.stop(`it took longer than ${ms} ms`, isTooSlow ? { isTooSlow } : { isOverloaded: true })
+    }, ms)
+  }
+
+  #noteKept({ kept, isDecoded }: KeptReport): void {
+    const nowMs = performance.now()
+    if (isDecoded) this.decodedAtMs = nowMs
+    const entryOf = (id: string, decodeMs: number) => {
+      const known = this.kept.get(id)
+      return known?.decodeMs === decodeMs ? known : { keptAtMs: nowMs, decodeMs }
+    }
+    this.kept = new Map(kept.map(([id, decodeMs]) => [id, entryOf(id, decodeMs)]))
   }
 
   /** A closure in run() would keep the original in memory. */
@@ -109,12 +139,13 @@ export class Worker {
     // Only the memory watch writes to the pipe, just before it ends the process.
     let isOutOfMemory = false
     pipeOf(child)?.on('data', () => (isOutOfMemory = true))
-    child.on('message', (message: JobResult | TimeExtension) => {
+    child.on('message', (message: JobResult | TimeExtension | KeptReport) => {
       if (!isCurrent()) return
       if ('timeFactor' in message) this.#onExtension?.(message)
+      else if ('kept' in message) this.#noteKept(message)
       else this.#onEnd?.(message)
     })
-    child.on('error', (error) => isCurrent() && this.stop(error.message, error))
+    child.on('error', (error) => isCurrent() && this.stop(error.message, { cause: error }))
     child.on('close', (code, signal) => {
       if (!isCurrent()) return
       if (isOutOfMemory) this.#onEnd?.('out of memory')

@@ -6,11 +6,12 @@ import { captureIn } from './capture.js'
 import { copyrightIn } from './copyright.js'
 import { openSource } from '../decode/open-source.js'
 import { fromPixels } from '../decode/pixels.js'
-import type { DecodeRequest, Source } from '../decode/source.js'
+import type { DecodeRequest, PixelKeeper, Source } from '../decode/source.js'
 import { editFrames } from './edit-frames.js'
 import { recompress } from './recompress.js'
 import type { Job, JobOutput } from '../job.js'
 import { checkEnlargement, type PicturePlan, planPicture } from './plan-picture.js'
+import { sharePixels } from './share-pixels.js'
 
 /** The largest input for a thumbhash. */
 const thumbhashVariant: Variant = {
@@ -24,10 +25,14 @@ const thumbhashVariant: Variant = {
 const transparent = { r: 255, g: 255, b: 255, alpha: 0 }
 
 /** Throws IMAGE_TOO_LARGE, IMAGE_UNSUPPORTED, SIZE_REFUSED and the errors of sharp. */
-export async function render(job: Job, extendTime: (factor: number) => void): Promise<JobOutput> {
+export async function render(
+  job: Job,
+  extendTime: (factor: number) => void,
+  keeper?: PixelKeeper,
+): Promise<JobOutput> {
   const { original, output, limits, limitsEnlargement, refusesPreview } = job
   if (typeof output === 'object' && output.isFacts === true) {
-    const facts = await render({ original, output: 'facts', limits }, extendTime)
+    const facts = await render({ original, output: 'facts', limits, photo: job.photo }, extendTime, keeper)
     return { contentType: 'application/json', data: Buffer.from(JSON.stringify(facts)) }
   }
   const startedAtMs = performance.now()
@@ -39,9 +44,10 @@ export async function render(job: Job, extendTime: (factor: number) => void): Pr
   if (limitsEnlargement === true) checkEnlargement(header, plan, limits)
   if (timeFactor > 1) extendTime(timeFactor)
   const { width, height, editing } = plan
+  const shared = keeper === undefined ? source : sharePixels(source, job, plan, keeper)
   const image = await (editing === undefined
-    ? resize(source, plan, { isPlaceholder: output === 'facts', refusesPreview })
-    : editFrames(source, editing, plan, limits))
+    ? resize(shared, plan, { isPlaceholder: output === 'facts', refusesPreview })
+    : editFrames(shared, editing, plan, limits))
   if (output === 'facts') {
     const pixels = await image.toColourspace('srgb').ensureAlpha().raw().toBuffer()
     const thumbhash = Buffer.from(rgbaToThumbHash(width, height, pixels)).toString('base64')

@@ -1,6 +1,7 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { JobQueue, type Priority } from '../../src/pool/job-queue.js'
+import { JobQueue } from '../../src/pool/job-queue.js'
+import type { Priority } from '../../src/pool/priority.js'
 
 interface Job {
   readonly name: string
@@ -18,8 +19,8 @@ function queueOf(
   limits: { workers?: number; waitingMax?: number } = {},
   more?: Partial<Priority>,
 ) {
-  const queue = new JobQueue<Job>({ workers: 1, waitingMax: 100, ...limits })
-  const refused = names.split(' ').flatMap((name) => queue.add(jobOf(name, more))?.name ?? [])
+  const queue = new JobQueue<Job>({ workers: 1, waitingMax: 100, waitMs: 120_000, ...limits })
+  const refused = names.split(' ').flatMap((name) => queue.add(jobOf(name, more), 0)?.name ?? [])
   return { queue, refused }
 }
 
@@ -55,8 +56,8 @@ test('the queue is bounded, and a client with one job is refused only if nobody 
   fc.assert(
     fc.property(fc.array(fc.constantFrom('a', 'b', 'c'), { minLength: 1, maxLength: 40 }), (clients) => {
       const { queue } = queueOf(clients.join(' '), { waitingMax: 4 })
-      expect(queue.waiting.size).toBe(Math.min(4, clients.length))
-      expect(new Set([...queue.waiting].map(({ name }) => name))).toEqual(new Set(clients))
+      expect(queue.waitingCount).toBe(Math.min(4, clients.length))
+      expect(new Set(queue.waiting.map(({ name }) => name))).toEqual(new Set(clients))
     }),
     { seed: 1 },
   )
@@ -65,8 +66,8 @@ test('the queue is bounded, and a client with one job is refused only if nobody 
 test('a job is abandoned only when all its clients are gone', () => {
   const { queue } = queueOf('a1')
   const gone = { client: 'b', isGone: () => true }
-  queue.add(jobOf('alone', { waiters: [gone] }))
-  queue.add(jobOf('shared', { waiters: [gone, { client: 'c' }] }))
+  queue.add(jobOf('alone', { waiters: [gone] }), 0)
+  queue.add(jobOf('shared', { waiters: [gone, { client: 'c' }] }), 0)
   expect(queue.removeAbandoned().map(({ name }) => name)).toEqual(['alone'])
   expect(orderOf(queue)).toBe('a1 shared')
 })
@@ -82,7 +83,7 @@ test.for([
     const { queue } = queueOf(running, { workers: 2 }, photoId && { photoId })
     queue.begin(10)
     queue.begin(10)
-    queue.add(jobOf(waiting))
+    queue.add(jobOf(waiting), 0)
     expect(queue.findYielding(9)).toBeUndefined()
     expect(queue.findYielding(10)?.name).toBe(yielding)
   },

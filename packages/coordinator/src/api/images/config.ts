@@ -1,12 +1,12 @@
 // Reads the options for images, from a file too, and reports all problems at once.
-import { sideMax, timerMsMax, type Variant } from '@backpack/images'
+import { type Limits, sideMax, timerMsMax, type Variant } from '@backpack/images'
 import { configError, parseConfigText, readConfigText } from '../common/config-text.js'
 import { type ConfigProblem, schemaProblems, showProblem } from '../common/schema-problems.js'
 import { messageOf, type Secret } from '@backpack/protocol'
 import { parseDuration, parseSize, nearestName, readSecret, withUnit } from '@backpack/system'
 import { dirname, resolve } from 'node:path'
 import * as z from 'zod'
-import { defaultImageLimits } from './default-limits.js'
+import { withDefaultLimits } from './default-limits.js'
 import { type Marks, markSchema, readMarks } from './marks.js'
 import { expectedRatio, readRatio } from './parameters.js'
 import { parseVariantText } from './parse-variant.js'
@@ -27,7 +27,7 @@ export interface ImageConfig {
   readonly unresizable: 'refuse' | 'original'
   readonly presets: readonly Variant[]
   readonly describe: boolean
-  readonly limits: ImageLimits
+  readonly limits: Limits
   /** Settings that are accepted but are probably mistakes. */
   readonly warnings: readonly string[]
 }
@@ -132,7 +132,7 @@ export async function readImageConfig({ configFile, ...rest }: ImageOptions): Pr
   )
   if (problems.length > 0)
     throw configError(problems.map(locate), { file: problems.some(isInFile) ? configFile : undefined })
-  const limits = { ...defaultImageLimits(), ...definedOf(options.limits ?? {}) }
+  const limits = withDefaultLimits(definedOf(options.limits ?? {}))
   const { unresizable = 'refuse', describe = presets.length > 0, widths = token && [] } = options
   // Version 1.1.0 starts with such widths, so they are not errors.
   const message = `has no effect, because variants are at most ${sideMax} pixels wide; lower or remove it`

@@ -2,9 +2,10 @@
 // decode the first frame to a thumbnail.
 import { declaredFrames, type Header, sniff, sniffBytes } from '@backpack/images'
 import { ClusterError, codeOf, messageOf } from '@backpack/protocol'
+import { tooSlowError } from './failed-variants.js'
 import type { ImageContext } from './open-images.js'
 import { readOriginal } from './read-original.js'
-import { priorityOfUpload } from './upload-priority.js'
+import { photoOfUpload, priorityOfUpload } from './upload-priority.js'
 import type { ImageFacts, UploadToInspect } from '../../core/index.js'
 
 /** See ImageInspector. */
@@ -26,12 +27,12 @@ export function inspectUpload({ config, pool }: ImageContext, upload: UploadToIn
     checkType(upload, apparentType === 'image/heif' ? 'image/heic' : apparentType)
     const job = { original, limits, refusesPreview: true }
     const explain = (error: unknown): never => {
-      throw explained(error, bucketName)
+      throw explained(tooSlowError(error) ?? error, bucketName)
     }
     const header = await worker.run({ ...job, output: 'header' }).catch(explain)
     checkType(upload, header.type)
     checkPixels(upload, { ...header, frames: Math.max(header.frames, declaredFrames(original, header.type)) })
-    return worker.run({ ...job, output: 'facts' }).catch(explain)
+    return worker.run({ ...job, output: 'facts', photo: photoOfUpload(upload, config) }).catch(explain)
   })
 }
 

@@ -8,7 +8,8 @@ import { configError } from '../common/config-text.js'
 import { unusableMarks, withMark } from './marks.js'
 import { readOriginal } from './read-original.js'
 import { VariantMaker } from './variant-maker.js'
-import { priorityOfUpload } from './upload-priority.js'
+import { photoOfUpload, priorityOfUpload } from './upload-priority.js'
+import { WaitingRequests } from './waiting-requests.js'
 import {
   type ImageOptions,
   type Core,
@@ -29,6 +30,7 @@ export interface ImageContext {
   readonly config: ImageConfig
   readonly pool: ImagePool
   readonly maker: VariantMaker
+  readonly waiting: WaitingRequests
 }
 
 /** Without `given`, it has image processes of its own. Throws INVALID_OPTIONS. */
@@ -46,7 +48,9 @@ export async function openImages(
   closers.push(() => pool.close())
   const problems = await unusableMarks(pool, config)
   if (problems.length > 0) throw configError(problems, { file: options.configFile })
-  const images = { config, pool, maker: new VariantMaker(core, pool, config.limits) }
+  const { clientWaitingMax, waitingMax } = config.limits
+  const waiting = new WaitingRequests(core, clientWaitingMax === undefined ? waitingMax : undefined)
+  const images = { config, pool, waiting, maker: new VariantMaker(core, pool, config.limits, waiting) }
   if (config.describe || config.presets.length > 0) core.variants.watchUploads(watchUploads(core, images))
   return images
 }
@@ -78,7 +82,7 @@ export function watchUploads(core: Core, { config, pool, maker }: ImageContext):
             const original = Buffer.isBuffer(body)
               ? body
               : await readOriginal(worker, await body(), sizeBytes)
-            return worker.run({ original, output: 'facts', limits })
+            return worker.run({ original, output: 'facts', limits, photo: photoOfUpload(upload, config) })
           }))
         return { image, metadata: withFacts(metadata, image) }
       } catch (err) {

@@ -1,22 +1,23 @@
 // Provides a variant of a photo. It is read from a node of the photo's shard, or else generated once for all concurrent requests and
 // stored on those nodes.
-import type { ImageFacts, Picture, Priority, Variant, Waiter, WorkerPool } from '@backpack/images'
+import {
+  type ImageFacts,
+  type Picture,
+  type Variant,
+  type Waiter,
+  withoutMark,
+  type WorkerPool,
+} from '@backpack/images'
 import { ClusterError, codeOf, detailOf } from '@backpack/protocol'
 import type { StoredVariant } from '@backpack/store-client'
 import { LRUCache } from 'lru-cache'
+import { FailedVariants } from './failed-variants.js'
 import { factsVariant } from './parse-variant.js'
 import { readOriginal } from './read-original.js'
 import { keyOf } from './variant-key.js'
+import type { AwaitedJob, WaitingRequests } from './waiting-requests.js'
 import type { ImageLimits, Core, Original } from '../../core/index.js'
 
-/** How long a failed variant is not retried. Repeated requests must not keep the child processes busy. */
-const retryDelaysMs: Readonly<Record<string, number>> = {
-  IMAGE_UNSUPPORTED: 600_000,
-  IMAGE_TOO_LARGE: 600_000,
-  IMAGE_FAILED: 5_000,
-}
-const backgroundRetryDelayMs = 600_000
-const failuresMax = 10_000
 const ratiosMax = 10_000
 
 export interface VariantPicture extends Picture {
@@ -33,11 +34,10 @@ export interface Demand extends Waiter {
   readonly isBackground?: boolean
 }
 
-interface Failure {
-  /** Undefined: it was generated, but no node stored it. */
-  readonly error: Error | undefined
-  /** On the clock of performance.now(). */
-  readonly atMs: number
+/** What the concurrent requests for one variant share. */
+interface Flight extends AwaitedJob {
+  readonly found: Promise<VariantPicture | undefined>
+  made?: Promise<VariantPicture | undefined>
 }
 
 const metadataMark = '; metadata=2'
@@ -57,11 +57,18 @@ export class VariantMaker {
   readonly #core: Core
   readonly #pool: Pick<WorkerPool, 'run' | 'schedule'>
   readonly #limits: ImageLimits
-  readonly #inFlight = new Map<string, { priority: Priority; picture: Promise<VariantPicture | undefined> }>()
-  readonly #failures = new Map<string, Failure>()
+  readonly #waiting: WaitingRequests
+  readonly #inFlight = new Map<string, Flight>()
+  readonly #failures = new FailedVariants()
   readonly #ratios = new LRUCache<string, number>({ max: ratiosMax })
 
-  constructor(core: Core, pool: Pick<WorkerPool, 'run' | 'schedule'>, limits: ImageLimits) {
+  constructor(
+    core: Core,
+    pool: Pick<WorkerPool, 'run' | 'schedule'>,
+    limits: ImageLimits,
+    waiting: WaitingRequests,
+  ) {
+    this.#waiting = waiting
     this.#core = core
     this.#pool = pool
     this.#limits = limits
@@ -89,35 +96,35 @@ export class VariantMaker {
 
   /** Undefined if the original has gone meanwhile. Throws NODES_AWAY and the errors of WorkerPool.run() and Worker.run(). */
   async get(original: Original, variant: Variant, demand: Demand): Promise<VariantPicture | undefined> {
-    const isUrgent = demand.isBackground !== true
     const id = idOf(original, variant)
-    const { error, atMs = 0 } = this.#failures.get(id) ?? {}
-    if (error !== undefined && performance.now() - atMs < (retryDelaysMs[codeOf(error) ?? ''] ?? 0))
-      throw error
-    const pending = this.#inFlight.get(id)
-    if (pending === undefined) {
-      const priority = {
-        isUrgent,
-        waiters: [demand],
-        photoId: `${original.shard.id} ${original.photo.name}`,
-        originalBytes: original.photo.sizeBytes,
-      }
-      const picture = this.#findOrMake(original, variant, priority, demand).finally(() =>
-        this.#inFlight.delete(id),
-      )
-      this.#inFlight.set(id, { priority, picture })
-      return picture
+    this.#failures.check(id)
+    const flight = this.#inFlight.get(id) ?? this.#beginFlight(original, variant)
+    let isOwnJob = false
+    const join = () => {
+      const { priority } = flight
+      const isPromoted = demand.isBackground !== true && !priority.isUrgent
+      if (isPromoted) priority.isUrgent = true
+      isOwnJob = flight.made === undefined
+      if (isPromoted && !isOwnJob) this.#pool.schedule()
+      return (flight.made ??= this.#makeAndStore(original, variant, flight, demand))
     }
-    pending.priority.waiters.push(demand)
-    if (isUrgent && !pending.priority.isUrgent) {
-      pending.priority.isUrgent = true
-      this.#pool.schedule()
-    }
-    return pending.picture.catch((error: unknown) => {
+    try {
+      const found = await flight.found
+      if (found !== undefined) return found
+      if (demand.isBackground !== true) return await this.#waiting.wait(flight, demand, join)
+      flight.priority.waiters.push(demand)
+      return await join()
+    } catch (error) {
       // The job had the limit of the request that began it.
-      if (codeOf(error) !== 'SIZE_REFUSED' || demand.isAnonymous?.() === true) throw error
+      const wasLimited = codeOf(error) === 'SIZE_REFUSED' && demand.isAnonymous?.() !== true
+      // The parent of a worker has dropped the job before it learned of this request, as after the reload of a page.
+      const wasDropped = detailOf(error, 'isAbandoned') === true && demand.isGone?.() !== true
+      if (isOwnJob || !(wasLimited || wasDropped)) throw error
       return this.get(original, variant, demand)
-    })
+    } finally {
+      // The variant was found, or the request got no place.
+      if (flight.made === undefined) this.#endFlight(id, flight)
+    }
   }
 
   /** The width of the upright original divided by its height. Undefined if it has gone or cannot be resized. Otherwise like get(). */
@@ -138,8 +145,7 @@ export class VariantMaker {
   /** Generates the variant in the background. Returns false if a recent attempt was unsuccessful. */
   makeLater(original: Original, variant: Variant, client: string): boolean {
     const id = idOf(original, variant)
-    const failure = this.#failures.get(id)
-    if (failure !== undefined && performance.now() - failure.atMs < backgroundRetryDelayMs) return false
+    if (this.#failures.isRecent(id)) return false
     if (this.#inFlight.has(id)) return true
     this.get(original, variant, { client, isBackground: true }).catch((err: unknown) => {
       this.#core.log.info({ err, name: original.photo.name }, 'a variant was not pregenerated')
@@ -147,19 +153,30 @@ export class VariantMaker {
     return true
   }
 
-  async #findOrMake(
+  #beginFlight(original: Original, variant: Variant): Flight {
+    const { name: photoId, sizeBytes: originalBytes } = original.photo
+    const priority = { isUrgent: false, waiters: [], photoId, variant: withoutMark(variant), originalBytes }
+    const flight = { priority, hasBegun: false, found: this.find(original, variant) }
+    this.#inFlight.set(idOf(original, variant), flight)
+    return flight
+  }
+
+  #endFlight(id: string, flight: Flight): void {
+    if (this.#inFlight.get(id) === flight) this.#inFlight.delete(id)
+  }
+
+  async #makeAndStore(
     original: Original,
     variant: Variant,
-    priority: Priority,
+    flight: Flight,
     demand: Demand,
   ): Promise<VariantPicture | undefined> {
-    const found = await this.find(original, variant)
-    if (found !== undefined) return found
+    const id = idOf(original, variant)
     try {
       const picture = await this.#make(
         original,
         { output: variant, limitsEnlargement: demand.isAnonymous?.() },
-        priority,
+        flight,
       )
       if (picture === undefined) return undefined
       const isStored = await this.#core.variants.store(
@@ -168,23 +185,29 @@ export class VariantMaker {
         toStoredVariant(picture, original),
       )
       this.counts.made++
-      if (!isStored) this.#recordFailure(idOf(original, variant), undefined)
+      if (!isStored) this.#failures.noteUnstored(id)
       return { ...picture, isNew: true }
     } catch (error) {
       this.counts.failed++
-      if (Object.hasOwn(retryDelaysMs, codeOf(error) ?? ''))
-        this.#recordFailure(idOf(original, variant), error as Error)
+      this.#failures.noteError(id, error)
+      if (detailOf(error, 'isTooSlow') === true)
+        this.#core.log.warn(
+          { name: original.photo.name, variant: keyOf(variant) },
+          'a variant has exceeded the time limit, and is refused for a day: simplify the image, or raise limits.workMs',
+        )
       throw error
+    } finally {
+      this.#endFlight(id, flight)
     }
   }
 
   #make(
     original: Original,
     job: { output: Variant; limitsEnlargement: boolean | undefined },
-    priority: Priority,
+    flight: Flight,
   ): Promise<Picture | undefined> {
     const limits = this.#limits
-    const { sizeBytes, contentType } = original.photo
+    const { name, version, sizeBytes, contentType } = original.photo
     if (sizeBytes > limits.originalBytesMax) {
       throw contentType.startsWith('image/')
         ? new ClusterError(
@@ -193,24 +216,22 @@ export class VariantMaker {
           )
         : notAnImage(contentType)
     }
-    const making = this.#pool.run(priority, async (worker) => {
+    const making = this.#pool.run(flight.priority, async (worker) => {
+      flight.hasBegun = true
       const body = await original.open()
       if (body === undefined) return undefined
       const bytes = await readOriginal(worker, body, sizeBytes)
-      return worker.run({ original: bytes, ...job, limits }).catch((error: unknown) => {
-        throw withAdvice(error, limits)
-      })
+      return worker
+        .run({ original: bytes, ...job, limits, photo: { id: name, version } })
+        .catch((error: unknown) => {
+          throw withAdvice(error, limits)
+        })
     })
     return making.catch((error: unknown) => {
       // More memory would not help a video.
       const isUnreadVideo = detailOf(error, 'isUnread') === true && contentType.startsWith('video/')
       throw isUnreadVideo ? notAnImage(contentType) : error
     })
-  }
-
-  #recordFailure(id: string, error: Error | undefined): void {
-    if (this.#failures.size >= failuresMax) this.#failures.clear()
-    this.#failures.set(id, { error, atMs: performance.now() })
   }
 }
 

@@ -107,7 +107,16 @@ export class Upload {
     const deadline = this.#deadline.start(sizeBytes)
     const described =
       watcher &&
-      (await watcher.describe({ body, sizeBytes, contentType, metadata: given, image, client, requester }))
+      (await watcher.describe({
+        name,
+        body,
+        sizeBytes,
+        contentType,
+        metadata: given,
+        image,
+        client,
+        requester,
+      }))
     const metadata = described?.metadata ?? given
     // Field by field: V8 makes slow objects of spreads.
     const blob = { name, path: pathOfName(name), contentType, metadata, sizeBytes, body, checksum, deadline }

@@ -50,6 +50,11 @@ export class ImageService {
     return this.#images.config.widths
   }
 
+  /** See WaitingRequests.release(). */
+  releaseWaiting(): void {
+    this.#images.waiting.release()
+  }
+
   /** Upright. Undefined if it is too large, not an image, or gone. Throws like VariantMaker.get(). */
   describe(input: ImageInput, request: ApiRequest): Promise<(Header & Capture) | undefined> {
     return this.#process(input, request, (worker, job) => worker.run({ ...job, output: 'capture' }))
@@ -78,12 +83,12 @@ export class ImageService {
   ): Promise<Result | undefined> {
     const { config, pool } = this.#images
     const { limits } = config
-    const { sizeBytes, name, shardId } = input.photo
+    const { sizeBytes, name } = input.photo
     if (sizeBytes === 0 || sizeBytes > limits.originalBytesMax) return undefined
     const priority = {
       isUrgent: true,
       waiters: [{ client, isGone: hasEnded }],
-      photoId: `${shardId} ${name}`,
+      photoId: name,
       originalBytes: sizeBytes,
     }
     try {
@@ -124,10 +129,8 @@ export class ImageService {
   #withinMemory(request: ImageRequest, result: ApiResponse): ApiResponse | Promise<ApiResponse> {
     const bytes = Buffer.isBuffer(result.body) ? result.body.length : 0
     if (bytes <= this.#core.limits.answerBufferBytesMax) return result
-    const turn = this.#memory.takeInTurn(request.client, {
-      amount: bytes,
-      waitMs: this.#images.config.limits.waitMs,
-    })
+    const { waitMs, shortWaitMs = waitMs } = this.#images.config.limits
+    const turn = this.#memory.takeInTurn(request.client, { amount: bytes, waitMs: shortWaitMs })
     if (turn !== true) return this.#respondInTurn(request, turn, bytes, result.subject)
     return { ...result, onSent: () => this.#memory.give(request.client, bytes) }
   }

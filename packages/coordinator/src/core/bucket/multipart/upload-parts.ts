@@ -190,7 +190,14 @@ export async function completeUpload(
   const body = () =>
     readPlacedParts(scope, { uploadId, parts: placeParts(list) }, { start: 0, end: sizeBytes - 1 })
   const { client } = options
-  const admission = await admitImage(scope, { body, sizeBytes, headers: begunOptions.headers, client })
+  const storedName = storedNameOf(scope, name)
+  const admission = await admitImage(scope, {
+    name: storedName,
+    body,
+    sizeBytes,
+    headers: begunOptions.headers,
+    client,
+  })
   const contentType = admission?.image.type ?? begunOptions.contentType
   const { listId, shardId: preferredShardId } = await writePartList(scope, uploadId, list, fetched?.version)
   const pointer = { uploadId, listId, ...whole }
@@ -200,6 +207,7 @@ export async function completeUpload(
   }
   const { watcher } = scope.context.images
   const described = await watcher?.describe({
+    name: storedName,
     body,
     sizeBytes,
     contentType,
@@ -226,7 +234,7 @@ export async function completeUpload(
   await markCompleted(scope, upload, { shardId: photo.shardId, version: photo.version, expiresAtMs })
   await closeIfOpen(scope, upload)
   if (described === undefined) return photo
-  watcher?.stored({ name: storedNameOf(scope, name), shardId: photo.shardId }, described.image, client)
+  watcher?.stored({ name: storedName, shardId: photo.shardId }, described.image, client)
   return { ...photo, image: described.image }
 }
 

@@ -40,7 +40,13 @@ export function checkAnnounced(scope: BucketWriteScope, { sizeBytes = 0, headers
 /** Undefined if the bucket accepts any file. Throws like checkAnnounced() and like an ImageInspector. */
 export async function admitImage(
   scope: BucketWriteScope,
-  { body, sizeBytes, headers, client }: Pick<UploadedImage, 'body' | 'sizeBytes' | 'client'> & Announcement,
+  {
+    name,
+    body,
+    sizeBytes,
+    headers,
+    client,
+  }: Pick<UploadedImage, 'name' | 'body' | 'sizeBytes' | 'client'> & Announcement,
 ): Promise<Admission | undefined> {
   const { name: bucketName, acceptedImages: accepted } = bucketOf(scope)
   if (accepted === undefined) return undefined
@@ -51,7 +57,10 @@ export async function admitImage(
     const message = `Bucket ${bucketName} accepts only images, and this process cannot inspect them`
     throw new ClusterError('NOT_CONFIGURED', message)
   }
-  return { image: await inspector({ body, sizeBytes, bucketName, accepted, client, requester }), accepted }
+  return {
+    image: await inspector({ name, body, sizeBytes, bucketName, accepted, client, requester }),
+    accepted,
+  }
 }
 
 /** Throws COORDINATOR_BUSY if the bucket has got another setting since the bytes were admitted. */
@@ -68,10 +77,10 @@ export function requireAdmitted(scope: BucketWriteScope, admission: Admission | 
 export async function admitReceived(
   scope: BucketWriteScope,
   received: ReceivedBody,
-  { headers, client }: Pick<Announcement, 'headers'> & Pick<UploadedImage, 'client'>,
+  { name, headers, client }: Pick<Announcement, 'headers'> & Pick<UploadedImage, 'name' | 'client'>,
 ): Promise<ReceivedBody> {
   const { body, sizeBytes } = received
-  const admission = await admitImage(scope, { body, sizeBytes, headers, client })
+  const admission = await admitImage(scope, { name, body, sizeBytes, headers, client })
   requireAdmitted(scope, admission)
   return admission === undefined
     ? received

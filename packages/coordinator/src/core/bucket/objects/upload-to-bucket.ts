@@ -73,7 +73,7 @@ export async function uploadToBucket(
     upload.hold(received)
     // A setting that was made while the body arrived applies to it.
     if (mustBeImage(scope, blob))
-      received = await admitReceived(scope, received, { headers: blob.metadata?.headers, client })
+      received = await admitReceived(scope, received, { name, headers: blob.metadata?.headers, client })
     // A fetch has checked its origin at the end of the body, and must be stored soon after that.
     if (context.images.watcher?.measuresFirst === true && write.kind !== 'fetched')
       received = await upload.measure(received)
