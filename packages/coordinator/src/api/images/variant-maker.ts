@@ -120,7 +120,7 @@ export class VariantMaker {
       // The parent of a worker has dropped the job before it learned of this request, as after the reload of a page.
       const wasDropped = detailOf(error, 'isAbandoned') === true && demand.isGone?.() !== true
       if (isOwnJob || !(wasLimited || wasDropped)) throw error
-      return this.get(original, variant, demand)
+      return await this.get(original, variant, demand)
     } finally {
       // The variant was found, or the request got no place.
       if (flight.made === undefined) this.#endFlight(id, flight)
