@@ -21,6 +21,8 @@ import { listedTargetMaps } from './variant-sizes.js'
 /** Short, because a missing photo may be uploaded right now. */
 const missingSeconds = 5
 const lockSeconds = 10
+/** An image server lets a request wait for two minutes, and a HEIC of 200 megapixels can then take almost as long again. */
+const variantSeconds = { cache: 240, frontend: 260 }
 /** A photo that nobody requests for this long is removed from the disk. */
 const inactiveDays = 7
 /** A key takes 128 bytes of memory, and a photo is assumed to take 20 KB of disk on average. */
@@ -129,17 +131,29 @@ export function cacheTier(options: NginxOptions): TierText {
     server: [
       // Responses to signed links are never cached. At the cache lock they would wait for one another, up to 10 s.
       'if ($backpack_signed) { rewrite ^ /-/signed last; }',
-      ...block('location /', `proxy_pass http://${group}${target};`),
+      ...(ofImages
+        ? withLongWaitForVariants(`http://${group}${target}`, variantSeconds.cache)
+        : block('location /', `proxy_pass http://${group}${target};`)),
       ...block(
         'location = /-/signed',
         'internal;',
         'proxy_cache off;',
+        forImages(`proxy_read_timeout ${variantSeconds.cache}s;`),
         requestHeaders(hostHeader, ...conditionalHeaders, ...rangeHeaders),
         imageHeaders,
         `proxy_pass http://${group}$request_uri;`,
       ),
     ],
   }
+}
+
+/** Only a request with a query can be for a variant. Other requests still fail over soon if a server hangs. */
+function withLongWaitForVariants(url: string, seconds: number): string[] {
+  return [
+    // Unlike a rewrite, a named location keeps $uri, by which the image servers are chosen.
+    ...block('location /', 'error_page 418 = @variant;', 'if ($is_args) { return 418; }', `proxy_pass ${url};`),
+    ...block('location @variant', `proxy_read_timeout ${seconds}s;`, `proxy_pass ${url};`),
+  ]
 }
 
 /** The rest of the time is for browsers. They may get a photo just before the cache would revalidate it. */
@@ -175,6 +189,6 @@ export function frontendTier({ caches }: NginxOptions): TierText {
         ...rangeHeaders,
       ),
     ],
-    server: block('location /', 'proxy_pass http://backpack-caches$request_uri;'),
+    server: withLongWaitForVariants('http://backpack-caches$request_uri', variantSeconds.frontend),
   }
 }
