@@ -70,7 +70,7 @@ export function lendImageProcesses(
 /** The worker's side. */
 export class BorrowedPool implements ImagePool {
   /** The parent counts these. */
-  readonly counts = { abandoned: 0, interrupted: 0 }
+  readonly counts = { abandoned: 0, interrupted: 0, reused: 0 }
   readonly waiting = 0
   readonly #parent: Channel<ImageParentApi>
   readonly #jobs = new Map<

@@ -43,10 +43,15 @@ export class KeptPixels {
       this.#entries.delete(id)
       this.#entries.set(id, entry)
     } else this.#drop(id)
+    let isReused = false
     return {
       // With three bytes each, they take a little more than a third of what may be kept.
       pixelsMax: bytesMax / 8,
-      find: () => this.#entries.get(id)?.pixels,
+      find: <Pixels>(suffices: (pixels: Pixels) => boolean) => {
+        const pixels = this.#entries.get(id)?.pixels as Pixels | undefined
+        isReused = pixels !== undefined && suffices(pixels)
+        return isReused ? pixels : undefined
+      },
       keep: (pixels, pixelBytes) => {
         const sizeBytes = pixelBytes + original.length
         if (sizeBytes > bytesMax) return
@@ -63,7 +68,7 @@ export class KeptPixels {
           expiry,
         })
       },
-      reportDecoded: () => this.#report(true),
+      reportDecoded: () => this.#report(isReused ? 'reused' : 'decoded'),
     }
   }
 
@@ -78,7 +83,7 @@ export class KeptPixels {
 
   #expire(id: string): void {
     this.#drop(id)
-    this.#report(false)
+    this.#report('expired')
     // An idle process collects no garbage by itself.
     if (this.#entries.size === 0) void collectGarbage()
   }
@@ -88,7 +93,7 @@ export class KeptPixels {
     this.#entries.delete(id)
   }
 
-  #report(isDecoded: boolean): void {
-    this.#send({ kept: [...this.#entries].map(([id, { decodeMs }]) => [id, decodeMs]), isDecoded })
+  #report(cause: KeptReport['cause']): void {
+    this.#send({ kept: [...this.#entries].map(([id, { decodeMs }]) => [id, decodeMs]), cause })
   }
 }

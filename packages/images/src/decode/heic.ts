@@ -50,8 +50,8 @@ export async function openHeic(original: Buffer, limits: Limits): Promise<Source
         }))
       // The decode is most of the cost, so its result is kept for the next widths, which may be up to 1,920 pixels.
       const keeper = request.sharing?.keeper
-      const kept = keeper?.find() as ReturnType<typeof decode> | undefined
-      const decoded = kept !== undefined && request.scale <= kept.scaleMax ? kept : decode()
+      const kept = keeper?.find<ReturnType<typeof decode>>(({ scaleMax }) => request.scale <= scaleMax)
+      const decoded = kept ?? decode()
       if (decoded !== kept && decoded.scaleMax > 0) keeper?.keep(decoded, decoded.data.byteLength)
       const { size, data, premultiplied } = decoded
       const rest = { ...request, scale: (request.scale * width) / size.width }

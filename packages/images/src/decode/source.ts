@@ -20,8 +20,8 @@ export interface DecodeRequest {
 export interface PixelKeeper {
   /** A job should not decode more pixels than this for the sake of other jobs. */
   readonly pixelsMax: number
-  /** Returns what keep() was given, if it is still kept. */
-  find(): unknown
+  /** Returns what keep() was given, if it is still kept and suffices for this job. */
+  find<Pixels>(suffices: (pixels: Pixels) => boolean): Pixels | undefined
   /** Replaces what was kept, unless it is too large. `pixels` must not refer to the original, whose memory is reused. */
   keep(pixels: unknown, sizeBytes: number): void
   /** Tells the pool that the other variants of the photo need not wait for this job's decoder any longer. */

@@ -7,12 +7,11 @@ export interface TimeExtension {
   readonly timeFactor: number
 }
 
-/** A child process sends this when a job has decoded its photo, and when pixels expire. */
+/** A child process sends this when a job has its pixels, and when pixels expire. */
 export interface KeptReport {
   /** The photos whose pixels it keeps, each with the time that its decode took. */
   readonly kept: readonly (readonly [photoId: string, decodeMs: number])[]
-  /** Whether the report is from a job. */
-  readonly isDecoded: boolean
+  readonly cause: 'decoded' | 'reused' | 'expired'
 }
 
 /** The message from the daemon to a child process, which reads the original from its pipe and responds with a JobResult. */

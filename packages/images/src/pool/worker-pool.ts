@@ -38,7 +38,7 @@ const throttleMs = 30_000
 const shortageReason = 'the memory limit of the server leaves too little for this image'
 
 export class WorkerPool {
-  readonly counts = { abandoned: 0, interrupted: 0 }
+  readonly counts = { abandoned: 0, interrupted: 0, reused: 0 }
   readonly #all: readonly Worker[]
   readonly #free: Worker[]
   readonly #queue: JobQueue<PoolJob>
@@ -61,7 +61,10 @@ export class WorkerPool {
   ) {
     this.#spareBytes = spareBytes ?? spareMemoryBytes
     this.#spareAloneBytes = spareAloneBytes ?? spareUnderLimitBytes
-    this.#all = Array.from({ length: limits.workers }, () => new Worker(findProgram))
+    this.#all = Array.from(
+      { length: limits.workers },
+      () => new Worker(findProgram, () => this.counts.reused++),
+    )
     this.#free = [...this.#all]
     this.#queue = new JobQueue(limits)
   }

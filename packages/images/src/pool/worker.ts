@@ -22,6 +22,7 @@ export class Worker {
   /** Returns the waiting variants of the photo for which the worker is lent. */
   findUpcoming: () => readonly Variant[] = () => []
   readonly #findProgram: () => string
+  readonly #onReuse: () => void
   #child: ChildProcess | undefined
   #killed: ChildProcess | undefined
   #memory = new OriginalMemory()
@@ -30,7 +31,9 @@ export class Worker {
   #onEnd: ((outcome: JobResult | 'out of memory') => void) | undefined
   #onExtension: ((extension: TimeExtension) => void) | undefined
 
-  constructor(findProgram: () => string) {
+  /** `onReuse` is called for each job that needs no decode of its own. */
+  constructor(findProgram: () => string, onReuse: () => void) {
+    this.#onReuse = onReuse
     this.#findProgram = findProgram
   }
 
@@ -116,9 +119,10 @@ export class Worker {
     }, ms)
   }
 
-  #noteKept({ kept, isDecoded }: KeptReport): void {
+  #noteKept({ kept, cause }: KeptReport): void {
     const nowMs = performance.now()
-    if (isDecoded) this.decodedAtMs = nowMs
+    if (cause !== 'expired') this.decodedAtMs = nowMs
+    if (cause === 'reused') this.#onReuse()
     const entryOf = (id: string, decodeMs: number) => {
       const known = this.kept.get(id)
       return known?.decodeMs === decodeMs ? known : { keptAtMs: nowMs, decodeMs }

@@ -46,8 +46,8 @@ export function sharePixels(source: Source, job: Job, own: Geometry, keeper: Pix
   }
 
   async function sharedPixels({ refusesPreview }: DecodeRequest): Promise<Pixels | undefined> {
-    const kept = keeper.find() as Pixels | undefined
-    if (kept !== undefined && serves(kept.info, need, header)) return kept
+    const kept = keeper.find<Pixels>(({ info }) => serves(info, need, header))
+    if (kept !== undefined) return kept
     const box = others.length === 0 ? undefined : boxFor([need, ...others], header)
     if (box === undefined || pixelsOf(box) > keeper.pixelsMax) return undefined
     const image = await source.decode({ animated: false, scale: scaleOf(box, header), refusesPreview })

@@ -151,7 +151,12 @@ export function cacheTier(options: NginxOptions): TierText {
 function withLongWaitForVariants(url: string, seconds: number): string[] {
   return [
     // Unlike a rewrite, a named location keeps $uri, by which the image servers are chosen.
-    ...block('location /', 'error_page 418 = @variant;', 'if ($is_args) { return 418; }', `proxy_pass ${url};`),
+    ...block(
+      'location /',
+      'error_page 418 = @variant;',
+      'if ($is_args) { return 418; }',
+      `proxy_pass ${url};`,
+    ),
     ...block('location @variant', `proxy_read_timeout ${seconds}s;`, `proxy_pass ${url};`),
   ]
 }

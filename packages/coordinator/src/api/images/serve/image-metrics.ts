@@ -25,6 +25,7 @@ export class ImageMetrics {
       'Jobs that were stopped to make way for another client, or for lack of memory',
       pool.counts.interrupted,
     )
+    registry.total('reused_total', 'Jobs that used the pixels of an earlier decode', pool.counts.reused)
     registry.set('waiting', 'Images waiting for an image process', pool.waiting)
     return { contentType: registry.contentType, text: await registry.render() }
   }
