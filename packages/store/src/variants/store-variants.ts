@@ -18,6 +18,7 @@ import type { StoreState } from '../store-state.js'
 import { encodeName } from '../engine/volume/blob-name.js'
 import { contentTypeOf, type NeedleRead } from '../engine/volume/needle-reader.js'
 import { isLiveIn, isUnreadable, markOf } from './originals.js'
+import { fullnessOf } from './variant-fullness.js'
 import { variantLimits } from './variant-limits.js'
 import { VariantRing } from './variant-ring.js'
 import type { Originals } from './originals.js'
@@ -55,6 +56,8 @@ export class StoreVariants implements Sizes {
   #reader: VariantReader | undefined
   #renewer: VariantRenewer | undefined
   #sweeper: VariantSweeper | undefined
+  /** What space() has last returned. */
+  #freeBytes = Number.POSITIVE_INFINITY
 
   /** The variants of earlier runs are loaded while the store serves. A store that is opened for reading has none. */
   constructor(context: VariantsContext) {
@@ -144,14 +147,18 @@ export class StoreVariants implements Sizes {
   async space(): Promise<{ freeBytes: number; totalBytes: number }> {
     const { options } = this.#context
     let space = await options.files.space(options.path)
-    if (this.#ring === undefined) return space
+    if (this.#ring === undefined) {
+      this.#freeBytes = space.freeBytes
+      return space
+    }
     this.#ring.fitMemory()
     const lackingBytes = variantLimits(space.totalBytes, options).freeBytesMin - space.freeBytes
     if (lackingBytes > 0) {
       await this.free(lackingBytes)
       space = await options.files.space(options.path)
     }
-    return { ...space, freeBytes: space.freeBytes + this.#ring.usage.diskBytes }
+    this.#freeBytes = space.freeBytes + this.#ring.usage.diskBytes
+    return { ...space, freeBytes: this.#freeBytes }
   }
 
   /** Evicts the oldest variants until this much space is freed. */
@@ -167,10 +174,12 @@ export class StoreVariants implements Sizes {
   /** `totalBytes` is the size of the disk. */
   stats(totalBytes: number): SizesStats {
     const ring = this.#ring
+    const limits = variantLimits(totalBytes, this.#context.options)
     return {
       count: ring?.usage.count ?? 0,
       diskBytes: ring?.usage.diskBytes ?? 0,
-      bytesMax: variantLimits(totalBytes, this.#context.options).bytesMax,
+      bytesMax: limits.bytesMax,
+      ...fullnessOf(ring, limits, this.#freeBytes),
       memoryBytes: ring?.volumes.reduce((sum, { memoryBytes }) => sum + memoryBytes, 0) ?? 0,
       dropped: ring?.dropped ?? 0,
       ...this.#counts,

@@ -132,7 +132,7 @@ export class VariantRing {
       )
       const diskBytesMax = this.usage.diskBytes + freeBytes - freeBytesMin
       if (bytes > Math.min(bytesMax, diskBytesMax)) return false
-      const countMax = this.#countMax
+      const countMax = this.countMax
       const room = {
         chargedBytes: bytesMax - bytes,
         diskBytes: diskBytesMax - bytes,
@@ -185,6 +185,7 @@ export class VariantRing {
       if (!this.#volumes.includes(old)) return false
       await complete()
       await copy.flush()
+      copy.begunAtMs = old.begunAtMs
       this.#volumes = this.#volumes.map((each) => (each === old ? copy : each))
       await this.discard(old)
       return true
@@ -230,7 +231,8 @@ export class VariantRing {
     })
   }
 
-  get #countMax(): number {
+  /** How many variants fit into the store's share of the memory. */
+  get countMax(): number {
     return this.#memory?.countMax ?? Number.POSITIVE_INFINITY
   }
 
@@ -238,7 +240,7 @@ export class VariantRing {
   #isOverLimit({ chargedBytes, count }: Usage): boolean {
     const { options } = this.#context
     const { sizesBytesMax = Number.POSITIVE_INFINITY } = options
-    return chargedBytes > sizesBytesMax || (hasSchedule(options) && count > this.#countMax)
+    return chargedBytes > sizesBytesMax || (hasSchedule(options) && count > this.countMax)
   }
 
   #dropOverLimit(): Promise<void> {
@@ -324,7 +326,7 @@ export class VariantRing {
     if (opened !== undefined && after?.volume.id === twinOf(id))
       await this.#drop(opened.diskBytes < after.diskBytes ? opened : after)
     // Until all are loaded, the bytes may include such a copy.
-    if (this.#unread.length === 0 || this.usage.count > this.#countMax) await this.#dropOverLimit()
+    if (this.#unread.length === 0 || this.usage.count > this.countMax) await this.#dropOverLimit()
     return true
   }
 

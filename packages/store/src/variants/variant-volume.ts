@@ -81,6 +81,8 @@ const flagCompared = flagRecent
 
 export class VariantVolume {
   readonly volume: Volume
+  /** When it got its first variant. A compacted copy inherits this time, until the store is restarted. */
+  begunAtMs: number
   /** The number of records in the log. */
   count = 0
   /** For each record, in order: what was last seen of its original. See originals.ts. The array is replaced when it grows. */
@@ -93,6 +95,8 @@ export class VariantVolume {
   constructor(volume: Volume, hash: NameHash) {
     this.volume = volume
     this.#hash = hash
+    // The time is 0 if the superblock is damaged.
+    this.begunAtMs = volume.file.superblock.createdAtMs || Date.now()
   }
 
   get diskBytes(): number {

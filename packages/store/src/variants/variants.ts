@@ -22,6 +22,12 @@ export interface SizesStats {
   readonly diskBytes: number
   readonly bytesMax: number
   readonly memoryBytes: number
+  /** The tightest limit: `bytesMax`, the store's share of the memory, or the free space of the disk. */
+  readonly limitedBy: 'size' | 'memory' | 'disk'
+  /** How much of that limit is used, from 0 to 1. */
+  readonly usedRatio: number
+  /** The age of the oldest variants, which are evicted next. Undefined unless the cache is full. */
+  readonly evictionAgeMs?: number | undefined
   /** This and the rest count since the store was opened. */
   readonly hits: number
   readonly misses: number

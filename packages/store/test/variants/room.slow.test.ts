@@ -50,6 +50,21 @@ test.each([10, 9_000])('past the limit, the oldest are evicted (%i bytes each)',
   expect(sizeFiles(path)).toEqual([])
 })
 
+test('a full cache reports the age of its oldest variants, also after a restart', async () => {
+  const options = { path: temporaryDirectory(), sizesBytesMax: 409_600 }
+  const first = await openStore(options)
+  await addVariants(first, 50, 10)
+  const halfFullAtMs = Date.now()
+  expect((await first.stats()).sizes).toMatchObject({ limitedBy: 'size', usedRatio: 0.5 })
+  expect((await first.stats()).sizes.evictionAgeMs).toBeUndefined()
+  const last = (await addVariants(first, 60, 10)).slice(-1)
+  await first.close()
+  const store = await openStore(options)
+  expect(await served(store, last)).toHaveLength(1)
+  const ageMsMin = Date.now() - halfFullAtMs
+  expect((await store.stats()).sizes.evictionAgeMs).toBeGreaterThanOrEqual(ageMsMin)
+})
+
 test('a variant takes less than 30 bytes of memory', async () => {
   const store = await openStore({ sizesBytesMax: 2 ** 30 })
   const size = await addVariant(store, 'cat.jpg', 10)
@@ -74,6 +89,10 @@ test('their space counts as free, and they are evicted when photos need it', asy
   await expect.poll(() => served(store, sizes)).toEqual(namesOf(sizes).slice(-8))
   sizes.push(await addVariant(store, 'new.jpg', 20_000))
   expect(await served(store, sizes)).toEqual(namesOf(sizes).slice(-8))
+  expect((await store.stats()).sizes).toMatchObject({
+    limitedBy: 'disk',
+    evictionAgeMs: expect.any(Number) as unknown,
+  })
   await store.put('large.jpg', Buffer.alloc(190_000))
 })
 
