@@ -268,6 +268,11 @@ export function detailOf(error: unknown, name: string): unknown {
   return details?.[name]
 }
 
+/** Whether the work was dropped because its client had left. The status is 503, but the server has not failed. */
+export function isAbandonment(error: unknown): boolean {
+  return detailOf(error, 'isAbandoned') === true
+}
+
 /** Anything may be thrown, not only errors. */
 export function messageOf(thrown: unknown): string {
   return thrown instanceof Error ? thrown.message : String(thrown)

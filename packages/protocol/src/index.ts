@@ -35,6 +35,7 @@ export {
   type ClusterErrorCode,
   codeOf,
   detailOf,
+  isAbandonment,
   isClusterError,
   messageOf,
 } from './errors.js'

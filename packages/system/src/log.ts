@@ -1,6 +1,6 @@
 // Logs requests that fail with 5xx. Anybody can cause the error responses that are part of normal operation, so they get one line
 // without a stack. Any other error is a fault to be investigated.
-import { type ClusterErrorCode, codeOf, isShortage } from '@backpack/protocol'
+import { type ClusterErrorCode, codeOf, isAbandonment, isShortage } from '@backpack/protocol'
 
 /** Receives what a daemon reports about itself. A pino logger fits. */
 export interface DaemonLog {
@@ -32,6 +32,7 @@ export function isExpected(thrown: unknown): boolean {
 }
 
 export function logFailure(log: DaemonLog, thrown: unknown, details: object, message: string): void {
+  if (isAbandonment(thrown)) return
   const code = codeOf(thrown)
   const level = isShortage(thrown) ? 'warn' : code === undefined ? undefined : expected[code]
   if (level === undefined) log.error({ err: thrown, ...details }, message)

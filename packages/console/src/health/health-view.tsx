@@ -12,6 +12,7 @@ import type { Alarm, Health, Job, Safety, Sample, ShardHealth } from '../server/
 import { EventsCard } from './events-card.js'
 import { RewindButton } from '../rewind/rewind-button.js'
 import { countRisks, SafetyCards } from './safety.js'
+import { VariantsCard } from './variants-card.js'
 import { verdictOf } from './verdict.js'
 import { WorkCard } from './work-card.js'
 
@@ -56,7 +57,7 @@ interface ReportProps {
 function VerdictLine({ health, safety, isStale }: ReportProps): VNode {
   const { alarms, jobs, queue, underReplicated } = health
   const uncertain = safety?.backups?.targets.filter(({ isUncertain }) => isUncertain) ?? []
-  const notices = [...jobs.filter(({ failing }) => failing), ...uncertain]
+  const notices = [...jobs.filter(({ failing }) => failing), ...uncertain, ...health.imageProblems]
   const { kind, text } = verdictOf({
     severities: [...alarms.map(({ severity }) => severity), ...notices.map(() => 'info' as const)],
     isComplete:
@@ -71,7 +72,7 @@ function VerdictLine({ health, safety, isStale }: ReportProps): VNode {
         Checking …
       </p>
     )
-  const risks = safety === undefined ? 0 : countRisks(safety)
+  const risks = (safety === undefined ? 0 : countRisks(safety)) + (health.variantCache?.warning ? 1 : 0)
   const copies = underReplicated ? ` Copies are missing for ${countOf(underReplicated, 'photo')}.` : ''
   const advice = kind === 'good' && risks > 0 ? ` See ${countOf(risks, 'risk')} below.` : ''
   return (
@@ -83,6 +84,8 @@ function VerdictLine({ health, safety, isStale }: ReportProps): VNode {
 
 function Report({ health, safety, isStale }: ReportProps): VNode {
   const { alarms, shards, servers, daemons, jobs, atMs } = health
+  const notices = health.imageProblems.map((problem): Alarm => ({ ...problem, severity: 'info' }))
+  const problems = [...alarms, ...notices]
   const failing = jobs.filter((job) => job.failing)
   const jobsTable = (label: string, shown: readonly Job[]) => (
     <Table
@@ -94,15 +97,16 @@ function Report({ health, safety, isStale }: ReportProps): VNode {
   return (
     <div class="health">
       <VerdictLine health={health} safety={safety} isStale={isStale} />
-      {alarms.length > 0 && (
+      {problems.length > 0 && (
         <ul class="stack" aria-label="Problems">
-          {alarms.map((alarm) => (
+          {problems.map((alarm) => (
             <AlarmItem alarm={alarm} atMs={atMs} />
           ))}
         </ul>
       )}
       {failing.length > 0 && [<h2>Failing jobs</h2>, jobsTable('Failing jobs', failing)]}
       {safety && <SafetyCards safety={safety} />}
+      {health.variantCache && <VariantsCard cache={health.variantCache} />}
       {health.work.length > 0 && <WorkCard health={health} />}
       {health.events.length > 0 && (
         <div class="cards safety">

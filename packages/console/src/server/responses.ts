@@ -185,6 +185,20 @@ export interface Health {
     readonly endsAtMs?: number | undefined
   }[]
   readonly events: readonly EventsView[]
+  readonly imageProblems: readonly { readonly message: string; readonly remedy: string }[]
+  /** Missing unless variants are in use. The requests are those to this machine since its start. */
+  readonly variantCache?:
+    | {
+        readonly hits: number
+        readonly misses: number
+        readonly stores: readonly {
+          readonly name: string
+          readonly usedRatio: number
+          readonly summary: string
+        }[]
+        readonly warning?: { readonly remedy: string } | undefined
+      }
+    | undefined
   /** The oldest first. The last one is of this moment. */
   readonly history: readonly Sample[]
 }

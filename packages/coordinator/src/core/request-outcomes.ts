@@ -1,6 +1,6 @@
 // Finds out whether a lasting share of the clients' requests fails. Each kind is judged alone, because a site has a hundred reads for
 // each upload.
-import { codeOf, detailOf, meaningOf } from '@backpack/protocol'
+import { codeOf, detailOf, isAbandonment, meaningOf } from '@backpack/protocol'
 
 export type RequestKind = 'reads' | 'listings' | 'writes' | 'image requests'
 
@@ -36,6 +36,7 @@ export const skewedCode = 'RequestTimeTooSkewed'
 
 const failedShareMin = 0.05
 const badRoundsMin = 3
+const refusedClientsMax = 1_000
 /** A streak ends when one of these holds. The periods without failures are multiples of `failingAfterMs`. */
 const endings = [
   { periods: 0.5, successes: 20 },
@@ -61,6 +62,8 @@ export class RequestOutcomes {
   /** True until one request of this round was examined for `signedAheadMs`. */
   wantsSigningTime = true
   #tallies = new Map<RequestKind, Tally>()
+  /** The image requests of this round that were refused for lack of CPU, by client. */
+  readonly #refusals = new Map<string, number>()
   readonly #streaks = new Map<RequestKind, Streak>()
 
   /** Whether requests have failed recently, even if only for a moment. */
@@ -73,8 +76,12 @@ export class RequestOutcomes {
     if (status < 400) this.#tallyOf(kind).succeeded++
   }
 
-  /** Call it for every error that a client gets. */
-  noteError(kind: RequestKind, thrown: unknown): void {
+  /** Call it for every error that a client gets. `client` is given for image requests. */
+  noteError(kind: RequestKind, thrown: unknown, client?: string): void {
+    if (client !== undefined && detailOf(thrown, 'isOverloaded') === true) {
+      const counted = this.#refusals.size < refusedClientsMax || this.#refusals.has(client) ? client : ''
+      this.#refusals.set(counted, (this.#refusals.get(counted) ?? 0) + 1)
+    }
     const { status } = meaningOf(thrown)
     if (status >= 500 && status !== 501 && !isHarmless(thrown))
       this.noteFailure(kind, status === 507 ? 'OUT_OF_SPACE' : (codeOf(thrown) ?? 'INTERNAL'))
@@ -88,6 +95,10 @@ export class RequestOutcomes {
 
   /** Returns the counts, and begins again at zero. */
   take(): OutcomeCounts {
+    // The client with the most refusals may be flooding the server. The refusals of all others are failures.
+    const [, ...ofOthers] = [...this.#refusals.values()].sort((one, other) => other - one)
+    for (const count of ofOthers) this.noteFailure('image requests', 'COORDINATOR_BUSY', count)
+    this.#refusals.clear()
     const counts = { tallies: this.#tallies, signedAheadMs: this.signedAheadMs }
     this.#tallies = new Map()
     this.signedAheadMs = undefined
@@ -168,6 +179,7 @@ function isHarmless(thrown: unknown): boolean {
   return (
     codes.some((code) => harmlessCodes.has(code)) ||
     detailOf(thrown, 'isOverload') === true ||
+    isAbandonment(thrown) ||
     isHarmless(thrown.cause)
   )
 }

@@ -1,6 +1,7 @@
 // What the listeners have served together, for the metrics.
 import { ResponseCounts } from '@backpack/http-server'
 import type { JobStatus } from '@backpack/system'
+import { ImageProblems } from './image-problems.js'
 import { RequestOutcomes } from './request-outcomes.js'
 import type { TrafficMeter } from './traffic/traffic-meter.js'
 
@@ -29,6 +30,7 @@ export class ServedCounts {
   /** The failing jobs, by pid. */
   readonly workerJobs = new Map<number, readonly JobStatus[]>()
   readonly outcomes = new RequestOutcomes()
+  readonly imageProblems = new ImageProblems()
   /** The lines that workers could not write to the request log. */
   lostLinesOfWorkers = 0
   readonly responses = new ResponseCounts()

@@ -3,7 +3,7 @@
 import type { ResponseCounts } from '@backpack/http-server'
 import type { JobStatus } from '@backpack/system'
 import type { ImageContext, ImageService } from '../api/images/index.js'
-import type { Core, OutcomeCounts, TrafficIncrease } from '../core/index.js'
+import type { Core, ImageProblemCounts, OutcomeCounts, TrafficIncrease } from '../core/index.js'
 
 const servedCounters = ['connectionsRefused', 'fastPathRequests', 'filesRead'] as const
 const uploadCounters = [
@@ -23,6 +23,7 @@ export interface WorkerCounts {
   readonly uploads: Record<(typeof uploadCounters)[number], number>
   readonly responses: Responses
   readonly outcomes: OutcomeCounts
+  readonly imageProblems: ImageProblemCounts
   readonly traffic: TrafficIncrease
   readonly failingJobs: readonly JobStatus[]
   readonly lostLines: number
@@ -41,6 +42,7 @@ export function takeCounts(core: Core, images: ImageService | undefined): Worker
     uploads: take(status.uploads, uploadCounters),
     responses: served.responses.take(),
     outcomes: served.outcomes.take(),
+    imageProblems: served.imageProblems.take(),
     traffic: served.traffic.take(),
     failingJobs: core.status.jobs.status().filter(({ failing }) => failing),
     lostLines: requestLog?.takeLostLines() ?? 0,
@@ -61,6 +63,7 @@ export async function addCounts(
   add(core.status.uploads, counts.uploads)
   core.served.responses.addAll(counts.responses)
   core.served.outcomes.add(counts.outcomes)
+  core.served.imageProblems.add(counts.imageProblems)
   core.served.traffic.add(counts.traffic)
   core.served.lostLinesOfWorkers += counts.lostLines
   if (counts.images === undefined) return

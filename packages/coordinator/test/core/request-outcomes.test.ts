@@ -44,6 +44,21 @@ test.each([
     cause: new ClusterError('NODE_REFUSED', 'no', { code: 'STORE_BUSY' }),
   }),
   new ClusterError('SPOOL_FAILED', 'no', { isOverload: true }),
+  new ClusterError('DEADLINE_EXCEEDED', 'no', { isAbandoned: true }),
 ])('an error that a stranger can cause does not count: %#', (error) => {
   expect(play(() => [0, 10], error)).toEqual([])
+})
+
+test.each([
+  [['flood', 'flood', 'flood'], []],
+  [['flood', 'flood', 'visitor'], [{ kind: 'image requests', code: 'COORDINATOR_BUSY', failed: 21 }]],
+])('refusals for lack of CPU count, except those of the client with the most: %j', (clients, failing) => {
+  const [parent, worker] = [new RequestOutcomes(), new RequestOutcomes()]
+  const refusal = new ClusterError('COORDINATOR_BUSY', 'no', { isOverloaded: true })
+  for (let nowMs = 0; nowMs <= afterMs; nowMs += 3_000) {
+    for (const client of clients) worker.noteError('image requests', refusal, client)
+    parent.add(structuredClone(worker.take()))
+    parent.endRound(afterMs, nowMs)
+  }
+  expect(parent.failing(afterMs)).toMatchObject(failing)
 })

@@ -46,8 +46,8 @@ test("after a mixed load on two workers and a restart, the figures equal the cli
       const isMiss = response.headers['x-backpack-size'] === 'made'
       seen[bucket].push({
         requests: 1,
-        clientErrors: Number(status >= 400 && status < 500),
-        serverErrors: Number(status >= 500),
+        clientErrors: Number((status >= 400 && status < 500) || status === 501),
+        serverErrors: Number(status >= 500 && status !== 501),
         bytesIn: body?.length ?? 0,
         bytesOut: response.body.length,
         variantHits: Number(target.includes('?w=') && status < 400 && !isMiss),

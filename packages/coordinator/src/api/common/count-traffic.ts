@@ -1,8 +1,11 @@
 // Counts a request that node:http carries. The handlers of the fast path count their own.
 import type { CountedResponse } from '@backpack/http-server'
+import { codeOf, isAbandonment } from '@backpack/protocol'
 import type { ServerResponse } from 'node:http'
 import { abandonedStatus, type Core, type TrafficSubject } from '../../core/index.js'
-import type { ApiRequest } from './messages.js'
+import type { ApiRequest, ApiResponse } from './messages.js'
+
+const dropped = new WeakSet<ServerResponse>()
 
 /** Counts when the response has ended, or the client has left. `status` replaces that of the response. */
 export function countTraffic(
@@ -15,7 +18,7 @@ export function countTraffic(
   const response = sent as CountedResponse
   const count = () => {
     const { req: request, begunAtMs } = response
-    const final = response.isBroken ? 500 : (status ?? response.statusCode)
+    const final = response.isBroken ? 500 : (status ?? countedStatusOf(response))
     served.traffic.count(subject, {
       method: request.method ?? '',
       status: begunAtMs === undefined && !response.isBroken ? abandonedStatus : final,
@@ -29,6 +32,23 @@ export function countTraffic(
 }
 
 /** Work for a client that has left is dropped with 503, which is no failure of the server. */
-export function countedStatus(request: ApiRequest, status: number): number {
-  return status === 503 && request.isAbandoned?.() === true ? abandonedStatus : status
+export function countedStatus(request: ApiRequest, response: ApiResponse): number {
+  const { status } = response
+  const hasLeft = response.isDropped === true || (status === 503 && request.isAbandoned?.() === true)
+  return hasLeft ? abandonedStatus : status
+}
+
+/** A client that leaves right after its request looks like one that has half-closed and still waits. So the error decides. */
+export function isDropped(request: ApiRequest, thrown: unknown): boolean {
+  return (isAbandonment(thrown) || codeOf(thrown) === 'COORDINATOR_BUSY') && request.hasEnded?.() === true
+}
+
+/** For the APIs that write their errors to node:http themselves. */
+export function noteThrown(response: ServerResponse, thrown: unknown): void {
+  if (isAbandonment(thrown)) dropped.add(response)
+}
+
+/** Like countedStatus(), after noteThrown(). */
+export function countedStatusOf(response: ServerResponse): number {
+  return dropped.has(response) ? abandonedStatus : response.statusCode
 }

@@ -313,7 +313,7 @@ export class ApiHandler implements FastPathHandler {
     const isGone = socket.destroyed
     const exchange = {
       method: request.method,
-      status: isGone ? abandonedStatus : countedStatus(request, response.status),
+      status: isGone ? abandonedStatus : countedStatus(request, response),
       waitMs: isGone ? undefined : performance.now() - startedAtMs,
       bytesIn,
       bytesOut: 0,

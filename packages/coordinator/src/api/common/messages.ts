@@ -47,6 +47,8 @@ export interface ApiResponse {
   readonly sizeBytes?: number | undefined
   /** Called once for a body that is a Buffer, when it no longer waits for the client. */
   readonly onSent?: (() => void) | undefined
+  /** Whether this is the error for work that was dropped because the client had left. See isDropped(). */
+  readonly isDropped?: boolean | undefined
   /** Without it, the request does not count as traffic. */
   readonly subject?: TrafficSubject | undefined
 }

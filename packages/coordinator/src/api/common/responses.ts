@@ -1,6 +1,7 @@
 // An error response has a status and {"error","code"} as JSON.
 import { endUnread, faultStatuses } from '@backpack/http-server'
 import type { ServerResponse } from 'node:http'
+import { noteThrown } from './count-traffic.js'
 import { withoutSignature } from './without-signature.js'
 import { missingCacheControl, errorResponseOf } from '@backpack/protocol'
 import { type DaemonLog, logFailure } from '@backpack/system'
@@ -71,6 +72,7 @@ export function sendThrown(
   const request = response.req
   const { method = '', url = '' } = request
   const { status, value, headers } = responseTo(thrown, { method, target: url, log, fields })
+  noteThrown(response, thrown)
   if (response.headersSent) {
     response.destroy()
     return

@@ -42,7 +42,7 @@ export async function serveHttp(
   }
   const result = await responseOf(sent)
   const { onSent, subject } = result
-  if (subject !== undefined) countTraffic(core, response, subject, countedStatus(sent, result.status))
+  if (subject !== undefined) countTraffic(core, response, subject, countedStatus(sent, result))
   if (response.destroyed) onSent?.()
   else if (onSent !== undefined) response.once('close', onSent)
   const body = result.body instanceof WholeBody ? result.body.copyOut() : result.body

@@ -11,6 +11,7 @@ import {
 import { endUnread } from '@backpack/http-server'
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import { logFailure } from '@backpack/system'
+import { noteThrown } from '../common/count-traffic.js'
 import { kindOfMethod } from '../../core/index.js'
 import type { GatewayContext } from './gateway-context.js'
 
@@ -66,6 +67,7 @@ export function sendError(
   })
   if (status >= 500) core.served.outcomes.noteError(kindOfMethod(method), thrown)
   if (status >= 500) logFailure(core.log, thrown, { method, status }, 'request failed')
+  noteThrown(reply.raw, thrown)
   endUnread(raw, reply.raw)
   reply.code(status).headers(headers)
   if (status === 404 && !reply.raw.hasHeader('cache-control'))

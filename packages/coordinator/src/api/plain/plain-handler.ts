@@ -10,7 +10,15 @@ import {
   type OwnHeaders,
   type Requester,
 } from '@backpack/http-server'
-import { formatChecksum, checkName, copiesWanted, crc32, pathOfName, reasonFields } from '@backpack/protocol'
+import {
+  formatChecksum,
+  checkName,
+  copiesWanted,
+  crc32,
+  isAbandonment,
+  pathOfName,
+  reasonFields,
+} from '@backpack/protocol'
 import { KnownHeads, forwardRawRead } from '@backpack/store-client'
 import { abandonedStatus, asIn2013, noBucket, type ReceivedBody } from '../../core/index.js'
 import { type FastPath, type FastPathHandler, ReadingClient } from '../common/fast-path.js'
@@ -216,6 +224,7 @@ export class PlainHandler implements FastPathHandler {
     const { core, connections } = this.#fastPath
     const { socket } = connection
     let response: JsonResponse
+    let isDropped = false
     try {
       const receipt = await core.put({
         name,
@@ -242,6 +251,7 @@ export class PlainHandler implements FastPathHandler {
         connections.finish(connection, arriving.received)
         return
       }
+      isDropped = isAbandonment(thrown)
       core.served.outcomes.noteError('writes', thrown)
       const error = asIn2013(thrown)
       response = responseTo(error, { method: 'PUT', target, log: core.log, fields: reasonFields(error) })
@@ -252,8 +262,9 @@ export class PlainHandler implements FastPathHandler {
     if (socket.destroyed) return this.#countUpload(upload, abandonedStatus)
     const closes = arriving?.isWhole === false
     core.served.outcomes.noteStatus('writes', response.status)
-    core.served.responses.add('PUT', response.status)
-    this.#countUpload(upload, response.status, this.#fastPath.sendJson(connection, response, { closes }))
+    const counted = isDropped ? abandonedStatus : response.status
+    core.served.responses.add('PUT', counted)
+    this.#countUpload(upload, counted, this.#fastPath.sendJson(connection, response, { closes }))
     if (closes) {
       // The rest of the body is ignored.
       endAndLinger(socket)

@@ -8,7 +8,7 @@ import { type Core, kindOfMethod, noBucket } from '../../core/index.js'
 import { packageVersion } from '../../package-version.js'
 import { hasAdminKey, isHealthCheck, requireAdminKey } from '../auth/admin-key.js'
 import { keylessRefusalOf } from '../auth/keyless-guard.js'
-import { countTraffic } from '../common/count-traffic.js'
+import { countedStatusOf, countTraffic } from '../common/count-traffic.js'
 import { fastPathWith } from '../common/fast-path.js'
 import { type Listening, type ListenOptions, openPort } from '../common/open-port.js'
 import { sendCode, sendThrown } from '../common/responses.js'
@@ -45,7 +45,7 @@ export async function startPlain(
       sendThrown(response, error, log)
     })
     served.outcomes.noteStatus(kindOfMethod(method), response.statusCode)
-    served.countPhotoResponse(method, response.statusCode)
+    served.countPhotoResponse(method, countedStatusOf(response))
   }
 
   async function serveReserved(request: IncomingMessage, response: ServerResponse): Promise<void> {

@@ -12,6 +12,7 @@ import { noteSigningTime } from '../auth/signing-time.js'
 import { isLinkV2, readLinkV2, signedHeaderV2 } from '../auth/sigv2.js'
 import { readClaim, SignatureV4 } from '../auth/sigv4.js'
 import { asApiError, apiStatuses, ApiError } from '../common/api-error.js'
+import { countedStatus, isDropped } from '../common/count-traffic.js'
 import type { RequestHead } from '../common/fast-path.js'
 import { type ResponseHeaders, type ApiResponse, type ApiRequest, asHeaderValue } from '../common/messages.js'
 import { bucketOfHost, invalidUri, parseTarget, type Target } from '../common/target.js'
@@ -93,7 +94,7 @@ export async function handleS3Request(
   if (pending === undefined) logged?.write(status)
   void pending?.then((result) => {
     logged?.write(result.status)
-    core.served.traffic.countError(subject.bucket, result.status)
+    core.served.traffic.countError(subject.bucket, countedStatus(request, result))
   })
   const isObject = headers['ETag'] !== undefined
   // An object determines its own cache lifetime.
@@ -104,10 +105,11 @@ export async function handleS3Request(
   // It comes last: node:http changes the bytes of a Content-Disposition that follows it.
   if (status !== 204 && status !== 304 && pending === undefined)
     headers['Content-Length'] = String(sizeBytes ?? (Buffer.isBuffer(body) ? body.length : 0))
-  core.served.countPhotoResponse(request.method, status, isObject)
+  core.served.countPhotoResponse(request.method, countedStatus(request, response), isObject)
   if (pending !== undefined)
     return { status, headers, body: bodyOfPending(pending, core.limits.copySpaceEveryMs), subject }
-  return { status, headers, body: request.method === 'HEAD' ? undefined : body, subject }
+  const sent = request.method === 'HEAD' ? undefined : body
+  return { status, headers, body: sent, subject, isDropped: response.isDropped }
 }
 
 /** Whether this is a PutObject or an UploadPart that its sender may make. handleS3Request() checks it again, and reports why not. */
@@ -217,6 +219,7 @@ function responseToFailure(
 ): ApiResponse {
   const kind = kindOf(request, target)
   core.served.outcomes.noteError(kind, thrown)
+  if (!isDropped(request, thrown)) core.served.imageProblems.noteError(thrown)
   if (target !== undefined) noteSigningTime(core, { request, target, kind, error: thrown })
   // The query is left out: it may have a signature.
   if (meaningOf(thrown).status >= 500)
@@ -235,7 +238,8 @@ function responseToFailure(
     isDenied && isForeignAuthorization(request.headers.get('authorization'))
       ? new ApiError('AccessDenied', `${foreignAuthorizationAdvice} ${thrown.message}`, thrown.fields)
       : thrown
-  return errorResponseOf(error, { requestId, resource: target?.rawPath ?? '', isAnonymous })
+  const response = errorResponseOf(error, { requestId, resource: target?.rawPath ?? '', isAnonymous })
+  return { ...response, isDropped: isDropped(request, thrown) }
 }
 
 function errorResponseOf(

@@ -6,7 +6,7 @@ import { nameOfStore, programFor } from '@backpack/cluster-model'
 import { createHash } from 'node:crypto'
 import { readFile } from 'node:fs/promises'
 import { gzipSync } from 'node:zlib'
-import type { Core } from '../../core/index.js'
+import { type Core, describeVariantCache } from '../../core/index.js'
 import type { ApiResponse } from '../common/messages.js'
 
 /** A port without S3 shows only the health of the cluster. */
@@ -51,6 +51,11 @@ export async function describeHealth(core: Core): Promise<Health> {
       ...backlog,
       listCommand: `${programFor(snapshot)} bucket notify ${backlog.bucket} --failed`,
     })),
+    variantCache: describeVariantCache(
+      snapshot,
+      (id) => core.status.nodeFigures(id),
+      described.variantRequests,
+    ),
     history: core.status.history(),
   }
 }

@@ -13,12 +13,12 @@ export async function renderTrafficMetrics(
     requests: registry.labelledTotal('bucket_requests_total', 'Requests of clients', 'bucket'),
     clientErrors: registry.labelledTotal(
       'bucket_client_errors_total',
-      'Requests that got a status from 400 to 499, or whose client left before the response',
+      'Requests that got a status from 400 to 499 or 501, or whose client left before the response',
       'bucket',
     ),
     serverErrors: registry.labelledTotal(
       'bucket_server_errors_total',
-      'Requests that got a status of 500 or more, or that failed during the response',
+      'Requests that got a status of 500 or more except 501, or that failed during the response',
       'bucket',
     ),
     bytesIn: registry.labelledTotal('bucket_received_bytes_total', 'Bytes of request bodies', 'bucket'),

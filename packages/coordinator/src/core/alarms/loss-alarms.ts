@@ -50,9 +50,9 @@ export function listRolledBack({ model, node }: ClusterFacts): RolledBackWrites[
 }
 
 /** Unless keys are required, everybody can read the status. Then it has only the names that everybody may list. */
-function addressesOf(
+export function addressesOf(
   { buckets, requiresKeys = false }: ClusterFacts['model'],
-  shard: Shard,
+  shard: Pick<Shard, 'id'>,
   storedNames: readonly string[],
 ): string[] {
   return storedNames.toSorted().flatMap((stored) => {

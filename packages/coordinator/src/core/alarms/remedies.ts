@@ -22,6 +22,10 @@ import {
 import { unlessDoubted, unlessRefused } from './doubted-disks.js'
 import { generalSituation, type Remedy, type RemedyFacts, situationOf, textOf } from './situation.js'
 
+/** The end of a sentence. */
+export const imageCpuAdvice =
+  'add cores or an image server, or raise `limits.workers` in the image configuration if cores are idle. To generate fewer variants on request, use presets, a larger variant cache or a CDN.'
+
 const growServer =
   'Add disks with `backpack grow`, delete photos, or enlarge the disk. `backpack start` still serves reads and deletes.'
 
@@ -109,7 +113,7 @@ const remedies: Record<AlarmCode, Record<Setup, Remedy>> = {
     daemons: 'Start `backpack-replicator` on at least one machine.',
   },
   REQUESTS_FAILING: everywhere(
-    'Search the log for `request failed`, and fix the cause that it names. If the error is `RequestTimeTooSkewed`, synchronise the clocks of the machine and its clients with NTP.',
+    `Search the log for \`request failed\`, and fix the cause that it names. If the error is \`RequestTimeTooSkewed\`, synchronise the clocks of the machine and its clients with NTP. If it is \`COORDINATOR_BUSY\`, the image processes lack CPU: ${imageCpuAdvice}`,
   ),
   ORIGIN_FAILING: everywhere(
     'Mount or start the origin, or fix the cause that the message names. The copy then continues by itself. Keep the origin until it has finished.',

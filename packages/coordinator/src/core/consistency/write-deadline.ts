@@ -95,5 +95,6 @@ export async function requireWaiting(requester: Requester | undefined): Promise<
   throw new ClusterError(
     'DEADLINE_EXCEEDED',
     'The client closed its connection while the request was waiting',
+    { isAbandoned: true },
   )
 }

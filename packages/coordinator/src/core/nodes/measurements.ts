@@ -11,6 +11,16 @@ export interface IndexBuild {
   readonly progress: number
 }
 
+/** See `sizes` in the statistics of a store. */
+export interface VariantFigures {
+  readonly count: number
+  readonly diskBytes: number
+  readonly bytesMax: number
+  readonly limitedBy: 'size' | 'memory' | 'disk'
+  readonly usedRatio: number
+  readonly evictionAgeMs?: number | undefined
+}
+
 export interface NodeFigures {
   /** The size of volumes and index logs, including uploads since the node was polled. */
   readonly usedBytes: number
@@ -71,6 +81,8 @@ export interface NodeFigures {
   readonly rolledBack?:
     | { readonly count: number; readonly writes: readonly { readonly name: string }[] }
     | undefined
+  /** @internal Undefined up to 1.6.0. */
+  readonly variants?: VariantFigures | undefined
   /** Undefined unless the node erases. */
   readonly isErasureFailing?: boolean | undefined
   /** @internal */

@@ -86,6 +86,17 @@ const statsSchema = z.object({
     })
     .optional()
     .catch(undefined),
+  sizes: z
+    .object({
+      count,
+      diskBytes: count,
+      bytesMax: count,
+      limitedBy: z.enum(['size', 'memory', 'disk']),
+      usedRatio: fraction,
+      evictionAgeMs: count.optional(),
+    })
+    .optional()
+    .catch(undefined),
   jobs: z.array(jobStatusSchema).optional().catch(undefined),
   packageVersion: z.string().max(64).optional().catch(undefined),
 })
@@ -128,6 +139,7 @@ export function figuresOf(stats: unknown, queriedAtMs: number): NodeFigures | un
     failingJobs: parsed.data.jobs?.filter(({ failing }) => failing),
     indexBuilds: indexBuildsOf(parsed.data),
     scrub: parsed.data.scrub,
+    variants: parsed.data.sizes,
     packageVersion,
   }
 }

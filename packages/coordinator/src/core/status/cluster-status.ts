@@ -3,6 +3,7 @@ import type { QueueFigures, ReplicationQueue, ClusterSnapshot } from '@backpack/
 import type { Secret } from '@backpack/protocol'
 import { parseJson } from '@backpack/system'
 import type { AlarmWatch } from '../alarms/alarm-watch.js'
+import { describeImageProblems } from '../alarms/describe-image-problems.js'
 import { completeSinceOfShards } from '../history/versions/query-complete-since.js'
 import type { NodeFigures } from '../nodes/measurements.js'
 import type { CoreContext } from '../core-context.js'
@@ -232,6 +233,7 @@ async function describeCluster({
   jobs,
   orphanedUploads,
   events,
+  dailyTraffic,
 }: StatusContext) {
   const { snapshot } = watch
   const [figures, condition, backlogs] = await Promise.all([
@@ -240,6 +242,8 @@ async function describeCluster({
     events.backlogs(),
     served.workers?.group.collect(),
   ])
+  dailyTraffic.update()
+  const { variantHits, variantMisses } = served.traffic.total
   return {
     atMs: Date.now(),
     alarms: condition.alarms,
@@ -270,8 +274,10 @@ async function describeCluster({
     queue: { ...snapshot.queue, figures: figures ?? null },
     ...(backlogs.length > 0 && { events: backlogs }),
     daemons: snapshot.daemons,
-    /** Of this coordinator, since its start. */
+    /** These three are of this coordinator, and the first two count since its start. */
     traffic: { uploads: uploads.uploaded, uploadedBytes: uploads.uploadedBytes, reads: served.filesRead },
+    variantRequests: { hits: variantHits, misses: variantMisses },
+    imageProblems: describeImageProblems(snapshot, served.imageProblems.recent()),
     problems: snapshot.problems,
     /** Of this process. */
     jobs: jobs.status(),

@@ -80,7 +80,8 @@ export class TrafficMeter {
 
   /** For a request that fails after its response has begun with the status 200. */
   countError(bucket: string, status: number): void {
-    if (status >= 500) this.#countsOf(bucket).serverErrors++
+    // With 501, the client has asked for a feature that Backpack does not have.
+    if (status >= 500 && status !== 501) this.#countsOf(bucket).serverErrors++
     else if (status >= 400) this.#countsOf(bucket).clientErrors++
   }
 

@@ -1,5 +1,5 @@
 // The steps of an upload. handle-put.ts calls them for a blob outside of buckets, and upload-to-bucket.ts for one in a bucket.
-import { type BlobMetadata, meaningOf, pathOfName } from '@backpack/protocol'
+import { type BlobMetadata, isAbandonment, meaningOf, pathOfName } from '@backpack/protocol'
 import { WriteDeadline } from '../consistency/write-deadline.js'
 import type { UploadWatcher } from '../core-context.js'
 import { checkMayWrite, chooseShard } from '../placement/choose-shard.js'
@@ -152,5 +152,5 @@ export class Upload {
 
 function outcomeOf(error: unknown): UploadOutcome {
   if (error instanceof UploadMoved) return 'moved'
-  return meaningOf(error).status < 500 ? 'refused' : 'failed'
+  return meaningOf(error).status < 500 || isAbandonment(error) ? 'refused' : 'failed'
 }

@@ -86,6 +86,30 @@ test.each([true, false])(
 )
 
 test.each([
+  ['PUT', true],
+  ['DELETE', false],
+])('a %s whose client has left is no server error (fast path: %s)', async (method, fastLane) => {
+  const halfCloseMs = 200
+  const { s3, link, metrics, releaseAfter } = await heldCluster({
+    fastLane,
+    limits: { halfCloseMs, stallMs: 60_000 },
+  })
+  link.holds = /^POST \/-\/blobs\/head/
+  const leaving = await RawConnection.open(s3.port)
+  const sent = { user: 'wendy', ...(method === 'PUT' && { body: 'late', headers: { 'if-match': '*' } }) }
+  leaving.write(bytesOf(await prepare(method, '/photos/cat', sent)))
+  await until(() => link.held.length > 0, 'the lookup is held')
+  const sentAtMs = performance.now()
+  await until(() => performance.now() > sentAtMs + halfCloseMs + 10, 'the client gives up')
+  leaving.socket.end()
+  await releaseAfter(20)
+  expect((await leaving.read())?.status).toBe(503)
+  await expect.poll(metrics).toContain('bucket_client_errors_total{bucket=""} 1')
+  expect(await metrics()).toContain(`coordinator_requests_total{method="${method}",status="499"} 1`)
+  expect(await metrics()).toContain('coordinator_files_failed_total 0')
+})
+
+test.each([
   ['PUT', { body: 'late' }],
   ['PUT', { body: 'late', headers: { 'if-match': '*' } }],
   ['DELETE', {}],

@@ -1,16 +1,17 @@
-// Asks the running coordinators whether they restrict image variants, which is their own configuration and not that of the cluster.
+// The checks of image variants: their allow-list, their cache and the image processes.
 import type { ClusterSnapshot } from '@backpack/cluster-model'
 import type { Finding } from '@backpack/command-line'
 import { allowListWarning } from '@backpack/coordinator/internal'
 import * as z from 'zod'
 import { coordinatorUrls } from '../coordinator-urls.js'
 import { requestJson } from '../request-json.js'
+import type { ClusterStatus } from '../status/collect-status.js'
 
 const path = '/-/cluster'
 const timeoutMs = 3_000
 const responseSchema = z.object({ allowsAnyVariant: z.boolean() })
 
-/** Never rejects. Another check reports the coordinators that do not respond. */
+/** Each coordinator has its own allow-list, so all are asked. Never rejects. Another check reports the coordinators that do not respond. */
 export async function examineVariants(snapshot: ClusterSnapshot, signal: AbortSignal): Promise<Finding[]> {
   const warning = allowListWarning(snapshot)
   if (warning === undefined) return []
@@ -21,4 +22,20 @@ export async function examineVariants(snapshot: ClusterSnapshot, signal: AbortSi
     )
   const answers = await Promise.all(coordinatorUrls(snapshot).map(allowsAnyVariant))
   return answers.includes(true) ? [{ check: 'image variants', state: 'warn', ...warning }] : []
+}
+
+export function judgeImages({ variantCache, imageProblems = [] }: ClusterStatus): Finding[] {
+  const findings = imageProblems.map(
+    ({ message: says, remedy }): Finding => ({ check: 'image processes', state: 'warn', says, remedy }),
+  )
+  const [worst] = variantCache?.stores ?? []
+  if (worst === undefined) return findings
+  const check = 'variant cache'
+  const warning = variantCache?.warning
+  return [
+    warning
+      ? { check, state: 'warn', ...warning }
+      : { check, state: 'ok', says: `${worst.name}: ${worst.summary}` },
+    ...findings,
+  ]
 }

@@ -20,7 +20,7 @@ import { examineLayout } from '../doctor/examine-layout.js'
 import { examinePublic } from '../doctor/examine-public.js'
 import { examineRetention } from '../doctor/examine-retention.js'
 import { examineLoad } from '../doctor/examine-load.js'
-import { examineVariants } from '../doctor/examine-variants.js'
+import { examineVariants, judgeImages } from '../doctor/examine-variants.js'
 import { judgeCondition, judgeStopped } from '../doctor/judge-condition.js'
 import { collectStatus } from '../status/collect-status.js'
 import { examineQueue, examineZooKeeper } from '../doctor/examine-services.js'
@@ -55,6 +55,7 @@ export async function runDoctor(given: unknown, signal: AbortSignal): Promise<nu
         ...(status.retention ? examineRetention(status.retention, snapshot, program) : []),
         ...examineBackups(status),
         ...examineOrigins(status),
+        ...judgeImages(status),
       ]),
       dataDirectory === undefined ? [] : examineBackupPlaces(tree, snapshot, dataDirectory),
       dataDirectory === undefined ? [] : examineLayout(snapshot, dataDirectory),

@@ -7,9 +7,11 @@ import {
 } from '@backpack/cluster-model'
 import {
   countByTarget,
+  describeVariantCache,
   type OriginReport,
   readOriginReports,
   type ShownRepair,
+  type VariantCache,
 } from '@backpack/coordinator/core'
 import { type Forecast, forecastFor } from '@backpack/coordinator/internal'
 import { dirname } from 'node:path'
@@ -45,6 +47,10 @@ export interface ClusterStatus {
   /** Missing unless a bucket sends events, and a coordinator responds. */
   readonly events?: readonly ShownBacklog[] | undefined
   readonly rolledBack?: ShownCondition['rolledBack']
+  /** Recent refusals for lack of CPU, and pictures that exceed the time limit. */
+  readonly imageProblems?: ShownCondition['imageProblems']
+  /** Missing unless variants are in use. */
+  readonly variantCache?: VariantCache | undefined
   /** The long work that is in progress. */
   readonly work?: readonly ShownWork[] | undefined
   /** Only for a server that was observed for a day. */
@@ -170,6 +176,12 @@ export async function collectStatus(server: Server, signal: AbortSignal): Promis
     origins: origins.length === 0 ? undefined : origins,
     events: reported?.events,
     rolledBack: reported?.rolledBack,
+    imageProblems: reported?.imageProblems,
+    variantCache: describeVariantCache(
+      snapshot,
+      (id) => reports.get(id)?.figures,
+      reported?.variantRequests ?? { hits: 0, misses: 0 },
+    ),
     work: [...starting, ...work],
     forecast,
     queue,

@@ -35,6 +35,8 @@ const conditionSchema = z.object({
   rolledBack: z
     .array(z.object({ node: z.string(), count: z.number(), names: z.array(z.string()) }))
     .optional(),
+  variantRequests: z.object({ hits: z.number(), misses: z.number() }).default({ hits: 0, misses: 0 }),
+  imageProblems: z.array(z.object({ kind: z.string(), message: z.string(), remedy: z.string() })).default([]),
   work: z.array(shownWorkSchema).optional(),
   events: z.array(backlogSchema).optional(),
   alarms: z.array(shownAlarmSchema),
@@ -53,6 +55,9 @@ export type ShownWork = z.output<typeof shownWorkSchema>
 export interface ShownCondition {
   /** The incomplete writes that stores have recently discarded at a start. Missing if there are none. */
   readonly rolledBack?: z.output<typeof conditionSchema>['rolledBack']
+  /** These two are of all coordinators together. */
+  readonly variantRequests?: z.output<typeof conditionSchema>['variantRequests']
+  readonly imageProblems?: z.output<typeof conditionSchema>['imageProblems']
   /** Only from a coordinator after 1.5.0. */
   readonly work?: readonly ShownWork[] | undefined
   /** One entry for each bucket that sends events. */
@@ -73,9 +78,10 @@ export async function queryCondition(
   signal: AbortSignal,
 ): Promise<ShownCondition | undefined> {
   const responses: ShownCondition[] = []
+  const urls = coordinatorUrls(snapshot)
   await Promise.allSettled(
-    coordinatorUrls(snapshot).map(async (url) =>
-      responses.push(await queryOne({ url, path, signWith: snapshot, timeoutMs, signal })),
+    urls.map(async (url) =>
+      responses.push(await queryOne({ url, path, signWith: snapshot, timeoutMs, signal }, urls.length > 1)),
     ),
   )
   const [first, ...others] = responses
@@ -86,15 +92,21 @@ export async function queryCondition(
       code === alarm.code && (machine ?? alarm.machine) === alarm.machine && job === alarm.job
     if (alarm.machine !== undefined && !alarms.some(isSame)) alarms.push(alarm)
   }
-  return { ...first, alarms: sortAlarms(alarms) }
+  const sumOf = (name: 'hits' | 'misses') =>
+    responses.reduce((sum, { variantRequests }) => sum + (variantRequests?.[name] ?? 0), 0)
+  return {
+    ...first,
+    alarms: sortAlarms(alarms),
+    variantRequests: { hits: sumOf('hits'), misses: sumOf('misses') },
+    imageProblems: responses.flatMap(({ imageProblems = [] }) => imageProblems),
+  }
 }
 
-async function queryOne(request: JsonRequest): Promise<ShownCondition> {
-  const { alarms, underReplicated, shards, events, work, rolledBack } = await requestJson(
-    conditionSchema,
-    request,
-  )
+async function queryOne(request: JsonRequest, hasOthers: boolean): Promise<ShownCondition> {
+  const { shards, imageProblems, ...rest } = await requestJson(conditionSchema, request)
   const ofShards = new Map(shards.map((shard) => [shard.id, shard.underReplicated]))
   const repairs = new Map(shards.flatMap(({ id, repair }) => (repair === null ? [] : [[id, repair]])))
-  return { alarms, underReplicated, ofShards, repairs, events, work, rolledBack }
+  const where = hasOthers ? `On ${request.url}: ` : ''
+  const located = imageProblems.map((problem) => ({ ...problem, message: where + problem.message }))
+  return { ...rest, ofShards, repairs, imageProblems: located }
 }

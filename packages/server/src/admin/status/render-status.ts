@@ -76,6 +76,7 @@ function renderSummary(status: ClusterStatus, owner: OwnerView | undefined, mode
     Backups: renderBackups(status),
     Work: renderWork(status, { allScrubs: false }),
     Trash: retention === undefined ? [] : renderRetention(retention, model),
+    Variants: renderVariantCache(status, { allStores: false }),
     Origins: origins.flatMap(describeOrigin),
     Events: events.map(renderBacklog),
   }
@@ -108,6 +109,7 @@ function renderDetails(status: ClusterStatus, owner: OwnerView | undefined, mode
       ...shards.flatMap((shard) => renderRepair(shard, status.atMs)),
     ]),
     ...section('Retention', [...renderTrash(status, model), ...renderHistory(status)]),
+    ...section('Variant cache', renderVariantCache(status, { allStores: true })),
     ...section('Origins', (status.origins ?? []).flatMap(describeOrigin).map(showName)),
     ...section('Events', (status.events ?? []).map(renderBacklog)),
     ...section('Backups', renderBackups(status)),
@@ -183,6 +185,26 @@ function renderHistory({ history }: ClusterStatus): string[] {
   )
   const since = history.completeSinceMs === 0 ? '' : ` since ${formatLocalTime(history.completeSinceMs)}`
   return [`History: complete${since}`, ...emptied]
+}
+
+/** The summary has only the store that is closest to being too small. */
+function renderVariantCache(
+  { variantCache }: ClusterStatus,
+  { allStores }: { allStores: boolean },
+): string[] {
+  if (variantCache === undefined) return []
+  const { hits, misses, stores, warning } = variantCache
+  const requests = hits + misses
+  const rate =
+    requests === 0
+      ? 'No requests since the start'
+      : `Hit rate ${Math.floor((100 * hits) / requests)} % in ${countOf(requests, 'request')} since the start`
+  return [
+    ...stores
+      .slice(0, allStores ? undefined : 1)
+      .map(({ name, summary }) => `${stores.length > 1 ? name : 'Cache'}: ${summary}`),
+    warning === undefined ? rate : `${rate}. The cache is too small: see doctor`,
+  ]
 }
 
 function renderBackups({ backups, atMs }: ClusterStatus): string[] {

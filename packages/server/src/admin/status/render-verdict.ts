@@ -56,6 +56,7 @@ function listProblems(status: ClusterStatus): Problem[] {
   return [
     ...(daemons.some(({ kind }) => kind === 'coordinator') ? [] : [stopped]),
     ...alarms,
+    ...(status.imageProblems ?? []).map((problem): Problem => ({ ...problem, severity: 'info' })),
     ...problems
       .filter((problem) => !alarms.some(({ message }) => message === problem))
       .map((message): Problem => ({ severity: 'warning', message, remedy })),

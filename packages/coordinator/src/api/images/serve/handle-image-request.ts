@@ -14,6 +14,7 @@ import { checkedAgain, ifAuthorized } from '../../auth/authorize-again.js'
 import { addCorsHeaders, preflightResponse } from '../../auth/cors.js'
 import type { ResponseHeaders, ApiResponse, ApiRequest } from '../../common/messages.js'
 import { ApiError, apiStatuses } from '../../common/api-error.js'
+import { isDropped } from '../../common/count-traffic.js'
 import { parseTarget, pathOf, subdomainOf, type Target } from '../../common/target.js'
 import { withMark } from '../marks.js'
 import type { ImageContext } from '../open-images.js'
@@ -64,10 +65,13 @@ export async function handleImageRequest(
     else throw new ApiError('MethodNotAllowed', 'The image server is read-only: upload to a coordinator')
   } catch (error) {
     response = imageErrorResponse(error, request)
-    core.served.outcomes.noteError('image requests', error)
-    // The query is left out: it may have a signature.
-    if (response.status >= 500)
-      logFailure(core.log, error, { method, target: target?.rawPath }, 'request failed')
+    if (response.isDropped !== true) {
+      core.served.outcomes.noteError('image requests', error, sent.client)
+      core.served.imageProblems.noteError(error)
+      // The query is left out: it may have a signature.
+      if (response.status >= 500)
+        logFailure(core.log, error, { method, target: target?.rawPath }, 'request failed')
+    }
   }
   const { status, headers, body, sizeBytes } = response
   core.served.outcomes.noteStatus('image requests', status)
@@ -81,14 +85,20 @@ export async function handleImageRequest(
           ...(shardAddressOf(core, request, target) ?? { bucket: target.bucket, name: target.key }),
         }),
     address: sent.client,
-    status,
+    status: response.isDropped === true ? null : status,
   })
   headers['x-content-type-options'] = 'nosniff'
   addCorsHeaders(headers, rulesOf(), request)
   if (status !== 304)
     headers['Content-Length'] = String(sizeBytes ?? (Buffer.isBuffer(body) ? body.length : 0))
   const subject = { bucket: target?.bucket ?? '', variant: response.variant }
-  return { status, headers, body: method === 'HEAD' ? undefined : body, subject }
+  return {
+    status,
+    headers,
+    body: method === 'HEAD' ? undefined : body,
+    subject,
+    isDropped: response.isDropped,
+  }
 }
 
 async function read(
@@ -158,18 +168,25 @@ async function readAs(
     }
     const isStillThere = async () =>
       (await core.variants.findOriginal(reading)).photo.etag === original.photo.etag
+    const noteIfSlow = (error: unknown): never => {
+      if (detailOf(error, 'isTooSlow') === true)
+        core.served.imageProblems.noteSlow({ shard: original.shard.id, name: original.photo.name })
+      throw error
+    }
     const stored = images.maker.prefetched(original)
     const other = permitted?.forRatio && (await otherVariant(images.maker, permitted, responseContext))
     let response: ImageResponse | undefined
     if (other !== undefined) {
       const withoutPrefetched = { ...responseContext, original: { ...original, prefetched: undefined } }
-      response = await serve(images, withoutPrefetched, { choice: choiceOf(other), isStillThere })
+      response = await serve(images, withoutPrefetched, { choice: choiceOf(other), isStillThere }).catch(
+        noteIfSlow,
+      )
     } else if (choice !== undefined && stored !== undefined && !isTooLongForWebp(choice.usual, stored))
       response = variantResponse(responseContext, stored, {
         negotiates: choice.usual.negotiates,
         isInterim: false,
       })
-    else response = await serve(images, responseContext, choice && { choice, isStillThere })
+    else response = await serve(images, responseContext, choice && { choice, isStillThere }).catch(noteIfSlow)
     if (response === undefined) continue
     Object.assign(response.headers, ignoredHeader(target, parsed, asked?.ignored))
     return ifAuthorized(response, authorize)
@@ -313,5 +330,5 @@ export function imageErrorResponse(thrown: unknown, request: ApiRequest): ApiRes
   if (status === 416) headers['content-range'] = `bytes */${Number(detailOf(thrown, 'sizeBytes'))}`
   const body = Buffer.from(JSON.stringify({ error, code }))
   headers['Content-Length'] = String(body.length)
-  return { status, headers, body }
+  return { status, headers, body, isDropped: isDropped(request, thrown) }
 }
