@@ -59,7 +59,7 @@ async function run(bench, scope) {
   const endWatch = watchRoom(work)
   scope.defer(killChildren)
   const session = { work, say, pool: makeBodyPool() }
-  const system = /** @type {System} */ (await bench.startSystem?.(session, scope))
+  const system = /** @type {System} */ (await bench.startSystem?.(session, scope, options))
   const facts = machineFacts(work)
   const settings = bench.settings?.(options)
   for (const [name, value] of Object.entries({ ...facts, ...(settings ?? options), blobBytes }))

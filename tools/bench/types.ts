@@ -11,6 +11,7 @@ export type ProgramName =
   | 'openssl'
   | 'wrk'
   | 'vmtouch'
+  | 'vipsthumbnail'
   | 'seaweedfs'
   | 'garage'
   | 'minio'
@@ -66,6 +67,6 @@ export interface Bench<Options, System> {
   needs?(options: Options): Room
   /** What is reported instead of the options. */
   settings?(options: Options): object
-  startSystem?(session: Session, scope: Scope): Promise<System>
+  startSystem?(session: Session, scope: Scope, options: Options): Promise<System>
   measure(context: Options & Session & { system: System }): Promise<Report>
 }

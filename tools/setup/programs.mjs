@@ -79,6 +79,7 @@ export const catalogue = {
     elsewhere: 'root on Linux, with iproute2, nftables and util-linux',
   },
   ffmpeg: { commands: ['ffmpeg', 'ffprobe'], debian: () => ['ffmpeg'] },
+  vipsthumbnail: { commands: ['vipsthumbnail'], debian: () => ['libvips-tools'] },
   promtool: { commands: ['promtool'], debian: () => ['prometheus'] },
   rails: {
     commands: ['ruby'],

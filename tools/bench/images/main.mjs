@@ -1,22 +1,23 @@
 // `npm run bench:images`: first variants of a 12-megapixel photo against ipx and nginx's image_filter, and stored variants against
-// objects with the same bytes.
+// objects with the same bytes. phone-rows.mjs compares with vipsthumbnail.
 import { writeFileSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
-import { join } from 'node:path'
+import { join, resolve } from 'node:path'
 import { presign } from '../gateway/s3-targets.mjs'
 import { bucket } from '../gateway/system.mjs'
-import { inParallel, range } from '../lists.mjs'
+import { inParallel, range, required } from '../lists.mjs'
 import { rowOptions, runBench, wholeNumber } from '../run-bench.mjs'
 import { interleave } from '../store/measure/interleave.mjs'
 import { readCpu } from '../store/measure/process-cpu.mjs'
 import { startProfile } from '../store/measure/profile.mjs'
 import { measureLoad } from '../store/measure/run-load.mjs'
 import { compare, cpu, speed } from '../store/report/row.mjs'
-import { fetchBytes, jpegQuality, sharp, startSystem, upload } from './system.mjs'
+import { measurePhones, phoneRows } from './phone-rows.mjs'
+import { fetchBytes, jpegQuality, sharp, startOthers, startOwn, upload, webpQuality } from './system.mjs'
 /** @import { Line, Session } from '../types.js' */
 /** @import { Ours, Peer } from './system.mjs' */
 
-/** @typedef {Session & { system: Awaited<ReturnType<typeof startSystem>>, runs: number, seconds: number }} Context */
+/** @typedef {Session & { system: Awaited<ReturnType<typeof startOwn>> & Awaited<ReturnType<typeof startOthers>>, runs: number, seconds: number }} Context */
 
 const atOnce = availableParallelism()
 const photosPerRun = 8
@@ -24,8 +25,6 @@ const storedPhotos = 8
 const connections = 32
 /** Until then, compiling the code costs more than running it. */
 const warmUpRequests = 20_000
-/** The default of Backpack. */
-const webpQuality = 78
 
 /** @type {Record<string, (context: Context) => Promise<Line[]>>} */
 const rows = {
@@ -36,14 +35,19 @@ const rows = {
   signed: (context) => measureStored(context, 'signed'),
 }
 
+const allRows = { ...rows, ...phoneRows }
+const needsOthers = (/** @type {string[]} */ only) => only.some((key) => key in rows)
+
 const usage = `Usage: npm run bench:images -- [options]
-  --only ROWS       of ${Object.keys(rows).join(', ')} (all)
+  --only ROWS       of ${Object.keys(allRows).join(', ')} (all)
+  --photos DIR      HEIC and JPEG files of phones, for the rows heic-* and jpeg-* (a synthetic JPEG)
   --runs N          rounds; a figure is the median over them (5)
   --seconds N       length of one run for stored variants (2)`
 
 const footnote = `ours: all daemons, with the image workers. The cluster has one shard of two stores. ipx and nginx read a file, make a
 picture of the same size, format and quality, and keep nothing. A stored variant is compared with an object of the same bytes at the S3
-port, with ${connections} requests at once. Medians over the runs, after warming; CPU by /proc.`
+port, with ${connections} requests at once. Medians over the runs, after warming; CPU by /proc.
+vipsthumbnail starts once for each width. In its rows, the ratio is its time divided by ours, and each round uploads a new key.`
 
 /** @param {Context} context @param {{ key: string, width: number, format: 'webp' | 'jpeg' }} row */
 async function measureFirst(
@@ -169,18 +173,34 @@ async function measureStored(context, prefix) {
 
 await runBench({
   usage,
-  flags: { only: Object.keys(rows).join(), runs: '5', seconds: '2' },
+  flags: { only: Object.keys(allRows).join(), photos: '', runs: '5', seconds: '2' },
   parse: (values) => ({
-    ...rowOptions(values, rows),
+    ...rowOptions(values, allRows),
+    // npm runs a script in the root of the repository.
+    photos: values['photos'] ? resolve(process.env['INIT_CWD'] ?? '', values['photos']) : undefined,
     runs: wholeNumber(values, 'runs', 1, 40),
     seconds: wholeNumber(values, 'seconds', 1, 60),
   }),
   footnote,
-  programs: () => ['redis', 'zookeeper', 'nginx', 'wrk', 'ipx'],
-  startSystem,
+  programs: ({ only }) => [
+    ...(needsOthers(only) ? /** @type {const} */ (['redis', 'zookeeper', 'nginx', 'wrk', 'ipx']) : []),
+    ...(only.some((key) => key in phoneRows) ? /** @type {const} */ (['vipsthumbnail']) : []),
+  ],
+  async startSystem(session, scope, { only }) {
+    const own = await startOwn(session, scope)
+    return { own, others: needsOthers(only) ? await startOthers(session, scope, own.files) : undefined }
+  },
   async measure(context) {
     const lines = []
-    for (const key of context.only) lines.push(...((await rows[key]?.(context)) ?? []))
+    const { own, others } = context.system
+    for (const key of context.only) {
+      const row = phoneRows[key]
+      const measured =
+        row === undefined
+          ? required(rows[key])({ ...context, system: { ...own, ...required(others) } })
+          : measurePhones({ ...context, server: own.start, photos: context.photos ?? own.files }, key, row)
+      lines.push(...(await measured))
+    }
     return { lines }
   },
 })

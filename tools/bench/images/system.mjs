@@ -23,24 +23,32 @@ const coordinatorFolder = join(workspaceRoot, 'packages/coordinator')
 /** @type {typeof import('../../../packages/coordinator/node_modules/sharp/dist/index.mjs').default} */
 export const sharp = createRequire(join(coordinatorFolder, 'package.json'))('sharp')
 export const jpegQuality = 80
+/** The default of Backpack. */
+export const webpQuality = 78
 
-/** @param {Session} session @param {Scope} scope */
-export async function startSystem({ work, say }, scope) {
+/** Only `backpack start`. `files` is a folder with the synthetic photo. @param {Session} session @param {Scope} scope */
+export async function startOwn({ work, say }, scope) {
   const photo = await makePhoto()
   say(`• The photo has ${photo.length} bytes`)
   const files = scope.directory(join(work, 'files'))
   writeFileSync(join(files, 'photo.jpg'), photo)
-  const ipx = await startIpx(files, scope)
-  const nginx = await scope.use(NginxProcess.start((place) => nginxText({ ...place, files })))
   const one = await startOneProcess(
     { work: scope.directory(join(work, 'one')), checkout: workspaceRoot },
     scope,
   )
   const start = { label: 'backpack start', port: one.port, s3Port: one.port, pids: one.pids }
+  await publishPrefix(start)
+  return { photo, files, start }
+}
+
+/** @param {Session} session @param {Scope} scope @param {string} files */
+export async function startOthers({ work }, scope, files) {
+  const ipx = await startIpx(files, scope)
+  const nginx = await scope.use(NginxProcess.start((place) => nginxText({ ...place, files })))
   const { cluster, images } = await startCluster(scope.directory(join(work, 'cluster')), scope)
-  for (const server of [start, cluster]) await publishPrefix(server)
+  await publishPrefix(cluster)
   const imageFilter = { label: 'image_filter', port: nginx.port, pids: [nginx.pid] }
-  return { photo, start, cluster, images, ipx, imageFilter }
+  return { cluster, images, ipx, imageFilter }
 }
 
 /** Detail at every scale, so that the file and its variants have as many bytes as those of a phone's photo. */

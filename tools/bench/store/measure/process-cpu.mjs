@@ -5,6 +5,8 @@ import { basename } from 'node:path'
 import { required, sum } from '../../lists.mjs'
 
 const descendantsMax = 1000
+/** In /proc/PID/stat: utime and cutime. The system time follows each. */
+const [ownField, endedChildrenField] = [14, 16]
 const usPerTick = 1e6 / Number(execFileSync('getconf', ['CLK_TCK'], { encoding: 'utf8' }))
 
 /**
@@ -20,6 +22,17 @@ export function readCpu(rootPids) {
     mainTicks += statTicks(`/proc/${pid}/task/${pid}/stat`)
   }
   return { totalUs: totalTicks * usPerTick, mainThreadUs: mainTicks * usPerTick }
+}
+
+/** As `totalUs` of readCpu(), but a descendant still counts after it has ended. @param {number[]} rootPids */
+export function readCpuWithEndedUs(rootPids) {
+  const paths = processTree(rootPids).map((pid) => `/proc/${pid}/stat`)
+  return sum(paths.map((path) => statTicks(path) + statTicks(path, endedChildrenField))) * usPerTick
+}
+
+/** The CPU time of the children of this process that have ended, in µs. */
+export function readEndedChildrenUs() {
+  return statTicks('/proc/self/stat', endedChildrenField) * usPerTick
 }
 
 /** The CPU time of these process trees in µs, by program. @param {number[]} rootPids */
@@ -90,9 +103,9 @@ function childPids(pid) {
 }
 
 /** @param {string} path */
-function statTicks(path) {
-  // The command name is in brackets and may hold blanks, so fields are counted from its end. 14 and 15 are utime and stime.
+function statTicks(path, field = ownField) {
+  // The command name is in brackets and may hold blanks, so fields are counted from its end.
   const text = readFileSync(path, 'latin1')
   const fields = text.slice(text.lastIndexOf(')') + 2).split(' ')
-  return Number(fields[11]) + Number(fields[12])
+  return Number(fields[field - 3]) + Number(fields[field - 2])
 }
