@@ -120,18 +120,28 @@ function primaryItems(meta: Buffer): number[] {
 
 /** Counted from 1. */
 function propertyNumbers(ipma: Buffer, item: number): number[] {
+  for (const { id, entries } of associationsIn(ipma)) if (id === item) return entries().map(propertyNumberIn)
+  return []
+}
+
+/** Each item of an `ipma` box, with a view of each entry in its list of properties. */
+export function* associationsIn(ipma: Buffer): Generator<{ id: number; entries: () => Buffer[] }> {
   const idBytes = ipma[0] === 0 ? 2 : 4
-  // The top bit of a number marks the property as essential.
-  const [numberBytes, mask] = uintAt(ipma, 3, 1) & 1 ? [2, 0x7fff] : [1, 0x7f]
+  const entryBytes = uintAt(ipma, 3, 1) & 1 ? 2 : 1
   for (let at = 8; at < ipma.length; ) {
     const length = uintAt(ipma, at + idBytes, 1)
     const first = at + idBytes + 1
-    if (uintAt(ipma, at, idBytes) === item)
-      return Array.from(
-        { length },
-        (_, index) => uintAt(ipma, first + index * numberBytes, numberBytes) & mask,
-      )
-    at = first + length * numberBytes
+    const entryAt = (index: number) =>
+      ipma.subarray(first + index * entryBytes, first + (index + 1) * entryBytes)
+    yield {
+      id: uintAt(ipma, at, idBytes),
+      entries: () => Array.from({ length }, (_, index) => entryAt(index)),
+    }
+    at = first + length * entryBytes
   }
-  return []
+}
+
+/** Counted from 1, and 0 for none. The top bit of an entry marks the property as essential. */
+export function propertyNumberIn(entry: Buffer): number {
+  return uintAt(entry, 0, entry.length) & (entry.length === 2 ? 0x7fff : 0x7f)
 }

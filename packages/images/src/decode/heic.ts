@@ -2,6 +2,7 @@
 import { ClusterError } from '@backpack/protocol'
 import sharp, { type Metadata } from 'sharp'
 import { heifColourSpace } from '../colour/heif-colour.js'
+import { withoutBrokenMetadata } from '../containers/broken-metadata.js'
 import { matchingThumbnails } from '../containers/heif-thumbnails.js'
 import { primaryProperties } from '../containers/iso-boxes.js'
 import { pixelsAsTiff } from '../containers/pixels-as-tiff.js'
@@ -22,7 +23,8 @@ const thumbnailReduction = 2
 /** The share of the memory limit for the reduced pixels of a grid. */
 const reducedMemoryShare = 0.7
 
-export async function openHeic(original: Buffer, limits: Limits): Promise<Source> {
+export async function openHeic(file: Buffer, limits: Limits): Promise<Source> {
+  const original = withoutBrokenMetadata(file)
   const metadata = await primaryMetadataOf(original)
   const libvipsCan = sharp.format.heif.input.fileSuffix?.includes('.heic') === true && !metadata.pagePrimary
   if (metadata.compression === 'av1' || (libvipsCan && !isInstalled('libheif-js')))

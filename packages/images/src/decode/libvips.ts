@@ -6,6 +6,7 @@ import { heifColourSpace } from '../colour/heif-colour.js'
 import { pngColourSpace } from '../colour/png-colour.js'
 import { toSrgb } from './to-srgb.js'
 import { firstFrameOfAvif, withoutTracks } from '../containers/avif-sequence.js'
+import { withoutBrokenMetadata } from '../containers/broken-metadata.js'
 import { orientFrames } from './orient-frames.js'
 import { fromPixels, reduce } from './pixels.js'
 import { type CompletedGif, completeGif } from '../containers/truncated-gif.js'
@@ -32,7 +33,7 @@ export async function openWithLibvips(original: Buffer, limits: Limits): Promise
   const jpeg = completeJpeg(original)
   const gif = completeGif(original)
   if (gif !== undefined) refuseIfMostlyMissing('GIF', gif.missingShare)
-  const file = still ?? jpeg ?? gif?.data ?? original
+  const file = withoutBrokenMetadata(still ?? jpeg ?? gif?.data ?? original)
   const metadata = await metadataOf(file)
   const extra = misreadChannelsOf(file, metadata)
   const isLab = isPackedLab(metadata)
