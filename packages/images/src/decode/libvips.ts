@@ -48,21 +48,24 @@ export async function openWithLibvips(original: Buffer, limits: Limits): Promise
       const { animated } = request
       const stated = animated ? undefined : colourSpaceOf(file, metadata)
       const turnsFrames = animated && (metadata.orientation ?? 1) > 1
+      const usesProfile = stated === undefined && metadata.hasProfile
+      // sharp applies an input's profile before it resizes, which takes five times as long as resizing.
+      const convertsLast = usesProfile && request.scale < 1 && isPlainRgb(metadata)
       const image = sharp(file, {
         animated,
         autoOrient: !turnsFrames,
         // Browsers display many photos that cause decoder warnings.
         failOn: (jpeg ?? gif) ? 'none' : 'truncated',
-        ignoreIcc: stated !== undefined || isLab,
+        ignoreIcc: stated !== undefined || isLab || convertsLast,
         limitInputChannels: channelsMax,
         limitInputPixels: limits.originalPixelsMax,
       })
       if (gif?.gaps !== undefined) return fillGaps(image, gif.gaps)
       if (turnsFrames) return orientFrames(image, metadata, request)
       if (isLab) return image.pipelineColourspace('srgb')
-      const usesProfile = stated === undefined && metadata.hasProfile
-      // Without this, sharp leaves 16-bit images that have a profile in Display P3.
-      if (usesProfile && metadata.space === 'rgb16') image.withIccProfile('srgb', { attach: false })
+      // Without this, sharp also leaves 16-bit images that have a profile in Display P3.
+      if (convertsLast || (usesProfile && metadata.space === 'rgb16'))
+        image.withIccProfile('srgb', { attach: false })
       const picture = extra === undefined ? image : await dropExtraChannels(image, extra)
       const space = unlessSrgb(stated)
       if (space !== undefined) return toSrgb(picture, space, header, request)
@@ -75,6 +78,11 @@ export async function openWithLibvips(original: Buffer, limits: Limits): Promise
 
 function metadataOf(file: Buffer): Promise<Metadata> {
   return sharp(file, { limitInputPixels: false, limitInputChannels: channelsMax, failOn: 'none' }).metadata()
+}
+
+/** One opaque frame with 8 bits. Its pixels are mixed with no other colour before the end of the pipeline. */
+function isPlainRgb({ space, channels, pages = 1 }: Metadata): boolean {
+  return space === 'srgb' && channels === 3 && pages === 1
 }
 
 function refuseIfMostlyMissing(name: string, missingShare: number): void {
