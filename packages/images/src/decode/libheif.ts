@@ -3,12 +3,8 @@ import { readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { join } from 'node:path'
 import { folderOf } from './optional-library.js'
-
-/** The two views are replaced whenever the memory grows. */
-type Library = { readonly HEAPU8: Uint8Array; readonly HEAPU32: Uint32Array } & Record<
-  `_${string}`,
-  (...values: number[]) => number
->
+import { type Library, replaceTransforms } from './replace-transforms.js'
+import { wasm, type WasmInstance } from './wasm-module.js'
 
 export interface HeifSize {
   readonly width: number
@@ -129,7 +125,23 @@ export function withHeifImage<Result>(
 }
 
 function load(): Library {
+  const { library, instance } = instantiateLibheif()
+  replaceTransforms(library, instance)
+  return library
+}
+
+/** As it is published. */
+export function instantiateLibheif(): { library: Library; instance: WasmInstance } {
   const path = join(folderOf({ library: 'libheif-js', format: 'HEIC' }), 'libheif-wasm', 'libheif')
-  const create = createRequire(import.meta.url)(`${path}.js`) as (options: { wasmBinary: Buffer }) => Library
-  return create({ wasmBinary: readFileSync(`${path}.wasm`) })
+  const create = createRequire(import.meta.url)(`${path}.js`) as (options: object) => Library
+  const module = new wasm.Module(readFileSync(`${path}.wasm`))
+  let instance: WasmInstance = { exports: {} }
+  // Only this hook of Emscripten reveals the instance.
+  const library = create({
+    instantiateWasm(imports: object, receive: (made: WasmInstance) => unknown) {
+      instance = new wasm.Instance(module, imports)
+      return receive(instance)
+    },
+  })
+  return { library, instance }
 }
