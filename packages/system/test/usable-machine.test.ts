@@ -3,7 +3,13 @@ import { mkdirSync, writeFileSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
 import { dirname, join } from 'node:path'
 import { expect, test } from 'vitest'
-import { spareMemoryBytes, usableCores, usableMemoryBytes } from '../src/usable-machine.js'
+import {
+  spareMemoryBytes,
+  spareUnderLimitBytes,
+  usableCores,
+  usableMemoryBytes,
+  userCpuMs,
+} from '../src/usable-machine.js'
 
 const all = availableParallelism()
 const v1 = (quota: string) => ({ 'cpu/cpu.cfs_quota_us': quota, 'cpu/cpu.cfs_period_us': '100000\n' })
@@ -36,6 +42,20 @@ test.each([
 ])('the page cache counts as spare memory in %s', (_, groups, files) => {
   const root = rootWith(groups, files)
   expect([usableMemoryBytes(root), spareMemoryBytes(root)]).toEqual([1000, 680])
+})
+
+test('a small machine limits the spare memory without a cgroup', () => {
+  const root = rootWith('', {})
+  writeFileSync(join(root, 'proc/meminfo'), 'MemTotal:  1000 kB\nMemAvailable:  300 kB\n')
+  expect([spareMemoryBytes(root), spareUnderLimitBytes(root)]).toEqual([300 * 1024, Infinity])
+})
+
+test('the CPU time of a process is the one that Node reports', { tags: ['linux'] }, () => {
+  const beforeMs = process.cpuUsage().user / 1000
+  const foundMs = userCpuMs(process.pid)
+  expect(foundMs).toBeGreaterThan(beforeMs - 20)
+  expect(foundMs).toBeLessThan(process.cpuUsage().user / 1000 + 20)
+  expect(userCpuMs(undefined)).toBeUndefined()
 })
 
 test('without a limit, the spare memory is infinite', () => {

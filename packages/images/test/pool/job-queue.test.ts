@@ -1,5 +1,6 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
+import type { Limits } from '../../src/limits.js'
 import { JobQueue } from '../../src/pool/job-queue.js'
 import type { Priority } from '../../src/pool/priority.js'
 
@@ -14,11 +15,7 @@ function jobOf(name: string, more: Partial<Priority> = {}): Job {
   return { name, priority: { isUrgent: true, waiters, ...more } }
 }
 
-function queueOf(
-  names: string,
-  limits: { workers?: number; waitingMax?: number } = {},
-  more?: Partial<Priority>,
-) {
+function queueOf(names: string, limits: Partial<Limits> = {}, more?: Partial<Priority>) {
   const queue = new JobQueue<Job>({ workers: 1, waitingMax: 100, waitMs: 120_000, ...limits })
   const refused = names.split(' ').flatMap((name) => queue.add(jobOf(name, more), 0)?.name ?? [])
   return { queue, refused }
@@ -88,3 +85,76 @@ test.for([
     expect(queue.findYielding(10)?.name).toBe(yielding)
   },
 )
+
+test('one client and the uploads have fewer places than all together', () => {
+  const limits = { waitingMax: 7, clientWaitingMax: 2, uploadsWaitingMax: 2 }
+  const { queue, refused } = queueOf('a1 a2 a3 b1', limits)
+  expect(refused).toEqual(['a3'])
+  const upload = (name: string) => queue.add(jobOf(name, { isUpload: true }), 0)?.name
+  expect(['a4', 'a5', 'a6', 'c1'].map(upload)).toEqual([undefined, undefined, 'a6', 'a5'])
+})
+
+test.for([
+  ['its own places', { waitingMax: 4_000, clientWaitingMax: 1_000 }, undefined],
+  ['all places', { waitingMax: 1_000 }, undefined],
+  ['the places of a photo', { waitingMax: 2_000 }, 'photo'],
+] as const)(
+  'a client that has filled %s is refused without a look at the waiting jobs',
+  ([, limits, photoId]) => {
+    const { queue } = queueOf('b1', limits)
+    let looks = 0
+    for (let at = 0; at < 1_000; at++) {
+      const { name, priority } = jobOf(`a${at}`, { photoId })
+      queue.add(Object.defineProperty({ name, priority }, 'priority', { get: () => (looks++, priority) }), 0)
+    }
+    looks = 0
+    expect(queue.add(jobOf('a1000', { photoId }), 0)?.name).toBe('a1000')
+    expect(looks).toBe(0)
+    expect(queue.add(jobOf('c1', { photoId }), 0)?.name).not.toBe('c1')
+  },
+)
+
+test('places are given back, in whatever order jobs leave', () => {
+  const steps = fc.array(fc.oneof(fc.constantFrom('a', 'b', 'c'), fc.nat(5)), { maxLength: 60 })
+  fc.assert(
+    fc.property(steps, (all) => {
+      const { queue } = queueOf('a', { waitingMax: 6 })
+      const countOf = (client: string) => queue.waiting.filter(({ name }) => name === client).length
+      for (const step of all) {
+        if (typeof step === 'number') queue.remove(queue.waiting[step] ?? jobOf('z'))
+        else {
+          const [isFull, own, most] = [
+            queue.waitingCount === 6,
+            countOf(step) + 1,
+            Math.max(...['a', 'b', 'c'].map(countOf)),
+          ]
+          const refused = queue.add(jobOf(step), 0)?.name
+          expect([refused !== undefined, refused === step]).toEqual([isFull, isFull && own >= most])
+        }
+      }
+    }),
+    { seed: 1 },
+  )
+})
+
+test('a client waits for two minutes while its queue advances, but an upload or a stalled client only for 20 s', () => {
+  const { queue } = queueOf('a1 a2 a3 b1', { shortWaitMs: 20_000 })
+  queue.add(jobOf('a4', { isUpload: true }), 0)
+  queue.add(jobOf('b2', { isUrgent: false }), 0)
+  const overdue = (nowMs: number) => queue.removeOverdue(nowMs).map(({ name }) => name)
+  const first = queue.begin(0)!
+  expect(overdue(19_999)).toEqual([])
+  expect(overdue(20_000)).toEqual(['b1', 'a4'])
+  queue.end(first, 100_000)
+  expect(overdue(119_999)).toEqual([])
+  expect(overdue(120_000)).toEqual(['a2', 'a3'])
+})
+
+test('without a shorter limit, every job can wait for the whole time, from when a client wants it', () => {
+  const { queue } = queueOf('a1', {}, { isUpload: true })
+  const preset = jobOf('b1', { isUrgent: false })
+  queue.add(preset, 0)
+  preset.priority.isUrgent = true
+  const overdue = (nowMs: number) => queue.removeOverdue(nowMs).map(({ name }) => name)
+  expect([119_999, 120_000, 239_998, 239_999].map(overdue)).toEqual([[], ['a1'], [], ['b1']])
+})

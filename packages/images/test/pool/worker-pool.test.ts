@@ -66,3 +66,20 @@ test('a large original is freed before the next one needs its memory', async () 
       .catch(String)
   for (const outcome of await Promise.all([read(), read()])) expect(outcome).toContain('took longer')
 })
+
+test('on a machine that other programs have filled, jobs take turns, and none fails', async () => {
+  const program = join(import.meta.dirname, 'stuck-child.mjs')
+  const pool = new WorkerPool(
+    limits,
+    () => program,
+    () => 0,
+    () => Infinity,
+  )
+  onTestFinished(() => pool.close())
+  const job = { original: Buffer.of(1), output: 'header', limits: { ...limits, workMs: 300 } } as const
+  const outcomes = [0, 0, 60].map((size) =>
+    pool.run(priorityOf(size), (worker) => worker.run(job)).catch(String),
+  )
+  for (const outcome of outcomes) expect(await outcome).toContain('took longer')
+  expect(pool.counts.interrupted).toBeGreaterThan(0)
+})

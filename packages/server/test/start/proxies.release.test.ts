@@ -21,6 +21,9 @@ import { buffer } from 'node:stream/consumers'
 import { gzipSync } from 'node:zlib'
 import sharp from 'sharp'
 import { describe, expect, onTestFinished, test } from 'vitest'
+import { jpegOf } from '../../../coordinator/test/api/images/small-images.js'
+import { picture } from '../../../images/test/fixtures/altered-pictures.js'
+import { heicGrid } from '../../../images/test/fixtures/heic-files.js'
 import { photo } from '../../../coordinator/test/console/console-page.js'
 import { prepare, type RequestToSign } from '../../../coordinator/test/api/s3/signing.js'
 import { key, keyVariables, startedCommand } from './started.js'
@@ -164,6 +167,34 @@ test.each(['nginx', 'Caddy'] as const)("everything works through the guide's %s"
   const page = await signInAt(origin, '#bucket=photos')
   await page.getByTitle('cat.jpg').locator('img.loaded').waitFor()
 })
+
+test.for([
+  ['nginx', '1'],
+  ['Caddy', '2'],
+] as const)(
+  "a page of new photos has no broken picture behind the guide's %s, with --workers %s",
+  { timeout: 600_000 },
+  async ([proxy, workers]) => {
+    const { url, signed } = await startServer(keyVariables, '--public-read', '--workers', workers)
+    const origin = await guides[proxy](url)
+    const heic = heicGrid({ width: 1_200, height: 900, tiles: [picture('display-p3.heic')] })
+    const page = await (await (await openBrowser()).newContext({ ignoreHTTPSErrors: true })).newPage()
+    await page.goto(`${origin}/-/live`)
+    for (const [kind, count, body] of [
+      ['jpg', 500, await jpegOf(1_600, 1_200)],
+      ['heic', 60, heic],
+    ] as const) {
+      const paths = Array.from({ length: count }, (_, at) => `/photos/${at}.${kind}`)
+      for (const path of paths) expect(await signed.status('PUT', path, body)).toBe(200)
+      await page.setContent(paths.map((path) => `<img src="${origin}${path}?w=300">`).join(''), {
+        timeout: 300_000,
+      })
+      const widths = await page.evaluate<number[]>('[...document.images].map((image) => image.naturalWidth)')
+      expect(widths).toEqual(paths.map(() => 300))
+    }
+    expect(await page.evaluate("performance.getEntriesByType('resource').at(-1).nextHopProtocol")).toBe('h2')
+  },
+)
 
 describe("behind nginx's default proxy_pass", () => {
   const newKey = JSON.stringify({ accessKey: 'x', buckets: ['photos'], readOnly: false, admin: true })
