@@ -51,6 +51,8 @@ const harmlessCodes: ReadonlySet<unknown> = new Set([
   'NOT_CONFIGURED',
   'STORE_BUSY',
 ])
+/** These details mark an error with another code that only sheds load, or an image that has exceeded its time limit. */
+const harmlessDetails = ['isOverload', 'isOverloaded', 'isTooSlow']
 
 export function kindOfMethod(method: string | undefined): RequestKind {
   return method === 'GET' || method === 'HEAD' ? 'reads' : 'writes'
@@ -78,7 +80,11 @@ export class RequestOutcomes {
 
   /** Call it for every error that a client gets. `client` is given for image requests. */
   noteError(kind: RequestKind, thrown: unknown, client?: string): void {
-    if (client !== undefined && detailOf(thrown, 'isOverloaded') === true) {
+    if (
+      client !== undefined &&
+      codeOf(thrown) === 'COORDINATOR_BUSY' &&
+      detailOf(thrown, 'isOverloaded') === true
+    ) {
       const counted = this.#refusals.size < refusedClientsMax || this.#refusals.has(client) ? client : ''
       this.#refusals.set(counted, (this.#refusals.get(counted) ?? 0) + 1)
     }
@@ -172,13 +178,12 @@ function isBad({ succeeded, failed }: Tally): boolean {
   return failed > 0 && failed >= failedShareMin * (succeeded + failed)
 }
 
-/** An error with another code has the detail `isOverload` if it only sheds load. */
 function isHarmless(thrown: unknown): boolean {
   if (!(thrown instanceof Error)) return false
   const codes = [codeOf(thrown), detailOf(thrown, 'code')]
   return (
     codes.some((code) => harmlessCodes.has(code)) ||
-    detailOf(thrown, 'isOverload') === true ||
+    harmlessDetails.some((name) => detailOf(thrown, name) === true) ||
     isAbandonment(thrown) ||
     isHarmless(thrown.cause)
   )

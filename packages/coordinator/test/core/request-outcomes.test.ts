@@ -44,6 +44,8 @@ test.each([
     cause: new ClusterError('NODE_REFUSED', 'no', { code: 'STORE_BUSY' }),
   }),
   new ClusterError('SPOOL_FAILED', 'no', { isOverload: true }),
+  new ClusterError('IMAGE_FAILED', 'no', { isTooSlow: true }),
+  new ClusterError('IMAGE_FAILED', 'no', { isOverloaded: true }),
   new ClusterError('DEADLINE_EXCEEDED', 'no', { isAbandoned: true }),
 ])('an error that a stranger can cause does not count: %#', (error) => {
   expect(play(() => [0, 10], error)).toEqual([])
