@@ -28,8 +28,10 @@ function withoutBrokenColours(file: Buffer): Buffer {
   const isBroken = properties.map(isBrokenColour)
   for (const [index, { start }] of properties.entries())
     if (isBroken[index]) ipco.write('free', start + 4, 'latin1')
+  // A decoder skips an unknown property unless it is marked as essential.
   for (const { entries } of associationsIn(findBox(iprp, 'ipma')))
-    for (const entry of entries()) if (isBroken[propertyNumberIn(entry) - 1]) entry.fill(0)
+    for (const entry of entries())
+      if (isBroken[propertyNumberIn(entry) - 1]) entry.writeUInt8(entry.readUInt8() & 0x7f)
   return copy
 }
 

@@ -33,6 +33,12 @@ test.for([
   expect(file).toEqual(heicWith(broken, ...others))
 })
 
+test('a HEIC is displayed if its tiles have an empty profile, as ExifTool leaves it in the file of an iPhone', async () => {
+  const grid = { width: 200, height: 80, tiles: [picture('mirrored.heic')] }
+  const file = heicGrid({ ...grid, tileProperties: [profile(Buffer.alloc(0))] })
+  expect(await shown(file)).toEqual(await shown(heicGrid(grid)))
+})
+
 test('an AVIF with a broken colour box is displayed', async () => {
   const file = picture('wide-gamut.avif')
   const { header } = await shown(file)
