@@ -8,7 +8,7 @@ import {
   withoutMark,
   type WorkerPool,
 } from '@backpack/images'
-import { ClusterError, codeOf, detailOf } from '@backpack/protocol'
+import { ClusterError, codeOf, detailOf, isAbandonment } from '@backpack/protocol'
 import type { StoredVariant } from '@backpack/store-client'
 import { LRUCache } from 'lru-cache'
 import { FailedVariants } from './failed-variants.js'
@@ -118,7 +118,7 @@ export class VariantMaker {
       // The job had the limit of the request that began it.
       const wasLimited = codeOf(error) === 'SIZE_REFUSED' && demand.isAnonymous?.() !== true
       // The parent of a worker has dropped the job before it learned of this request, as after the reload of a page.
-      const wasDropped = detailOf(error, 'isAbandoned') === true && demand.isGone?.() !== true
+      const wasDropped = isAbandonment(error) && demand.isGone?.() !== true
       if (isOwnJob || !(wasLimited || wasDropped)) throw error
       return await this.get(original, variant, demand)
     } finally {
@@ -188,7 +188,7 @@ export class VariantMaker {
       if (!isStored) this.#failures.noteUnstored(id)
       return { ...picture, isNew: true }
     } catch (error) {
-      this.counts.failed++
+      if (!isAbandonment(error)) this.counts.failed++
       this.#failures.noteError(id, error)
       if (detailOf(error, 'isTooSlow') === true)
         this.#core.log.warn(

@@ -4,6 +4,7 @@ import type { Capture, Header, Picture, Worker } from '@backpack/images'
 import { ClusterError, codeOf } from '@backpack/protocol'
 import { lazily } from '@backpack/system'
 import type { ServerResponse } from 'node:http'
+import { countedStatus } from '../../common/count-traffic.js'
 import { serveHttp } from '../../common/serve-http.js'
 import type { ApiRequest, ApiResponse } from '../../common/messages.js'
 import type { Target } from '../../common/target.js'
@@ -115,7 +116,7 @@ export class ImageService {
       request,
       await handleImageRequest(this.#core, this.#images, request),
     )
-    this.responses.add(method, response.status)
+    this.responses.add(method, countedStatus(sent, response))
     if (method === 'GET' && response.status < 300) this.#core.served.filesRead++
     return response
   }
