@@ -15,7 +15,7 @@ const likelyWidth = 1_920
 /** What a variant needs of the whole image. */
 interface Need {
   readonly scale: number
-  /** The size to which the variant resizes the whole image. Undefined if it does so only together with a crop or padding. */
+  /** The size to which the variant resizes the whole image. Undefined if it crops, pads or stretches it. */
   readonly box: Box | undefined
 }
 
@@ -79,7 +79,10 @@ function upcomingNeeds(header: Header, { photo, limits }: Job): Need[] {
 function needOf(header: Header, { width, height, fit, editing }: Geometry): Need {
   const box = editing?.decoded ?? { width, height }
   const isWhole = editing === undefined ? fit === 'fill' : editing.region === undefined
-  return { scale: scaleOf(box, editing?.region ?? header), box: isWhole ? box : undefined }
+  // Each side may have been rounded by half a pixel.
+  const isStretched =
+    Math.abs(box.width * header.height - box.height * header.width) > (header.width + header.height) / 2
+  return { scale: scaleOf(box, editing?.region ?? header), box: isWhole && !isStretched ? box : undefined }
 }
 
 /** The size of the largest variant if that serves the others too, as 1,920 pixels serve 1,280. Otherwise a larger one. */

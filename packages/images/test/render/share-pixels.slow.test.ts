@@ -123,6 +123,15 @@ test('pixels with too little detail are not used', async () => {
   expect(causes()).toBe('decoded decoded')
 })
 
+test('a stretched variant does not distort the crop that shares its decode', async () => {
+  const { make, causes } = childProcess()
+  const crop = variant(100, { height: 100, fit: 'crop' })
+  await make(jpeg, variant(600, { height: 200, fit: 'scale' }), { upcoming: [crop] })
+  const { difference } = await compared(await make(jpeg, crop), await make(jpeg, crop, {}))
+  expect(difference).toBeLessThan(12)
+  expect(causes()).toBe('decoded reused')
+})
+
 test('pixels belong to one version of one object, and those of an upload to the version with its bytes', async () => {
   const other = await sharp(jpeg).flop().toBuffer()
   const causeAfter = async (first: Partial<SharedPhoto>, ...later: [Buffer, Partial<SharedPhoto>][]) => {
