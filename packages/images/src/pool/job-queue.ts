@@ -27,6 +27,8 @@ export class JobQueue<Job extends QueuedJob> {
   readonly #waiting = new Map<Job, { readonly sinceMs: number; readonly isUrgent: boolean }>()
   /** When a job of each client last ran, if the client still has jobs. */
   readonly #servedAtMs = new Map<string, number>()
+  /** The clients whose latest job was an upload. Their next one is not, if they have another, so that no stream of uploads starves it. */
+  readonly #uploaders = new Set<string>()
   /** The worker time of each client that has jobs. */
   readonly #usedMs = new Map<string, number>()
   /**
@@ -102,6 +104,8 @@ export class JobQueue<Job extends QueuedJob> {
     const { job, client, usedMs } = next
     this.#presentMs = Math.max(this.#presentMs, usedMs)
     this.#usedMs.set(client, usedMs)
+    if (job.priority.isUpload === true) this.#uploaders.add(client)
+    else this.#uploaders.delete(client)
     this.remove(job)
     this.running.set(job, { client, isUrgent: job.priority.isUrgent, begunAtMs: nowMs })
     return job
@@ -115,7 +119,7 @@ export class JobQueue<Job extends QueuedJob> {
     const active = new Set([...this.running.values()].map((turn) => turn.client))
     for (const { priority } of this.#waiting.keys())
       for (const waiter of priority.waiters) active.add(waiter.client)
-    for (const byClient of [this.#usedMs, this.#servedAtMs])
+    for (const byClient of [this.#usedMs, this.#servedAtMs, this.#uploaders])
       for (const each of byClient.keys()) if (!active.has(each)) byClient.delete(each)
   }
 
@@ -167,9 +171,11 @@ export class JobQueue<Job extends QueuedJob> {
       !this.waiting.some(({ priority }) => priority.isUrgent)
     let best: { job: Job; client: string; count: number; usedMs: number; rank: number } | undefined
     for (const [job, { sinceMs }] of this.#waiting) {
-      const rank = job.priority.isUrgent || mayIdle ? rankOf(job.priority, sinceMs) : Infinity
-      if (rank === Infinity) continue
+      const usualRank = job.priority.isUrgent || mayIdle ? rankOf(job.priority, sinceMs) : Infinity
+      if (usualRank === Infinity) continue
       for (const { client } of job.priority.waiters) {
+        const rank =
+          job.priority.isUpload === true && this.#uploaders.has(client) ? Number.MAX_VALUE : usualRank
         const count = this.#countOf(client)
         const usedMs = this.#usedMs.get(client) ?? this.#presentMs
         const isBetter =

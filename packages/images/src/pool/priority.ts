@@ -17,7 +17,7 @@ export interface Priority {
   readonly photoId?: string | undefined
   /** Without its watermark. An earlier job of the photo decodes enough pixels for it. */
   readonly variant?: Variant | undefined
-  /** An upload waits with its body, so it has fewer places and less time. It goes before the other jobs of its client. */
+  /** An upload waits with its body, so it has fewer places and less time. It gets every second turn of its client. */
   readonly isUpload?: boolean
   /** The size of the original. A large one is not read until there is memory for it. */
   readonly originalBytes?: number

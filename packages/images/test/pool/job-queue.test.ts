@@ -158,3 +158,14 @@ test('without a shorter limit, every job can wait for the whole time, from when 
   const overdue = (nowMs: number) => queue.removeOverdue(nowMs).map(({ name }) => name)
   expect([119_999, 120_000, 239_998, 239_999].map(overdue)).toEqual([[], ['a1'], [], ['b1']])
 })
+
+test('the uploads and the variants of one client alternate, so that neither starves', () => {
+  const { queue } = queueOf('a1 a2')
+  for (const name of ['a7', 'a8', 'a9']) queue.add(jobOf(name, { isUpload: true }), 0)
+  const order = queue.waiting.map(() => {
+    const job = queue.begin(0, undefined, ({ isUpload }) => (isUpload === true ? 0 : 1))!
+    queue.end(job, 0)
+    return job.name
+  })
+  expect(order.join(' ')).toBe('a7 a1 a8 a2 a9')
+})
