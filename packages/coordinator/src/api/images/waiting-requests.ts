@@ -45,8 +45,9 @@ export class WaitingRequests {
     try {
       return await new Promise<Result>((resolve, reject) => {
         release = () => {
+          if (job.hasBegun) return
           isReleased = true
-          if (!job.hasBegun) reject(new ClusterError('COORDINATOR_BUSY', 'The server is stopping: try again'))
+          reject(new ClusterError('COORDINATOR_BUSY', 'The server is stopping: try again'))
         }
         this.#releases.add(release)
         join().then(resolve, reject)
