@@ -14,6 +14,9 @@ const jobsMax = 500
 /** A job that has computed for this share of its time limit was slow by itself, and not because the machine was busy. */
 const tooSlowCpuRatio = 0.8
 
+/** 'delayed': the time limit has ended a job that was decoding for other variants too. */
+type Outcome = JobResult | 'out of memory' | 'delayed'
+
 export class Worker {
   /** By photo, the pixels that its process keeps. Times are on the clock of performance.now(). */
   kept: ReadonlyMap<string, { readonly keptAtMs: number; readonly decodeMs: number }> = new Map()
@@ -28,7 +31,9 @@ export class Worker {
   #memory = new OriginalMemory()
   #jobs = 0
   #timer: NodeJS.Timeout | undefined
-  #onEnd: ((outcome: JobResult | 'out of memory') => void) | undefined
+  /** The photo of the running variant, unless its job is known to decode nothing for other variants. */
+  #sharedId: string | undefined
+  #onEnd: ((outcome: Outcome) => void) | undefined
   #onExtension: ((extension: TimeExtension) => void) | undefined
 
   /** `onReuse` is called for each job that needs no decode of its own. */
@@ -71,9 +76,11 @@ export class Worker {
     const shared = photo && { ...photo, upcoming: [...(photo.upcoming ?? []), ...this.findUpcoming()] }
     const { workMs, idleMs, memoryBytesMax } = job.limits
     const child = (this.#child ??= this.#start())
+    // The deadline of an upload leaves no time for a second attempt.
+    this.#sharedId = shared?.version !== undefined && shared.upcoming.length > 0 ? shared.id : undefined
     this.#allow(workMs)
     this.#onExtension = ({ timeFactor }) => this.#allow(Math.min(Math.round(workMs * timeFactor), timerMsMax))
-    const outcome = await new Promise<JobResult | 'out of memory'>((resolve) => {
+    const outcome = await new Promise<Outcome>((resolve) => {
       this.#onEnd = resolve
       if (!child.connected) return
       child.send({ ...rest, photo: shared, originalBytes: original.length } satisfies JobMessage)
@@ -82,6 +89,7 @@ export class Worker {
     this.#onEnd = undefined
     this.#onExtension = undefined
     clearTimeout(this.#timer)
+    if (outcome === 'delayed') return this.run({ ...job, photo: undefined })
     if (outcome === 'out of memory') {
       // Earlier images may have left 400 MiB in the process, so that one of 700 MiB exceeds a limit of 1 GiB through no fault of its own.
       // Only a new process that decodes nothing for other jobs proves that the image is too large. So there is at most one retry.
@@ -115,6 +123,7 @@ export class Worker {
     clearTimeout(this.#timer)
     this.#timer = setTimeout(() => {
       const isTooSlow = usedMs() - beforeMs >= ms * tooSlowCpuRatio
+      if (this.#sharedId !== undefined) this.#onEnd?.('delayed')
       this.stop(`it took longer than ${ms} ms`, isTooSlow ? { isTooSlow } : { isOverloaded: true })
     }, ms)
   }
@@ -128,6 +137,8 @@ export class Worker {
       return known?.decodeMs === decodeMs ? known : { keptAtMs: nowMs, decodeMs }
     }
     this.kept = new Map(kept.map(([id, decodeMs]) => [id, entryOf(id, decodeMs)]))
+    if (cause === 'reused' || (cause === 'decoded' && !this.kept.has(this.#sharedId ?? '')))
+      this.#sharedId = undefined
   }
 
   /** A closure in run() would keep the original in memory. */

@@ -1,8 +1,12 @@
 // @module-tag linux
+import { codeOf } from '@backpack/protocol'
 import { join } from 'node:path'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import type { Limits } from '../../src/limits.js'
 import { Worker } from '../../src/pool/worker.js'
+import type { Variant } from '../../src/variant.js'
+
+const wide = { width: 2_000 } as Variant
 
 test.for([
   [200, 'isTooSlow'],
@@ -18,5 +22,33 @@ test.for([
     )
     const failure = worker.run({ original: Buffer.of(1), output: 'header', limits: { workMs } as Limits })
     await expect(failure).rejects.toMatchObject({ code: 'IMAGE_FAILED', details: { [detail]: true } })
+  },
+)
+
+test.for([
+  ['a variant that decodes for another one', { version: '1', upcoming: [wide] }, 'image/jpeg'],
+  ['a variant that is alone', { version: '1' }, 'IMAGE_FAILED'],
+  ['an upload', { upcoming: [wide] }, 'IMAGE_FAILED'],
+] as const)(
+  'only the time limit of a shared decode allows a second attempt: %s',
+  async ([, photo, wanted]) => {
+    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] })
+    const worker = new Worker(
+      () => join(import.meta.dirname, 'unshared-child.mjs'),
+      () => undefined,
+    )
+    onTestFinished(() => {
+      worker.stop()
+      vi.useRealTimers()
+    })
+    const limits = { workMs: 20_000, idleMs: 20_000 } as Limits
+    const running = worker.run({
+      original: Buffer.of(1),
+      output: 'header',
+      limits,
+      photo: { id: 'a', ...photo },
+    })
+    vi.advanceTimersByTime(limits.workMs)
+    expect(await running.then(({ type }) => type, codeOf)).toBe(wanted)
   },
 )
