@@ -235,7 +235,8 @@ describe.each([
   test('Health begins with copies, backup, rewind and space, and its commands name the directory', async () => {
     const { page, complaints } = await signedIn({ 'a.jpg': 'a' }, '#view=health')
     await page.getByRole('status').getByText('Healthy: no problems found. See 3 risks below.').waitFor()
-    expect(await page.locator('.safety > section').allTextContents()).toEqual([
+    // Further cards follow as soon as the first scrub has begun.
+    expect(await page.locator('.safety').first().locator('> section').allTextContents()).toEqual([
       expect.stringMatching(
         /^Copies1 copy of each photoPhotos are lost if (\/\S+)\/\S+ fails\..*backpack disk add \S+ --file \1$/,
       ),
