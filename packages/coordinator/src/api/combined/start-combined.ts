@@ -155,15 +155,9 @@ export async function startCombined(
     tls: tls && { files: () => tls, watchesFiles: true },
     rules: { ...xmlForm, judgesWrites: (request) => apiOf(core, headOf(request)) === 's3' },
     fastPath: fastLane ? fastPathWith(core, (fastPath) => new ApiHandler(fastPath, route)) : undefined,
-    beforeDrain(listener) {
-      openedImages()?.releaseWaiting()
-      return stopNotice.waitForProxies(listener)
-    },
-    onDrain() {
-      // Requests may have come while the proxies were told.
-      openedImages()?.releaseWaiting()
-      s3Endpoints.delete(endpoint)
-    },
+    beforeDrain: (listener) => stopNotice.waitForProxies(listener),
+    whileStopping: () => openedImages()?.releaseWaiting(),
+    onDrain: () => s3Endpoints.delete(endpoint),
   })
   endpoint = endpointOf(host, listening)
   // Error messages name the first endpoint.

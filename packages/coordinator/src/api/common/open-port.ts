@@ -48,13 +48,17 @@ export interface CombinedListening extends Listening {
 interface PortOptions extends Endpoint, Pick<ListenerOptions, 'rules' | 'fastPath' | 'onDrain' | 'onClosed'> {
   /** Delays the drain by returning a promise, which must not reject. The port serves as usual meanwhile. */
   readonly beforeDrain?: (listener: Listener) => Promise<void> | undefined
+  /** Called when a stop begins, and then repeatedly until the port is closed. It ends the waits of requests, also of late ones. */
+  readonly whileStopping?: () => void
 }
+
+const stoppingEveryMs = 100
 
 /** Like listen(). */
 export async function openPort(
   { limits, log, served, status }: Core,
   handler: ListenHandler,
-  { host, port, tls, beforeDrain, ...options }: PortOptions,
+  { host, port, tls, beforeDrain, whileStopping, ...options }: PortOptions,
 ): Promise<CombinedListening> {
   const listener = await listen(handler, {
     ...options,
@@ -84,7 +88,12 @@ export async function openPort(
   const close = async () => {
     await Promise.all([check?.close(), listener.drain().finally(() => served.listeners.delete(listener))])
   }
+  const stop = () => {
+    whileStopping?.()
+    const timer = whileStopping && setInterval(whileStopping, stoppingEveryMs)
+    return (beforeDrain?.(listener)?.then(close) ?? close()).finally(() => clearInterval(timer))
+  }
   let draining: Promise<void> | undefined
-  const drain = () => (draining ??= beforeDrain?.(listener)?.then(close) ?? close())
+  const drain = () => (draining ??= stop())
   return { url: listener.url, port: listener.port, reload: listener.reload, drain }
 }

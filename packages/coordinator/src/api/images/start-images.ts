@@ -46,5 +46,5 @@ export function startImages(
   const route: ApiRouter = ({ method, target }, hasBody) =>
     (method === 'GET' || method === 'HEAD') && !hasBody && !target.startsWith('/-/') ? api : undefined
   const fastPath = fastLane ? fastPathWith(core, (path) => new ApiHandler(path, route)) : undefined
-  return openPort(core, handler, { host, port, fastPath, onDrain: () => service.releaseWaiting() })
+  return openPort(core, handler, { host, port, fastPath, whileStopping: () => service.releaseWaiting() })
 }
