@@ -95,7 +95,9 @@ test('the owner restores, reverts or deletes what a shortened volume has lost', 
       service: 's3',
       body,
     }
-    const { headers } = aws4.sign({ ...request, headers: { 'x-amz-acl': 'public-read' } }, key)
+    const signed = aws4.sign({ ...request, headers: { 'x-amz-acl': 'public-read' } }, key)
+    // fetch() adds the length itself. It refuses a second one if an earlier file has loaded the package undici.
+    const { 'Content-Length': _length, ...headers } = signed.headers ?? {}
     const response = await fetch(server.url + request.path, {
       method: 'PUT',
       body,
