@@ -113,7 +113,7 @@ const remedies: Record<AlarmCode, Record<Setup, Remedy>> = {
     daemons: 'Start `backpack-replicator` on at least one machine.',
   },
   REQUESTS_FAILING: everywhere(
-    `Search the log for \`request failed\`, and fix the cause that it names. If the error is \`RequestTimeTooSkewed\`, synchronise the clocks of the machine and its clients with NTP. If it is \`COORDINATOR_BUSY\`, the image processes lack CPU: ${imageCpuAdvice}`,
+    `Search the log for \`request failed\`, and fix the cause that it names. If the error is \`RequestTimeTooSkewed\`, synchronise the clocks of the machine and its clients with NTP. If too many requests are waiting for images, the image processes lack CPU: ${imageCpuAdvice}`,
   ),
   ORIGIN_FAILING: everywhere(
     'Mount or start the origin, or fix the cause that the message names. The copy then continues by itself. Keep the origin until it has finished.',
