@@ -36,8 +36,10 @@ function variant(width: number, more: Partial<Variant> = {}): Variant {
   return { width, height: undefined, fit: 'max', quality: 100, format: 'png', negotiates: false, ...more }
 }
 
-/** Works as a child process does. */
+/** Works as a child process does. Its pixels expire only when the test advances the timers. */
 function childProcess(own: Partial<Limits> = {}) {
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] })
+  onTestFinished(() => void vi.useRealTimers())
   const reports: KeptReport[] = []
   const kept = new KeptPixels((report) => reports.push(report))
   const make = async (original: Buffer, output: Variant, photo?: Partial<SharedPhoto>) => {
@@ -158,8 +160,6 @@ test('a waiting variant that must fail, or is too large to keep, does not affect
 })
 
 test('pixels stay within an eighth of the memory limit, and for ten seconds after their last use', async () => {
-  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] })
-  onTestFinished(() => void vi.useRealTimers())
   const { make, keptIds } = childProcess({ memoryBytesMax: 8 * 2.5 * (jpeg.length + 3 * 300 * 225) })
   const use = (id: string) => make(jpeg, variant(100), { id, upcoming: [variant(300)] })
   for (const id of ['a', 'b', 'a', 'c']) await use(id)
