@@ -180,6 +180,7 @@ test.for([
     const heic = heicGrid({ width: 1_200, height: 900, tiles: [picture('display-p3.heic')] })
     const page = await (await (await openBrowser()).newContext({ ignoreHTTPSErrors: true })).newPage()
     await page.goto(`${origin}/-/live`)
+    expect(await page.evaluate("performance.getEntriesByType('navigation')[0].nextHopProtocol")).toBe('h2')
     for (const [kind, count, body] of [
       ['jpg', 500, await jpegOf(1_600, 1_200)],
       ['heic', 60, heic],
@@ -192,7 +193,6 @@ test.for([
       const widths = await page.evaluate<number[]>('[...document.images].map((image) => image.naturalWidth)')
       expect(widths).toEqual(paths.map(() => 300))
     }
-    expect(await page.evaluate("performance.getEntriesByType('resource').at(-1).nextHopProtocol")).toBe('h2')
   },
 )
 
