@@ -171,3 +171,27 @@ test('pixels stay within an eighth of the memory limit, and for ten seconds afte
   vi.advanceTimersByTime(9_000)
   expect(keptIds()).toEqual([])
 })
+
+test('each variant gets its own watermark, and kept pixels have none', async () => {
+  const markedWith = async (background: string) => {
+    const image = await sharp({ create: { width: 8, height: 8, channels: 3, background } })
+      .png()
+      .toBuffer()
+    const mark = {
+      image,
+      position: 'center',
+      size: 0.5,
+      opacity: 1,
+      tile: false,
+      digest: background,
+    } as const
+    return variant(200, { mark, edits: { markName: background } })
+  }
+  const all = [await markedWith('red'), await markedWith('blue'), variant(200)]
+  const { make, causes } = childProcess()
+  for (const each of all) {
+    const shared = await make(jpeg, each, { upcoming: [variant(200)] })
+    expect((await compared(await make(jpeg, each), shared)).difference).toBe(0)
+  }
+  expect(causes()).toBe('decoded reused reused')
+})
