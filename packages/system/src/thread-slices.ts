@@ -1,11 +1,23 @@
-// Divides long work on the main thread into slices. The stores and the replicator of a server share that thread, so only one waiting slice runs in each
-// iteration of the event loop. A request then waits as briefly beside the scans of 24 disks as beside one scan.
+// Divides long work on the main thread into slices, which yield to requests. docs/design/disk-time.md#the-main-thread has the design.
+//
+// CockroachDB's elastic CPU limiter watches how long runnable work waits for a core. Here, that delay is the length of an iteration of the
+// event loop. It is measured only while a slice waits, so nothing runs at rest.
 import { setImmediate } from 'node:timers/promises'
 
-/** A read waits for about three slices. If requests keep the thread busy, a slice is longer, so that the work keeps a share of it. */
-const sliceMs = { min: 1, max: 4, ofOtherWork: 1 / 4 }
-let lastTurn: Promise<number> = Promise.resolve(0)
+/** After a longer iteration, requests have queued up, and their next steps go first. */
+const quietMsMax = 0.2
+/** However busy the thread is, slices get this much time for each millisecond of other work. That is a fifth of the thread. */
+const reservedRatio = 1 / 4
+/** A slice is longer than `min` only to use up the reservation. `max` also bounds what a pause of the process earns or costs. */
+const sliceMs = { min: 1, max: 20 }
 
+/** Each function begins a slice of the given length. All jobs of the process take turns, and each waits for one slice at a time. */
+const waiting: ((lengthMs: number) => void)[] = []
+let isDispatching = false
+/** The unused part of the reservation. It is negative after a slice, until other work has had its time. */
+let creditMs = 0
+
+/** One for each job. Between steps of well under a millisecond, it runs `if (slices.isOver) await slices.next()`. */
 export class ThreadSlices {
   #endMs = performance.now() + sliceMs.min
 
@@ -13,10 +25,34 @@ export class ThreadSlices {
     return performance.now() >= this.#endMs
   }
 
+  /** Resolves in a later iteration of the event loop: when the thread has nothing else to do, or the reservation is due. */
   async next(): Promise<void> {
-    const sinceMs = await (lastTurn = lastTurn.then(() => setImmediate(performance.now())))
-    const nowMs = performance.now()
-    const { min, max, ofOtherWork } = sliceMs
-    this.#endMs = nowMs + Math.min(max, Math.max(min, ofOtherWork * (nowMs - sinceMs)))
+    const lengthMs = await new Promise<number>((begin) => {
+      waiting.push(begin)
+      if (!isDispatching) void dispatch()
+    })
+    this.#endMs = performance.now() + lengthMs
   }
+}
+
+/** Begins at most one slice in each iteration. A request then waits as briefly beside the scans of 24 disks as beside one scan. */
+async function dispatch(): Promise<void> {
+  isDispatching = true
+  let sinceMs = performance.now()
+  while (waiting.length > 0) {
+    // Node runs all promise callbacks between two immediates. So the slice has paused or ended when the second one resolves.
+    const [beforeSlice, afterSlice] = [setImmediate(), setImmediate()]
+    await beforeSlice
+    const startedAtMs = performance.now()
+    const otherMs = startedAtMs - sinceMs
+    creditMs = Math.min(sliceMs.max, creditMs + reservedRatio * otherMs)
+    if (otherMs <= quietMsMax) creditMs = 0
+    const isDue = creditMs >= 0
+    if (isDue) waiting.shift()?.(Math.max(sliceMs.min, creditMs))
+    await afterSlice
+    sinceMs = performance.now()
+    // A slice that pauses early has usually begun a read or a call, whose work follows outside of it.
+    if (isDue) creditMs -= Math.min(sliceMs.max, Math.max(sliceMs.min, sinceMs - startedAtMs))
+  }
+  isDispatching = false
 }

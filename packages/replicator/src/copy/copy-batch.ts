@@ -4,6 +4,7 @@
 import type { Task } from '@backpack/cluster-model'
 import { codeOf, storedNameOfTarget } from '@backpack/protocol'
 import type { FetchedPhotos, StoreNode } from '@backpack/store-client'
+import { ThreadSlices } from '@backpack/system'
 import type { CopyContext } from './copy-context.js'
 import { PendingWrites } from './pending-writes.js'
 import { placeTask } from './place-task.js'
@@ -67,10 +68,12 @@ class BatchCopy {
   async #sendAll(): Promise<void> {
     const tasks = this.#tasks
     let waiting: Wanted[] = []
+    const slices = new ThreadSlices()
     for (let next = 0; next < tasks.length || waiting.length > 0; ) {
       while (next < tasks.length && waiting.length < recordsMax)
         waiting.push(wantedFor(tasks[next++] as Task))
       await this.#writes.untilRoom()
+      if (slices.isOver) await slices.next()
       const nodes = await this.#usableNodes()
       if (nodes === undefined) return
       if (tasks[0]?.op === 'delete') this.#writes.add(this.#storeTombstones(nodes.target, waiting.splice(0)))

@@ -1,6 +1,7 @@
 // Runs the tasks that a comparison found, a limited number at once, and counts the results.
 import type { Task } from '@backpack/cluster-model'
 import { messageOf } from '@backpack/protocol'
+import { ThreadSlices } from '@backpack/system'
 import pMap from 'p-map'
 
 /** Makes one copy or delete. 'failed': the node still lacks it. */
@@ -66,8 +67,12 @@ export class TaskApplier {
 
   async #runEach(tasks: Iterable<Task>): Promise<void> {
     const { signal, tasksAtOnce } = this.#options
+    const slices = new ThreadSlices()
     // Given the signal, pMap() would reject at once instead of waiting for the tasks in flight.
-    const runOne = (task: Task) => (signal.aborted ? undefined : this.#carryOut(task))
+    const runOne = async (task: Task) => {
+      if (slices.isOver && !signal.aborted) await slices.next()
+      if (!signal.aborted) await this.#carryOut(task)
+    }
     await pMap(tasks, runOne, { concurrency: Math.max(1, Math.floor(tasksAtOnce)) })
   }
 

@@ -1,5 +1,5 @@
 // Keeps all slots busy. Each task is claimed, run and settled.
-import type { Jobs, PeriodicJob } from '@backpack/system'
+import { type Jobs, type PeriodicJob, ThreadSlices } from '@backpack/system'
 import type { Claim } from '@backpack/cluster-model'
 import { setMaxListeners } from 'node:events'
 import type { CircuitBreakers } from '../circuit-breakers.js'
@@ -85,11 +85,13 @@ export class WorkLoop {
 
   async #run(): Promise<void> {
     const { concurrency, leaseMs, copy } = this.#context
+    const slices = new ThreadSlices()
     while (!this.#closing) {
       const inFlight = [...this.#inFlight.values()].map(({ claim }) => claim.task.to)
       const room = roomFor({ concurrency, inFlight, unreachable: this.#breakers.ids() })
       if (room.limit === 0) {
         await this.#pause(leaseMs)
+        if (slices.isOver) await slices.next()
         continue
       }
       this.#isNotified = false
@@ -99,6 +101,7 @@ export class WorkLoop {
       // There is no notification when tasks are due again because their node has recovered.
       const pauseMs = this.#breakers.ids().length > 0 ? Math.min(waitMs, copy.limits.pollMsMax) : waitMs
       if (pauseMs > 0 && !this.#closing && !this.#isNotified) await this.#pause(pauseMs)
+      if (slices.isOver) await slices.next()
     }
   }
 

@@ -1,6 +1,6 @@
 // Reads the attributes that the name index has left pending, in the order of the volumes and in the disk's share for maintenance. The
 // index saves the position with them, so the work resumes after a restart.
-import { noteProgress, sleep } from '@backpack/system'
+import { noteProgress, sleep, ThreadSlices } from '@backpack/system'
 import { encodeRecord, type IndexRecord, isErased, recordsOf } from '../engine/volume/index-format.js'
 import type { Volume } from '../engine/volume/volume.js'
 import type { IndexContext } from '../indexes/derived-index.js'
@@ -60,10 +60,12 @@ async function* batchesIn(
   { disk }: FillContext,
 ): AsyncGenerator<IndexRecord[], void, undefined> {
   const batch: IndexRecord[] = []
+  const slices = new ThreadSlices()
   for await (const piece of index.pieces(
     (from, to) => to > fromBytes && from < toBytes,
     disk.time.maintenance,
-  ))
+  )) {
+    if (slices.isOver) await slices.next()
     for (const record of recordsOf(
       piece,
       ({ offsetBytes }) => offsetBytes >= fromBytes && offsetBytes < toBytes,
@@ -71,6 +73,7 @@ async function* batchesIn(
       if (isErased(record) || !mayHaveAttributes(record)) continue
       if (batch.push(record) === perWrite.needles) yield batch.splice(0)
     }
+  }
   if (index.isDamaged) throw new Error(`The index log of volume ${id} is damaged. The next start repairs it`)
   yield batch
 }

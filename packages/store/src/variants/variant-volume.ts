@@ -1,4 +1,5 @@
 // One volume of variants, with a table of its own. So when the volume is removed, nothing has to be taken out of a table.
+import { ThreadSlices } from '@backpack/system'
 import { type NeedleDraft, type NeedleWriter, noteInIndex } from '../engine/blob/write-needles.js'
 import type { DiskShare } from '../engine/disk/disk-share.js'
 import type { NameHash } from '../engine/key-map/name-hash.js'
@@ -17,7 +18,6 @@ import { IndexCursor, type IndexRecord } from '../engine/volume/index-format.js'
 import { detailsChecksum, needleKinds, needleLength } from '../engine/volume/needle-format.js'
 import type { NeedleLocation } from '../engine/volume/needle-location.js'
 import type { Volume } from '../engine/volume/volume.js'
-import { setImmediate } from 'node:timers/promises'
 import { marks } from './originals.js'
 
 /** Variants are charged at least this much on average, so the disk limit also bounds memory. */
@@ -125,9 +125,10 @@ export class VariantVolume {
     this.#requireIntactLog()
   }
 
-  /** Yields the wanted records, a few or none per iteration of the event loop. Throws if the log is damaged. */
+  /** Yields the wanted records, a few or none at a time. Throws if the log is damaged. */
   async *pages(isWanted: RecordFilter, share?: DiskShare): AsyncGenerator<NumberedRecord[], void, undefined> {
     const cursor = new IndexCursor()
+    const slices = new ThreadSlices()
     let at = 0
     for await (const piece of this.volume.index.pieces(undefined, share)) {
       for (let { start, count: left } = piece; left > 0; left -= recordsAtOnce) {
@@ -139,7 +140,7 @@ export class VariantVolume {
           at++
         })
         yield page
-        await setImmediate()
+        if (slices.isOver) await slices.next()
       }
     }
     this.#requireIntactLog()

@@ -1,5 +1,6 @@
 // Finds the buckets in which the nodes of a shard differ. The digest of the first node is held in memory (384 bytes per hour that has
-// blobs). Those of the others are compared with it one after the other, so that nobody waits for a slow node. Pure.
+// blobs). Those of the others are compared with it one after the other, so that nobody waits for a slow node.
+import { ThreadSlices } from '@backpack/system'
 import { type BucketDigest, type BucketNumber, slotsPerHour } from './digest-lines.js'
 
 /** The count, and the high and low half of the sum, for live blobs and then for tombstones. */
@@ -15,7 +16,8 @@ export interface ComparedBucket {
 export class DigestComparison {
   /** The digest of the first node, by hour. */
   readonly #hours = new Map<number, Uint32Array>()
-  readonly #differing = new Map<BucketNumber, number>()
+  /** By hour: the most names in each slot that differs, and otherwise 0. */
+  readonly #differing = new Map<number, number[]>()
   /** The buckets that the current node has: one bit per slot, by hour. */
   readonly #seen = new Map<number, number>()
 
@@ -46,8 +48,10 @@ export class DigestComparison {
   }
 
   /** Call this after the last bucket of that node. Buckets that were not received are missing on it. */
-  end(): void {
+  async end(): Promise<void> {
+    const slices = new ThreadSlices()
     for (const [hour, slots] of this.#hours) {
+      if (slices.isOver) await slices.next()
       const seen = this.#seen.get(hour) ?? 0
       for (let slot = 0; slot < slotsPerHour; slot++) {
         if (namesIn(slots, slot) > 0 && (seen & (1 << slot)) === 0) this.#note(hour * slotsPerHour + slot, 0)
@@ -58,20 +62,22 @@ export class DigestComparison {
   /** All buckets that any node has, by hour and slot. */
   *buckets(): Generator<ComparedBucket, void, undefined> {
     const hours = new Set(this.#hours.keys())
-    for (const bucket of this.#differing.keys()) hours.add(placeOf(bucket).hour)
+    for (const hour of this.#differing.keys()) hours.add(hour)
     for (const hour of Float64Array.from(hours).sort()) {
       for (let slot = 0; slot < slotsPerHour; slot++) {
         const bucket = hour * slotsPerHour + slot
-        const differing = this.#differing.get(bucket)
-        const names = differing ?? this.#storedNames(bucket)
-        if (names > 0) yield { bucket, names, differs: differing !== undefined }
+        const differing = this.#differing.get(hour)?.[slot] ?? 0
+        const names = differing > 0 ? differing : this.#storedNames(bucket)
+        if (names > 0) yield { bucket, names, differs: differing > 0 }
       }
     }
   }
 
   #note(bucket: BucketNumber, names: number): void {
-    const most = Math.max(names, this.#differing.get(bucket) ?? 0, this.#storedNames(bucket))
-    this.#differing.set(bucket, most)
+    const { hour, slot } = placeOf(bucket)
+    let slots = this.#differing.get(hour)
+    if (slots === undefined) this.#differing.set(hour, (slots = Array<number>(slotsPerHour).fill(0)))
+    slots[slot] = Math.max(names, slots[slot] as number, this.#storedNames(bucket))
   }
 
   #storedNames(bucket: BucketNumber): number {

@@ -2,7 +2,7 @@
 // wherever they are, also among photos that share one version. Buckets narrow down many differences from a short period.
 import type { ServerNode } from '@backpack/cluster-model'
 import { codeOf, msOfVersion } from '@backpack/protocol'
-import { anySignal, sleep } from '@backpack/system'
+import { anySignal, sleep, ThreadSlices } from '@backpack/system'
 import { randomUUID } from 'node:crypto'
 import { isDeepStrictEqual } from 'node:util'
 import { crc32 } from 'node:zlib'
@@ -153,7 +153,7 @@ class GroupSelector {
           if (isFirst) comparison.keep(digest)
           else comparison.compare(digest)
         })
-        if (!isFirst) comparison.end()
+        if (!isFirst) await comparison.end()
         totals.set(node.id, total)
       } catch (error) {
         this.#nodes.leaveOut(node, error)
@@ -163,7 +163,9 @@ class GroupSelector {
     const groups = new Set<BucketNumber>()
     let compared = 0
     let equalNames = 0
+    const slices = new ThreadSlices()
     for (const { bucket, names, differs } of comparison.buckets()) {
+      if (slices.isOver) await slices.next()
       compared++
       if (differs) groups.add(bucket)
       else equalNames += names

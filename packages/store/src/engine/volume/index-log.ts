@@ -1,4 +1,5 @@
 // The index log of one volume. It is written in bulk after the blobs were acknowledged, and never lists what is not synced.
+import { ThreadSlices } from '@backpack/system'
 import { randomBytes } from 'node:crypto'
 import { dirname } from 'node:path'
 import type { DiskFile, DiskFiles } from '../disk/disk-files.js'
@@ -212,7 +213,11 @@ export class IndexLog {
 
   /** Yields every record for which `wanted` returns true, in order. */
   async *records(wanted?: (cursor: IndexCursor) => boolean): AsyncGenerator<IndexRecord, void, undefined> {
-    for await (const piece of this.pieces()) yield* recordsOf(piece, wanted)
+    const slices = new ThreadSlices()
+    for await (const piece of this.pieces()) {
+      if (slices.isOver) await slices.next()
+      yield* recordsOf(piece, wanted)
+    }
   }
 
   /** Closes the log now, or when its last reader has finished. */

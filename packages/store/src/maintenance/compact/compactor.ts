@@ -1,6 +1,6 @@
 // Reclaims the space of deleted and overwritten blobs: the needles that are still needed move to another volume, and the old one is
 // removed. Reads and writes continue. One volume is moved at a time, so the disk needs room for the surviving needles of one.
-import { anySignal, Throttle } from '@backpack/system'
+import { anySignal, ThreadSlices, Throttle } from '@backpack/system'
 import * as z from 'zod'
 import { StateFile, type StateFileContext } from '../../engine/disk/state-file.js'
 import type { VolumeWriter } from '../../engine/blob/volume-writer.js'
@@ -147,6 +147,7 @@ export class Compactor {
   /** So that statistics can show the last compaction after a restart, without reading a volume. */
   readonly #file: StateFile<LastCompaction>
   #last: LastCompaction | undefined
+  readonly #slices = new ThreadSlices()
   #isUrgent = false
   /** Set until the running compaction has regained its `wantedBytes`. */
   #needsRoom = false
@@ -236,7 +237,8 @@ export class Compactor {
     }
   }
 
-  #inTurn<Result>(moves: () => Promise<Result>[], signal: AbortSignal): Promise<Result[]> {
+  async #inTurn<Result>(moves: () => Promise<Result>[], signal: AbortSignal): Promise<Result[]> {
+    if (this.#slices.isOver) await this.#slices.next()
     return this.#share(signal).run(async () => {
       // A scan may have begun during the wait for the turn.
       if (this.#yieldsToClients) await this.#context.untilSummed()

@@ -1,6 +1,7 @@
 // Finds the needles of one volume that must be erased, and overwrites them. It remembers what it has done, so that it reads the index
 // log again only when there is something to do.
 import type { Throttle } from '@backpack/system'
+import { ThreadSlices } from '@backpack/system'
 import { join } from 'node:path'
 import type { PresentNeedle, BlobFinder } from '../../engine/blob/blob-finder.js'
 import { indexedNeedles, standsAt } from '../../engine/index-scan/current-needles.js'
@@ -106,6 +107,7 @@ export class VolumeErasure {
   async #eraseAll(round: Round): Promise<void> {
     const { keyMap, volumes, signal, deletionTimes } = this.#context
     const context = { keyMap, damaged: volumes.damaged, throwIfStopped: () => signal.throwIfAborted() }
+    const slices = new ThreadSlices()
     let begun: IndexRecord[] = []
     for await (const { cursor, places, present } of indexedNeedles(context, this.#volume, (at) =>
       this.#mayHold(at),
@@ -120,6 +122,7 @@ export class VolumeErasure {
           : []
       })
       for (let at = 0; at < found.length && !round.mustMove; at += atOnce) {
+        if (slices.isOver) await slices.next()
         const some = found.slice(at, at + atOnce)
         const results = await Promise.allSettled(some.map((needle) => this.#begin(needle, round)))
         begun.push(

@@ -1,6 +1,7 @@
 // The history of a store: which versions its names have had since some time, and their bytes. See docs/design/formats/history.md.
 import { namespaceInName } from '@backpack/protocol'
 import type { HistoryEnd, HistoryQuery } from '@backpack/store-client'
+import { ThreadSlices } from '@backpack/system'
 import type { BlobFinder, FoundNeedle } from '../../engine/blob/blob-finder.js'
 import { BlobHandle } from '../../engine/blob/blob-handle.js'
 import { infoOfNeedle } from '../../engine/blob/blob-info.js'
@@ -161,7 +162,9 @@ export class StoreHistory {
     }
     let last = query.after ?? ''
     let sentBytes = 0
+    const slices = new ThreadSlices()
     for (const batch of batchesOf(names, disk.time)) {
+      if (slices.isOver) await slices.next()
       const read = () => Promise.all(batch.map(describe))
       // An alarm or a rewind waits for it, so it gets the larger share.
       const described = await (disk.time.areClientsWaiting ? disk.time.refill.run(read) : read())

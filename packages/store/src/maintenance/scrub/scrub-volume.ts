@@ -1,5 +1,6 @@
 // Reads the needles of one volume that are still needed, and notes which of them are damaged.
 import type { DaemonLog } from '@backpack/system'
+import { ThreadSlices } from '@backpack/system'
 import { type BlobFinder, chunksVerify } from '../../engine/blob/blob-finder.js'
 import { type DiskShare, turnBytes } from '../../engine/disk/disk-share.js'
 import { readAt, type readFully } from '../../engine/disk/whole-io.js'
@@ -47,7 +48,9 @@ export async function scrubVolume(context: ScrubContext, volume: Volume, pass: S
       'the first bytes of a volume are damaged: it needs its index log to open',
     )
   }
+  const slices = new ThreadSlices()
   for await (const neighbours of neighboursFrom(context, volume, fromBytes)) {
+    if (slices.isOver) await slices.next()
     const sound = await soundAmong(context, volume, neighbours)
     for (const needle of neighbours) {
       const { offsetBytes, lengthBytes } = needle.entry

@@ -2,7 +2,7 @@
 // page each, and a pass that fails continues later at the same name.
 import type { LifecycleRule, NamedBucket } from '@backpack/cluster-model'
 import { codeOf } from '@backpack/protocol'
-import { type PeriodicJob, Throttle } from '@backpack/system'
+import { type PeriodicJob, ThreadSlices, Throttle } from '@backpack/system'
 import { isDeepStrictEqual } from 'node:util'
 import { requireComplete } from '../../consistency/completeness.js'
 import { isOutdated } from '../../consistency/model-version.js'
@@ -148,8 +148,10 @@ export class LifecycleJob {
     await requireComplete(scope, 'expiry')
     const namespace = prefixOf(scope, 'photo')
     const query = { prefix: namespace + pass.prefixes[0], after: pass.after, needs: 'every node' } as const
+    const slices = new ThreadSlices()
     const lines = await listNames(scope, query, pageNames)
     for (const { name, shard, blob } of lines) {
+      if (slices.isOver) await slices.next()
       const object = blob && listedPhotoOf(name.slice(namespace.length), shard.id, blob)
       if (object !== undefined && mayHaveExpired(pass.rules, object, passedMs(scope))) {
         await examined.take(1, signal)

@@ -9,7 +9,7 @@ import {
   numberInEntry,
   versionInEntry,
 } from '@backpack/protocol'
-import { parseOptions, sleep } from '@backpack/system'
+import { parseOptions, sleep, ThreadSlices } from '@backpack/system'
 import pMap from 'p-map'
 import * as z from 'zod'
 import { prefixOf, type BucketScope } from './bucket-scope.js'
@@ -142,11 +142,13 @@ export async function* walkNames(
   query: NameQuery,
   firstCount = pageLinesMax,
 ): AsyncGenerator<NameLine, void, undefined> {
+  const slices = new ThreadSlices()
   for (let { after } = query, count = firstCount; ; count = Math.min(2 * count, pageLinesMax)) {
     const lines = await listNames(scope, { ...query, after }, count)
     yield* lines
     if (lines.length < count) return
     after = lines.at(-1)?.name
+    if (slices.isOver) await slices.next()
   }
 }
 

@@ -2,7 +2,14 @@
 // further pass that the bucket has a copy or a later write of every name.
 import { markOriginCopied, type NamedBucket, processActor, programFor } from '@backpack/cluster-model'
 import { messageOf } from '@backpack/protocol'
-import { anySignal, countAsProgress, noteProgress, type PeriodicJob, Throttle } from '@backpack/system'
+import {
+  anySignal,
+  countAsProgress,
+  noteProgress,
+  type PeriodicJob,
+  ThreadSlices,
+  Throttle,
+} from '@backpack/system'
 import type { SourceEntry, SourceItem } from '@backpack/transfer'
 import { setMaxListeners } from 'node:events'
 import { availableParallelism } from 'node:os'
@@ -178,7 +185,9 @@ export class OriginJob {
   /** Changes the progress only if the whole batch is done. */
   async #handleBatch(pass: Pass, batch: readonly SourceEntry[], progress: OriginProgress): Promise<void> {
     const isCounting = progress.phase === 'counting'
+    const slices = new ThreadSlices()
     const handle = async (entry: SourceEntry): Promise<Verdict | undefined> => {
+      if (slices.isOver) await slices.next()
       if (entry.kind === 'rejection') return pass.judge.judge(entry)
       // A large file may take hours, and its fetch has a deadline.
       return isCounting

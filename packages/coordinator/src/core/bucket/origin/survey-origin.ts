@@ -1,7 +1,7 @@
 // Compares a whole origin with its bucket for a command: before the move, during it, and before the origin is removed.
 import { type BucketOrigin, hasKeptOrigin, type NamedBucket } from '@backpack/cluster-model'
 import { codeOf, messageOf } from '@backpack/protocol'
-import { anySignal } from '@backpack/system'
+import { anySignal, ThreadSlices } from '@backpack/system'
 import type { OriginAddress, SourceEntry, SourceItem } from '@backpack/transfer'
 import { setMaxListeners } from 'node:events'
 import { buffer } from 'node:stream/consumers'
@@ -128,7 +128,9 @@ class Surveyor {
     const { scope, setting } = this.#comparison
     const parentOf = parentFinder()
     let mayBeIncomplete = mayOmitObjects(setting)
+    const slices = new ThreadSlices()
     for await (const batch of batchesOf(this.#comparison)) {
+      if (slices.isOver) await slices.next()
       // A service that lists one nested object lists them all.
       mayBeIncomplete &&= !batch.some((entry) => entry.kind === 'item' && parentOf(entry.name) !== undefined)
       await this.#judge.prepare(batch)

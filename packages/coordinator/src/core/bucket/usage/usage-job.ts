@@ -2,7 +2,7 @@
 // counts, and otherwise seldom. The leading coordinator then lists those buckets in turns, one page each; the others ask it to.
 import { type NamedBucket, treePaths } from '@backpack/cluster-model'
 import { codeOf, entryOffsets, numberInEntry } from '@backpack/protocol'
-import { type PeriodicJob, Throttle, within } from '@backpack/system'
+import { type PeriodicJob, ThreadSlices, Throttle, within } from '@backpack/system'
 import { createHash } from 'node:crypto'
 import type { CoreContext } from '../../core-context.js'
 import { listPhotoLines } from '../objects/list-names.js'
@@ -217,9 +217,11 @@ export class UsageJob {
     const { signal } = this.#job
     await this.#throttle.take(extraCost.page, signal)
     const scope = { context: this.#context, bucketName, namespace }
+    const slices = new ThreadSlices()
     const { lines, next } = await listPhotoLines(scope, { after, limit: pageNames }, { attributes: false })
     let cost = lines.length
     for (const line of lines) {
+      if (slices.isOver) await slices.next()
       count.objects++
       count.bytes += listedPhotoOfLine('', line).sizeBytes
       const expiresAtMs = 1_000 * numberInEntry(line.entry, entryOffsets.expiry)

@@ -18,7 +18,7 @@ import {
   type NameHistory,
   type StoredVersion,
 } from '@backpack/store-client'
-import { noteProgress } from '@backpack/system'
+import { noteProgress, ThreadSlices } from '@backpack/system'
 import { findUnreachable } from '../../consistency/completeness.js'
 import { bucketOf, withShards } from '../../consistency/current-bucket.js'
 import { lookUp } from '../../consistency/find-name.js'
@@ -33,8 +33,6 @@ const sharesMax = 32
 /** The pages of a node grow, so that a caller who stops early has paid for little more than it has read. */
 const pageNames = { first: 1_280, factor: 8, max: 2 ** 20 }
 const namesAtOnce = 256
-/** Other requests get their turn after so many names. Within one server, a reading may never have to wait. */
-const namesPerTurn = 16
 const prefixBytesMax = 1024
 
 /** The position in the history of one node. */
@@ -132,7 +130,9 @@ class MergedHistory implements History {
   }
 
   async *[Symbol.asyncIterator](): AsyncGenerator<ObjectHistory, void, undefined> {
+    const slices = new ThreadSlices()
     while (true) {
+      if (slices.isOver) await slices.next()
       this.#options.signal?.throwIfAborted()
       while ([...this.#sources].some(needsPage)) await this.readPages()
       const taken = this.#takeNames()
@@ -146,9 +146,8 @@ class MergedHistory implements History {
         noteProgress(this.#options.signal)
         const object = this.#merge(name, completed[at] as Completed)
         if (object !== undefined) yield object
-        if (at % namesPerTurn === namesPerTurn - 1) await new Promise(setImmediate)
+        if (slices.isOver) await slices.next()
       }
-      await new Promise(setImmediate)
     }
   }
 
