@@ -9,7 +9,7 @@ import { bodyOf, isDeleted, isForSteps, keyOf, uploadCount } from './photos.mjs'
 
 /**
  * With `isSparse`, the clients read for only ten seconds of every two minutes.
- * @typedef {{ port: number, shape: import('./photos.mjs').Shape, isSparse: boolean }} Order
+ * @typedef {{ port: number, shape: import('./photos.mjs').Shape, isSparse?: boolean, perSecond?: number }} Order
  * @typedef {{ reads: number, p50Ms: number, p99Ms: number, failures: string[] }} Outcome
  */
 
@@ -29,7 +29,7 @@ export async function startClients(clients) {
 }
 
 /** @param {Order} order @param {AbortSignal} signal @returns {Promise<Outcome>} */
-async function useSite({ port, shape, isSparse }, signal) {
+async function useSite({ port, shape, isSparse, perSecond = readsPerSecond }, signal) {
   /** @type {number[]} */
   const latenciesMs = []
   /** @type {string[]} */
@@ -49,7 +49,7 @@ async function useSite({ port, shape, isSparse }, signal) {
   }
   const { seconds, restMs } = isSparse ? sparse : { seconds: daySeconds, restMs: 1_000 }
   await Promise.all([
-    repeat(restMs, () => runPacedLoad(port, seconds, next, { perSecond: readsPerSecond, signal })),
+    repeat(restMs, () => runPacedLoad(port, seconds, next, { perSecond, signal })),
     repeat(uploadEveryMs, () => upload(port)),
   ])
   return { reads: latenciesMs.length, ...percentiles(latenciesMs), failures }

@@ -16,10 +16,10 @@ const changeCount = changes.uploads + changes.deletes
 const checkMs = 15_000
 
 /** @param {Site} site */
-const targetOf = ({ root }) => join(root, 'backup')
+export const targetOf = ({ root }) => join(root, 'backup')
 
 /** A backup of a real site is above the size at which it is split by itself. @param {Site} site */
-const backUp = (site) =>
+export const backUp = (site) =>
   site.command('backup', site.directory, targetOf(site), '--split', '--late-after', 'never')
 
 /** @param {Site} site */
@@ -64,9 +64,7 @@ async function outage(site) {
 
 /** @param {Site} site */
 async function replace(site) {
-  const disk = await unmount(site, 1)
-  rmSync(`${disk}.unmounted`, { recursive: true })
-  mkdirSync(disk, { mode: 0o700 })
+  const disk = await loseDisk(site)
   await site.measure({ work: 'replacing a disk' }, async () => {
     await site.run('disk', 'replace', disk, disk, '--force')
     await site.repair()
@@ -85,6 +83,14 @@ export function mountDisks({ disks }) {
   for (const disk of disks) if (existsSync(`${disk}.unmounted`)) renameSync(`${disk}.unmounted`, disk)
 }
 
+/** Restarts the server with an empty directory in place of its second disk, and returns its path. @param {Site} site */
+export async function loseDisk(site) {
+  const disk = await unmount(site, 1)
+  rmSync(`${disk}.unmounted`, { recursive: true })
+  mkdirSync(disk, { mode: 0o700 })
+  return disk
+}
+
 /** Restarts the server without a disk, and returns its path. @param {Site} site @param {number} at */
 async function unmount(site, at) {
   const disk = required(site.disks[at])
@@ -95,14 +101,14 @@ async function unmount(site, at) {
 }
 
 /** @param {Site} site */
-function untilCurrent(site) {
+export function untilCurrent(site, pollMs = 5_000) {
   const isCurrent = async () => {
     /** @type {{ disks: { state: string, copy?: string }[] }} */
     const { disks } = JSON.parse(await site.run('disk', 'list'))
     assert.equal(disks.length, site.disks.length)
     return disks.every(({ state, copy }) => state === 'up' && copy === 'current')
   }
-  return site.until('the disks', isCurrent, 5_000)
+  return site.until('the disks', isCurrent, pollMs)
 }
 
 /** @param {Site} site @param {() => Promise<void>} work */

@@ -129,7 +129,7 @@ export async function defineSite(setting, root, shape) {
 }
 
 /** @param {() => Promise<unknown>} task */
-async function costOf(task) {
+export async function costOf(task) {
   let peakBytes = 0
   const sample = () =>
     (peakBytes = Math.max(peakBytes, sum(processTree([process.pid]).slice(1).map(heldBytes))))
