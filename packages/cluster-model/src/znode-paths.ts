@@ -22,6 +22,8 @@ export const treePaths = {
   writeIntents: '/write-intents',
   /** How far the unfinished passes of lifecycle rules have come. */
   lifecycleProgress: '/lifecycle-progress',
+  /** The latest generation of variants for stored photos: what it is for, and how far it has come. */
+  generation: '/generation',
   /** One child per bucket with an origin, by its namespace: how far its copy has come. */
   originProgress: '/origin-progress',
   /** One child for each command or expiry whose changes may lack their events. */

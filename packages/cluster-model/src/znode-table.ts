@@ -266,6 +266,13 @@ export const znodeTable = {
     ifUnreadable: 'repeat',
     unknownEnds: 'The passes begin again',
   },
+  generation: {
+    kind: 'working',
+    ...survives.migration,
+    ifAbsent: 'No variants are being generated for stored photos',
+    ifUnreadable: 'repeat',
+    unknownEnds: '`backpack generate BUCKET --yes`, which skips what exists',
+  },
   bucketUsage: {
     kind: 'working',
     ...survives.restart,

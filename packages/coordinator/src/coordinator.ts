@@ -22,6 +22,7 @@ import type { CombinedParts } from './api/combined/start-combined.js'
 import type { CombinedListening, CombinedOptions, Listening, ListenOptions } from './api/common/open-port.js'
 import { type GatewaySettings, withSettings } from './api/gateway/gateway-settings.js'
 import type { GatewayListening } from './api/gateway/start-gateway.js'
+import { startGenerationJob } from './api/images/generate/generation-job.js'
 import { inspectOnDemand } from './api/images/inspect-on-demand.js'
 import type { ImageContext } from './api/images/open-images.js'
 import {
@@ -115,6 +116,7 @@ export class Coordinator implements AsyncDisposable {
       const coordinator = new Coordinator(core, { gateway, closers, signs })
       if (resolved.images !== undefined) await coordinator.#openImages(resolved.images)
       inspectOnDemand(core, () => coordinator.#openImages({}))
+      if (resolved.mayLead) closers.push(startGenerationJob(core, () => coordinator.#openImages({})))
       return coordinator
     } catch (error) {
       await closeAll(closers)

@@ -22,6 +22,7 @@ test('backpack start serves the thumbnails of the guide to images', async () => 
   expect(readFileSync(join(home, 'small.jpg')).toString('hex', 0, 2)).toBe('ffd8')
   expect(readFileSync(join(home, 'square.webp')).toString('latin1', 8, 12)).toBe('WEBP')
   expect(JSON.parse(await reader.follow('Dimensions of stored photos'))).toMatchObject({ type: 'image/jpeg' })
+  expect(await reader.follow('Generating variants for stored photos')).toMatch(/1 variant .* of 1 photo/)
 })
 
 test('Chromium uploads to a private bucket, and displays the photo through a signed link', async () => {

@@ -10,6 +10,8 @@ import { useLoad } from '../hooks.js'
 import { getJson } from '../server/requests.js'
 import type { Alarm, Health, Job, Safety, Sample, ShardHealth } from '../server/responses.js'
 import { EventsCard } from './events-card.js'
+import { GenerationCard } from './generation-card.js'
+import { sessionState } from '../session.js'
 import { RewindButton } from '../rewind/rewind-button.js'
 import { countRisks, SafetyCards } from './safety.js'
 import { VariantsCard } from './variants-card.js'
@@ -41,7 +43,12 @@ export function HealthView(): VNode {
       <Failure message={error && time ? `${error} Showing data from ${time}.` : error} />
       <Failure message={error === undefined ? safety.error : undefined} />
       {health !== undefined && (
-        <Report health={health} safety={safety.value} isStale={(error ?? safety.error) !== undefined} />
+        <Report
+          health={health}
+          safety={safety.value}
+          isStale={(error ?? safety.error) !== undefined}
+          isPaused={isPaused}
+        />
       )}
     </>
   )
@@ -82,7 +89,7 @@ function VerdictLine({ health, safety, isStale }: ReportProps): VNode {
   )
 }
 
-function Report({ health, safety, isStale }: ReportProps): VNode {
+function Report({ health, safety, isStale, isPaused }: ReportProps & { isPaused: boolean }): VNode {
   const { alarms, shards, servers, daemons, jobs, atMs } = health
   const notices = health.imageProblems.map((problem): Alarm => ({ ...problem, severity: 'info' }))
   const problems = [...alarms, ...notices]
@@ -105,6 +112,8 @@ function Report({ health, safety, isStale }: ReportProps): VNode {
         </ul>
       )}
       {failing.length > 0 && [<h2>Failing jobs</h2>, jobsTable('Failing jobs', failing)]}
+      {/* The health page of a coordinator's plain port has no session, and must not name objects. */}
+      {sessionState.value.session && <GenerationCard isPaused={isPaused} />}
       {safety && <SafetyCards safety={safety} />}
       {health.variantCache && <VariantsCard cache={health.variantCache} />}
       {health.work.length > 0 && <WorkCard health={health} />}

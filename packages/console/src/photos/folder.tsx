@@ -18,6 +18,7 @@ import { Trash } from './trash.js'
 import { DropTarget } from './drop-target.js'
 import { FolderActions } from './folder-actions.js'
 import { FolderQuery, orders, wholeFolderMax } from './folder-query.js'
+import { askToGenerate } from './generate-dialog.js'
 import { Grid } from './grid.js'
 import { Listing } from './listing.js'
 import { objectChanges } from '../server/object-changes.js'
@@ -54,6 +55,9 @@ export function Folder({ bucket, route }: Props): VNode {
         <Exposure bucket={bucket} />
         {currentSession().maySeeTraffic && (
           <Link to={{ view: 'usage', bucket: name }} label="Usage" kind="button" />
+        )}
+        {mayManage && currentSession().maySeeHealth && !isTrash && (
+          <Button label="Thumbnails" onClick={() => void askToGenerate(name, folder)} />
         )}
         {mayManage && <Link to={{ view: 'settings', bucket: name }} label="Settings" kind="button" />}
       </Heading>

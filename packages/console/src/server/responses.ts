@@ -203,6 +203,33 @@ export interface Health {
   readonly history: readonly Sample[]
 }
 
+export interface GenerationPlanView {
+  readonly variants: readonly string[]
+  readonly objects: number
+  readonly lines: readonly string[]
+  readonly warnings: readonly string[]
+}
+
+export interface GenerationState {
+  readonly atMs: number
+  readonly presets: readonly string[]
+  /** The running one, or else the latest. */
+  readonly generation?:
+    | {
+        readonly title: string
+        readonly summary: string
+        readonly reason?: string | undefined
+        /** From 0 to 1. */
+        readonly progress: number
+        readonly endsAtMs?: number | undefined
+        readonly endedAtMs?: number | undefined
+        readonly counts: { readonly failed: number; readonly notImages: number }
+        readonly failures: readonly { readonly name: string; readonly reason: string }[]
+        readonly notImageNames: readonly string[]
+      }
+    | undefined
+}
+
 /** A warning, and the command that resolves it. */
 export interface Advice {
   readonly says: string

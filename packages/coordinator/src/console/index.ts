@@ -21,6 +21,7 @@ import { sendArchive } from './archive.js'
 import { deleteBatch, moveBatch, setAcls } from './batches.js'
 import { changeSetting, describeSession, describeUsage } from './buckets.js'
 import { allowedBucket, type ConsoleCall, maySeeHealth, requireAdmin } from './call.js'
+import { cancel, generate, planGeneration, showGeneration } from './generation.js'
 import { planRewind, proposeRewind, rewind } from './history.js'
 import { addKey, grantAccess, listKeys, removeKey } from './keys.js'
 import { previewMark } from './marks.js'
@@ -57,6 +58,10 @@ export const routes = new Map<string, (call: ConsoleCall) => unknown>([
   ['POST rewind-time', proposeRewind],
   ['POST rewind-plan', planRewind],
   ['POST rewind', rewind],
+  ['GET generation', showGeneration],
+  ['POST generation-plan', planGeneration],
+  ['POST generation', generate],
+  ['POST generation-cancel', cancel],
   ['GET health', forAdmins(describeHealth)],
   ['GET safety', forAdmins(describeSafety)],
 ])

@@ -20,6 +20,7 @@ import type { UploadReceiver } from './receive/receive-upload.js'
 import type { SpoolCheck } from './receive/spool-check.js'
 import type { OrphanCopies } from './nodes/orphan-copies.js'
 import type { OriginReader } from './origin-reader.js'
+import type { GenerationPlanner } from './generation-record.js'
 import type { EventLink } from './events/event-link.js'
 
 /** A multipart upload. */
@@ -77,7 +78,7 @@ export interface UploadWatcher {
 
 export interface CoreContext extends ConsistencyContext, PlacementContext {
   /** There is a watcher if the options require processing of uploaded images. Without an inspector, no image is admitted. */
-  readonly images: { watcher?: UploadWatcher; inspector?: ImageInspector }
+  readonly images: { watcher?: UploadWatcher; inspector?: ImageInspector; planner?: GenerationPlanner }
   /** For reads whose responses are forwarded as they arrive. They have connections of their own. */
   readonly reads: StoreRequests
   readonly partLists: PartListCache

@@ -11,7 +11,7 @@ import {
 } from '@backpack/cluster-model'
 import { queryStoreFeatures, type ReadEnd, type StoredVariant } from '@backpack/store-client'
 import type { Departures, Requester } from '@backpack/http-server'
-import { msOfVersion } from '@backpack/protocol'
+import { ClusterError, msOfVersion } from '@backpack/protocol'
 import type { DaemonLog } from '@backpack/system'
 import type {
   Bucket,
@@ -40,6 +40,7 @@ import { writeObject } from './bucket/objects/write-object.js'
 import type { VersionTimes } from './clock/version-times.js'
 import type { CoreContext, ImageInspector, UploadWatcher } from './core-context.js'
 import { type CoreShard, ShardBlobs } from './core-shard.js'
+import type { GenerationPlanner } from './generation-record.js'
 import type { CoordinatorLimits } from './limits.js'
 import { readReplicas, type ForwardAttempt, type ShardBlob } from './read/read-replicas.js'
 import { inspectReplicas, locateBlob, type Holder, type ReplicaState } from './read/locate-blob.js'
@@ -220,6 +221,10 @@ export interface Variants {
   readonly watchUploads: (watcher: UploadWatcher) => void
   /** The inspector gets the uploads to buckets that accept only images. */
   readonly inspectUploads: (inspector: ImageInspector) => void
+  /** The planner gets the calls of planGeneration(). */
+  readonly planWith: (planner: GenerationPlanner) => void
+  /** Throws NOT_CONFIGURED without a planner. */
+  readonly planGeneration: GenerationPlanner
 }
 
 export type BodyReceiver = Pick<
@@ -272,6 +277,15 @@ export function coreOf(
       },
       inspectUploads: (inspector) => {
         context.images.inspector = inspector
+      },
+      planWith: (planner) => {
+        context.images.planner = planner
+      },
+      planGeneration: async (request) => {
+        const { planner } = context.images
+        if (planner === undefined)
+          throw new ClusterError('NOT_CONFIGURED', 'This process generates no variants')
+        return planner(request)
       },
     },
     receiver,

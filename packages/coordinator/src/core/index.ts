@@ -107,6 +107,21 @@ export { countByTarget, type NodeFacts } from './alarms/cluster-facts.js'
 export { completeSinceOfShards } from './history/versions/query-complete-since.js'
 export { figuresOf } from './nodes/node-figures.js'
 
+// The generation of variants for stored photos
+export {
+  cancelGeneration,
+  type Generation,
+  type GenerationPlan,
+  generationPlanSchema,
+  type GenerationProgress,
+  type GenerationRequest,
+  generationRequestSchema,
+  readGeneration,
+  saveGeneration,
+  startGeneration,
+} from './generation-record.js'
+export { describeGeneration, describePlan, type GenerationReport } from './status/describe-generation.js'
+
 // The traffic of the buckets
 export { dayOf, daysUpTo } from './traffic/day-figures.js'
 export {

@@ -61,6 +61,10 @@ describe('on a server with an admin key', () => {
     ['GET copies?bucket=open&key=empty', '403 403 403 200 403 403'],
     ['GET traffic', '403 403 403 200 403 403'],
     ['GET safety', '403 403 403 200 403 403'],
+    ['GET generation', '403 403 403 200 403 403'],
+    ['POST generation-plan?bucket=photos', '403 403 403 400 403 403'],
+    ['POST generation?bucket=photos', '403 403 403 400 403 403'],
+    ['POST generation-cancel', '403 403 403 200 403 403'],
     ...['delete', 'move', 'acl', 'restore', 'restore-version', 'versions', 'preview'].map((route) => [
       `POST ${route}?bucket=photos`,
       '403 403 400 403 403 403',

@@ -50,6 +50,12 @@ export class JobQueue<Job extends QueuedJob> {
     return this.#waiting.size
   }
 
+  /** Whether no other kind of job is waiting. */
+  get hasOnlyBulk(): boolean {
+    for (const { priority } of this.#waiting.keys()) if (priority.isBulk !== true) return false
+    return true
+  }
+
   /** Queues the job. If there is no room, returns the job that gets no place, which need not be this one. */
   add(job: Job, nowMs: number): Job | undefined {
     const refused = this.#places.findDisplaced(job)
@@ -125,9 +131,10 @@ export class JobQueue<Job extends QueuedJob> {
 
   /**
    * With all workers busy, returns the job that should give its worker to the next urgent one. Only jobs that began by `beforeMs` are
-   * considered, and the latest is chosen, because its work is lost. A job makes way in three cases:
+   * considered, and the latest is chosen, because its work is lost. A job makes way in four cases:
    *
    * - Nobody waits for it any more.
+   * - It is a bulk job.
    * - Its client has at least two workers more than the waiting client. With a difference of one, the two would only swap places, and
    *   interrupt each other for ever. So if A has both of two workers, one goes to B; if A and B have one each, C waits.
    * - Its photo has all of several workers, and the waiting client has none and wants another photo.
@@ -144,6 +151,7 @@ export class JobQueue<Job extends QueuedJob> {
       running.every(([{ priority }]) => priority.photoId === photoId)
     const found =
       candidates.findLast(([job]) => isAbandoned(job)) ??
+      candidates.findLast(([job]) => job.priority.isBulk === true) ??
       candidates.findLast(
         ([job, { client }]) =>
           this.#countOf(client) > next.count + 1 || (next.count === 0 && hasAllWorkers(job.priority)),
@@ -162,16 +170,20 @@ export class JobQueue<Job extends QueuedJob> {
 
   /**
    * The first job with the lowest rank of the client with the fewest workers, and among those with the least worker time. Background
-   * jobs get at most half of the workers, and only if no urgent job is queued.
+   * jobs get at most half of the workers, and only if no urgent job is queued. Bulk jobs get what is left when nothing else is queued.
    */
   #next(rankOf: RankOf = () => 0) {
-    const inBackground = [...this.running.values()].filter(({ isUrgent }) => !isUrgent).length
+    const inBackground = [...this.running].filter(
+      ([{ priority }, { isUrgent }]) => !isUrgent && priority.isBulk !== true,
+    ).length
+    const { hasOnlyBulk } = this
     const mayIdle =
       inBackground < Math.max(1, Math.floor(this.#limits.workers / 2)) &&
       !this.waiting.some(({ priority }) => priority.isUrgent)
     let best: { job: Job; client: string; count: number; usedMs: number; rank: number } | undefined
     for (const [job, { sinceMs }] of this.#waiting) {
-      const usualRank = job.priority.isUrgent || mayIdle ? rankOf(job.priority, sinceMs) : Infinity
+      const isDue = job.priority.isBulk === true ? hasOnlyBulk : job.priority.isUrgent || mayIdle
+      const usualRank = isDue ? rankOf(job.priority, sinceMs) : Infinity
       if (usualRank === Infinity) continue
       for (const { client } of job.priority.waiters) {
         const rank =

@@ -19,6 +19,8 @@ export interface Priority {
   readonly variant?: Variant | undefined
   /** An upload waits with its body, so it has fewer places and less time. It gets every second turn of its client. */
   readonly isUpload?: boolean
+  /** One of very many background jobs. It can use any worker, but only while no other kind of job waits. */
+  readonly isBulk?: boolean
   /** The size of the original. A large one is not read until there is memory for it. */
   readonly originalBytes?: number
   /** How often the original is in memory at once. Default: twice, in this process and in the child. */

@@ -211,6 +211,7 @@ export class WorkerPool {
   async #lend(worker: Worker, job: PoolJob): Promise<void> {
     Object.assign(job, { worker, isInterrupted: false })
     worker.findUpcoming = () => this.#upcomingOf(job.priority)
+    worker.isWanted = () => !this.#queue.hasOnlyBulk
     try {
       try {
         await job.work(worker)

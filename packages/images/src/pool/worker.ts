@@ -24,6 +24,8 @@ export class Worker {
   decodedAtMs = 0
   /** Returns the waiting variants of the photo for which the worker is lent. */
   findUpcoming: () => readonly Variant[] = () => []
+  /** Whether a bulk job should return the worker before its next variant. */
+  isWanted: () => boolean = () => false
   readonly #findProgram: () => string
   readonly #onReuse: () => void
   #child: ChildProcess | undefined

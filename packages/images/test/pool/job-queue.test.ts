@@ -35,6 +35,16 @@ test.for([true, false])('clients take turns (urgent: %s)', (isUrgent) => {
   expect(orderOf(queueOf('a1 a2 a3 b1 b2 c1', {}, { isUrgent }).queue)).toBe('a1 b1 c1 a2 b2 a3')
 })
 
+test('bulk jobs use every worker, wait for all other jobs, and make way for an urgent one', () => {
+  const { queue } = queueOf('g1 g2 g3 g4 g5', { workers: 4 }, { isUrgent: false, isBulk: true })
+  const begin = () => queue.begin(0)?.name
+  expect([begin(), begin(), begin()]).toEqual(['g1', 'g2', 'g3'])
+  queue.add(jobOf('p1', { isUrgent: false }), 0)
+  expect([queue.hasOnlyBulk, queue.findYielding(0), begin()]).toEqual([false, undefined, 'p1'])
+  queue.add(jobOf('v1'), 0)
+  expect([queue.findYielding(0)?.name, begin(), begin()]).toEqual(['g3', 'v1', 'g4'])
+})
+
 test('a turn is measured in time, so many thumbnails pass one slow client', () => {
   const { queue } = queueOf('a1 a2 a3 b1 b2 b3')
   expect(orderOf(queue, (name) => (name.startsWith('a') ? 5_000 : 10))).toBe('a1 b1 b2 b3 a2 a3')

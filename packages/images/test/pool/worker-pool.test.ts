@@ -41,6 +41,22 @@ test('the newer job makes way, and a job fails only if it does not fit alone', a
   expect(begun).toEqual(['older', 'newer', 'newer'])
 })
 
+test('a bulk job learns that its worker is wanted for any job but another bulk job', async () => {
+  const pool = poolWith(() => 200)
+  const bulk = () => ({ ...priorityOf(), isUrgent: false, isBulk: true })
+  const seen: boolean[] = []
+  const others: Promise<unknown>[] = []
+  await pool.run(bulk(), (worker) => {
+    for (const priority of [bulk(), bulk(), { ...priorityOf(), isUrgent: false }]) {
+      others.push(pool.run(priority, () => Promise.resolve()))
+      seen.push(worker.isWanted())
+    }
+    return Promise.resolve()
+  })
+  await Promise.all(others)
+  expect(seen).toEqual([false, false, true])
+})
+
 test('large originals take turns, and one that cannot fit is never read', async () => {
   const pool = poolWith(() => 200)
   const outcomes = [60, 60, 100, 1].map((size) =>

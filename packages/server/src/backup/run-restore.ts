@@ -57,6 +57,7 @@ import {
   printStartAdvice,
   writeImageSettings,
 } from '../options/inherit-options.js'
+import { hasPresets, type StartOptions } from '../options/start-options.js'
 import { noteLostEvents } from '../takeover/note-lost-events.js'
 import { publicBucketsOf } from '../takeover/public-buckets.js'
 
@@ -254,12 +255,22 @@ async function restore(
       isSingleStore,
       public: publicBucketsOf(contents.model),
       startCommand: advice.startCommand,
-      startNotes: [...drillNotes, ...advice.startNotes],
+      startNotes: [
+        ...drillNotes,
+        ...advice.startNotes,
+        ...(drill ? [] : adviseGeneration(directory, inherited)),
+      ],
     }
   } finally {
     progress.stop()
     for (const claim of claims) await claim.release()
   }
+}
+
+function adviseGeneration(directory: string, record: StartOptions | undefined): string[] {
+  if (record === undefined || !hasPresets(record)) return []
+  const command = `backpack generate BUCKET --file ${shellWord(directory)}`
+  return [`A backup has no thumbnails. After the start, generate the presets of each bucket with: ${command}`]
 }
 
 /** The origin may have been wiped since the backup, so photos may be missing. */

@@ -1,6 +1,7 @@
 // The command line that `backpack` had in 2013.
 import { nameOf } from '@backpack/command-line'
 import { showHost } from '@backpack/protocol'
+import { existsSync } from 'node:fs'
 import { serverCommands } from './backpack.js'
 
 const positionalsMin = 3
@@ -31,6 +32,8 @@ export function fromArgumentsOf2013(args: readonly string[], commands: readonly 
 function isServerCommand(first: string, second: string, third: string): boolean {
   const command = serverCommands.find((each) => nameOf(each) === first)
   if (command === undefined) return false
+  // `generate photos 400` is a mistake for `w=400`, and must not create a store.
+  if (first === 'generate' && !existsSync(first)) return true
   return (
     !/^\d+$/.test(third) ||
     ('commands' in command && command.commands.some((each) => nameOf(each) === second))

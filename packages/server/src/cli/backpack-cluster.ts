@@ -50,7 +50,7 @@ export const backpackCluster: ProgramOfCommands = {
     { heading: 'Watch and repair', names: ['status', 'doctor', 'repair', 'queue'] },
     {
       heading: 'Manage photos and access',
-      names: ['bucket', 'key', 'import', 'export', 'undelete', 'rewind'],
+      names: ['bucket', 'key', 'import', 'export', 'generate', 'undelete', 'rewind'],
     },
     {
       heading: 'Manage space and the trash',

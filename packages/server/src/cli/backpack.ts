@@ -85,7 +85,7 @@ export const backpack: ProgramOfCommands = {
       names: ['alarm', 'audit', 'repair', 'lost', 'queue', 'why'],
       isRare: true,
     },
-    { heading: 'Share a photo', names: ['acl', 'sign'], isRare: true },
+    { heading: 'Publish photos', names: ['acl', 'sign', 'generate'], isRare: true },
     { heading: 'Use several machines', names: ['takeover', 'migrate', 'machine'], isRare: true },
     {
       heading: 'Tools for a single store',

@@ -50,6 +50,7 @@ export const serverWork = {
   'machine promote': async () => (await import('../admin/run/machine-promote.js')).runMachinePromote,
   'machine remove': async () => (await import('../admin/run/machine-remove.js')).runMachineRemove,
   rewind: async () => (await import('../admin/run/rewind.js')).runRewind,
+  generate: async () => (await import('../admin/run/generate.js')).runGenerate,
   'shard add': async () => (await import('../admin/run/shard.js')).runShardAdd,
   'shard list': async () => (await import('../admin/run/shard.js')).runShardList,
   'shard enable': async () => (await import('../admin/run/shard.js')).runShardEnable,

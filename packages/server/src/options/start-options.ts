@@ -84,3 +84,8 @@ export function startCommandOf(directory: string, record: StartOptions | undefin
   const environment = bucket === undefined ? [] : [`BACKPACK_BUCKET=${shellWord(bucket)}`]
   return showName([...environment, ...['backpack', 'start', directory, ...words].map(shellWord)].join(' '))
 }
+
+export function hasPresets(record: StartOptions): boolean {
+  const presets = record.images?.['presets']
+  return optionIn(record, 'presets') !== undefined || (Array.isArray(presets) && presets.length > 0)
+}

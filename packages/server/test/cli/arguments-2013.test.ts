@@ -22,6 +22,7 @@ test.each([
   },
   { args: ['key', 'create', '8080'], gives: ['key', 'create', '8080'] },
   { args: ['bucket', 'grow', '2024', '4', '5'], gives: ['bucket', 'grow', '2024', '4', '5'] },
+  { args: ['generate', 'photos', '400'], gives: ['generate', 'photos', '400'] },
   { args: ['key', 'creat', 'app'], gives: ['key', 'creat', 'app'] },
   { args: ['d', 'create', '1'], gives: ['serve', 'd', '--host', 'create', '--port', '1'] },
   { args: ['d', 'h'], gives: ['d', 'h'] },

@@ -18,8 +18,8 @@ import type { StoreState } from '../store-state.js'
 import { encodeName } from '../engine/volume/blob-name.js'
 import { contentTypeOf, type NeedleRead } from '../engine/volume/needle-reader.js'
 import { isLiveIn, isUnreadable, markOf } from './originals.js'
-import { fullnessOf } from './variant-fullness.js'
-import { variantLimits } from './variant-limits.js'
+import { fullnessOf, roomOf } from './variant-fullness.js'
+import { lastingCountMax, memorySharers, variantLimits } from './variant-limits.js'
 import { VariantRing } from './variant-ring.js'
 import type { Originals } from './originals.js'
 import { VariantSweeper } from './variant-sweeper.js'
@@ -62,6 +62,7 @@ export class StoreVariants implements Sizes {
   /** The variants of earlier runs are loaded while the store serves. A store that is opened for reading has none. */
   constructor(context: VariantsContext) {
     this.#context = context
+    if (!context.options.readOnly && context.options.sizesBytesMax === undefined) memorySharers.add(this)
     if (!context.options.readOnly && existsSync(variantsDirectory(context.options.path))) this.#start()
   }
 
@@ -180,6 +181,10 @@ export class StoreVariants implements Sizes {
       diskBytes: ring?.usage.diskBytes ?? 0,
       bytesMax: limits.bytesMax,
       ...fullnessOf(ring, limits, this.#freeBytes),
+      room: roomOf(ring, limits, {
+        freeBytes: Math.min(this.#freeBytes, totalBytes),
+        countMax: memorySharers.has(this) ? lastingCountMax() : undefined,
+      }),
       memoryBytes: ring?.volumes.reduce((sum, { memoryBytes }) => sum + memoryBytes, 0) ?? 0,
       dropped: ring?.dropped ?? 0,
       ...this.#counts,
@@ -188,6 +193,7 @@ export class StoreVariants implements Sizes {
   }
 
   async close(): Promise<void> {
+    memorySharers.delete(this)
     // The sweeper may be waiting for the volumes to load.
     this.#ring?.stop()
     await this.#sweeper?.close()

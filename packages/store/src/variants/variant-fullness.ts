@@ -31,3 +31,18 @@ export function fullnessOf(
   const oldestAtMs = Math.min(nowMs, ...(ring?.volumes ?? []).map(({ begunAtMs }) => begunAtMs))
   return { limitedBy, usedRatio, evictionAgeMs: nowMs - oldestAtMs }
 }
+
+/** What can be added before the ring counts as full. `countMax` is undefined if memory is no limit. Otherwise like fullnessOf(). */
+export function roomOf(
+  ring: Pick<VariantRing, 'usage'> | undefined,
+  { bytesMax, freeBytesMin }: VariantLimits,
+  { freeBytes, countMax }: { readonly freeBytes: number; readonly countMax: number | undefined },
+): SizesStats['room'] {
+  const { chargedBytes = 0, diskBytes = 0, count = 0 } = ring?.usage ?? {}
+  const restOf = (used: number, max: number) => Math.max(0, Math.floor(fullRatio * max - used))
+  return {
+    sizeBytes: restOf(chargedBytes, bytesMax),
+    diskBytes: restOf(diskBytes, freeBytes - freeBytesMin),
+    ...(countMax !== undefined && { count: restOf(count, countMax) }),
+  }
+}

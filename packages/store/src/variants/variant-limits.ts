@@ -43,6 +43,14 @@ export function variantMemoryBytesMax(memoryBytes: number = usableMemoryBytes())
 
 const shares = new Set<MemoryShare>()
 
+/** The stores of this process that have a MemoryShare, or will take one with their first variant. */
+export const memorySharers = new Set<object>()
+
+/** How many variants fit into each store when all of them have some. */
+export function lastingCountMax(): number {
+  return Math.floor(variantMemoryBytesMax() / Math.max(1, memorySharers.size) / memoryBytesEach)
+}
+
 /** One store's equal part of variantMemoryBytesMax(). It shrinks when another store of the process gets its first variant. */
 export class MemoryShare {
   readonly #totalBytes = variantMemoryBytesMax()

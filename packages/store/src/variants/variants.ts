@@ -28,6 +28,8 @@ export interface SizesStats {
   readonly usedRatio: number
   /** The age of the oldest variants, which are evicted next. Undefined unless the cache is full. */
   readonly evictionAgeMs?: number | undefined
+  /** @internal What can be added without an eviction, within `bytesMax`, the free space and the memory. */
+  readonly room: { readonly sizeBytes: number; readonly diskBytes: number; readonly count?: number }
   /** This and the rest count since the store was opened. */
   readonly hits: number
   readonly misses: number

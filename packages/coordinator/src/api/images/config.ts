@@ -26,6 +26,8 @@ export interface ImageConfig {
   readonly token: Secret | undefined
   readonly unresizable: 'refuse' | 'original'
   readonly presets: readonly Variant[]
+  /** As they were given. */
+  readonly presetTexts: readonly string[]
   readonly describe: boolean
   readonly limits: Limits
   /** Settings that are accepted but are probably mistakes. */
@@ -152,6 +154,7 @@ export async function readImageConfig({ configFile, ...rest }: ImageOptions): Pr
     token,
     unresizable,
     presets,
+    presetTexts: options.presets ?? [],
     describe,
     limits,
     warnings,

@@ -5,7 +5,8 @@ import { WorkerPool } from '@backpack/images'
 import { findBuiltFile } from '@backpack/system'
 import { readImageConfig, type ImageConfig } from './config.js'
 import { configError } from '../common/config-text.js'
-import { unusableMarks, withMark } from './marks.js'
+import { unusableMarks } from './marks.js'
+import { asPregenerated, otherType } from './pregenerated.js'
 import { readOriginal } from './read-original.js'
 import { VariantMaker } from './variant-maker.js'
 import { photoOfUpload, priorityOfUpload } from './upload-priority.js'
@@ -19,9 +20,6 @@ import {
   type UploadWatcher,
 } from '../../core/index.js'
 import { type BlobMetadata, ClusterError, headersToStore } from '@backpack/protocol'
-
-/** Many clients send no content type for an image, or a wrong one. But none sends one of these. */
-const otherType = /^(?:video|audio|font)\/|^application\/(?:pdf|json|zip)\b/i
 
 export type ImagePool = Pick<WorkerPool, 'run' | 'schedule' | 'close' | 'counts' | 'waiting'>
 
@@ -96,11 +94,8 @@ export function watchUploads(core: Core, { config, pool, maker }: ImageContext):
         .findOriginal(address)
         .then((original) => {
           const required = bucketOfName(core.snapshot(), address.name)?.requiredMark
-          for (const preset of mayBePicture(original.photo) ? presets : []) {
-            const variant = withMark(config.marks, preset, required)
-            // Nearly all browsers accept WebP. AVIF is generated on the first request for it.
-            maker.makeLater(original, variant.negotiates ? { ...variant, format: 'webp' } : variant, client)
-          }
+          for (const preset of mayBePicture(original.photo) ? presets : [])
+            maker.makeLater(original, asPregenerated(config, preset, required), client)
         })
         .catch((err: unknown) => core.log.info({ err, name: address.name }, 'variants were not pregenerated'))
     },

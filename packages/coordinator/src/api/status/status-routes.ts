@@ -1,7 +1,7 @@
 // What the coordinator reports about itself and the cluster: /stats of 2013, and everything below /-/. fastify and prom-client
 // load with this file.
 import { makeApp } from '@backpack/http-server'
-import { errorResponseOf, uncached, namespaceInPath } from '@backpack/protocol'
+import { codeOf, errorResponseOf, messageOf, uncached, namespaceInPath } from '@backpack/protocol'
 import { findShortage, problemsOf } from '@backpack/system'
 import { checkPlainAccess, plainRights } from '../auth/plain-access.js'
 import { withoutSignature } from '../common/without-signature.js'
@@ -12,7 +12,7 @@ import { describeCluster } from './describe-cluster.js'
 import { describeSafety } from './describe-safety.js'
 import { CoordinatorMetrics } from './metrics.js'
 import { hasAdminKey } from '../auth/admin-key.js'
-import type { Core } from '../../core/index.js'
+import { type Core, generationRequestSchema } from '../../core/index.js'
 import {
   bucketOfName,
   type ClusterSnapshot,
@@ -148,6 +148,23 @@ function registerRoutes(app: FastifyInstance<Server>, core: Core, { draining }: 
     // Events name objects, so a cluster without administrators shows them only to the writers of the bucket.
     if (adminAccess === 'open') checkPlainAccess(buckets.get(bucket)?.access ?? 'closed', raw, 'write')
     return { events: await status.events.reviewFailed(bucket, drop) }
+  })
+
+  app.post('/-/generation/plan', async ({ raw, body }, reply) => {
+    const parsed = generationRequestSchema.safeParse(body)
+    if (!parsed.success)
+      return reply.code(400).send({ error: problemsOf(parsed.error, 'body').join('; '), code: 'BAD_REQUEST' })
+    const { adminAccess, buckets } = core.snapshot()
+    // A plan counts objects, and takes CPU time.
+    if (adminAccess === 'open')
+      checkPlainAccess(buckets.get(parsed.data.bucket)?.access ?? 'closed', raw, 'write')
+    return core.variants.planGeneration(parsed.data).then(
+      (plan) => ({ plan }),
+      (error: unknown) => {
+        if (codeOf(error) === undefined) throw error
+        return { refusal: messageOf(error) }
+      },
+    )
   })
 
   app.post('/-/queue/retry', { bodyLimit: retryBytesMax }, async (request, reply) => {

@@ -19,6 +19,10 @@ export interface VariantFigures {
   readonly limitedBy: 'size' | 'memory' | 'disk'
   readonly usedRatio: number
   readonly evictionAgeMs?: number | undefined
+  /** @internal Undefined up to 1.6.0. */
+  readonly room?:
+    | { readonly sizeBytes: number; readonly diskBytes: number; readonly count?: number | undefined }
+    | undefined
 }
 
 export interface NodeFigures {

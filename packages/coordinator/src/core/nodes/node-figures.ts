@@ -94,6 +94,7 @@ const statsSchema = z.object({
       limitedBy: z.enum(['size', 'memory', 'disk']),
       usedRatio: fraction,
       evictionAgeMs: count.optional(),
+      room: z.object({ sizeBytes: count, diskBytes: count, count: count.optional() }).optional(),
     })
     .optional()
     .catch(undefined),

@@ -1,5 +1,5 @@
 // What the core knows about the cluster and about itself, for status routes and metrics.
-import type { QueueFigures, ReplicationQueue, ClusterSnapshot } from '@backpack/cluster-model'
+import type { QueueFigures, ReplicationQueue, ClusterSnapshot, ServerNode } from '@backpack/cluster-model'
 import type { Secret } from '@backpack/protocol'
 import { parseJson } from '@backpack/system'
 import type { AlarmWatch } from '../alarms/alarm-watch.js'
@@ -38,6 +38,7 @@ type StatusContext = ReadinessContext &
     | 'orphanedUploads'
     | 'incompleteNodes'
     | 'events'
+    | 'leadership'
   >
 
 interface ClusterSizes {
@@ -131,6 +132,20 @@ export class ClusterStatus {
   /** False while there is no cluster at this root. */
   get hasCluster(): boolean {
     return this.#context.watch.hasCluster
+  }
+
+  /** See Leadership. */
+  get isLeader(): boolean {
+    return this.#context.leadership.isLeader
+  }
+
+  /** Updates nodeFigures(). Never rejects. */
+  pollNodes(): Promise<void> {
+    return this.#context.nodeStats.pollNow()
+  }
+
+  isUp(node: ServerNode): boolean {
+    return this.#context.isUp(node)
   }
 
   /** When all nodes were last polled for their statistics. */

@@ -18,6 +18,8 @@ import {
 import { stat } from 'node:fs/promises'
 import * as z from 'zod'
 import { clusterAddress } from '../cluster-options.js'
+import { folderText } from '../command-text.js'
+import { adviseGeneration } from '../measure-like-server.js'
 import { announceAcls, warnOfArrival } from '../transfer/acl-warnings.js'
 import { BucketReport } from '../transfer/bucket-report.js'
 import { explainSide, type OtherSide, otherSideOf } from '../transfer/other-side.js'
@@ -47,6 +49,7 @@ export async function runImport(given: unknown, signal: AbortSignal): Promise<nu
       await announceAcls(await warnOfArrival(source, arrival), { ...args, target: { tree, bucket } }, signal)
       if (args.public === true)
         printNote(`Anybody may read what this import stores in bucket ${bucket.name}.`)
+      style.advice = await adviseGeneration(tree, args, folderText(bucket.name, args.prefix))
       return copyWithReport(source, target, { ...options, style })
     })
   } catch (error) {

@@ -31,6 +31,7 @@ import { describeLeftOut, findLeftOut, type LeftOutAdvice, type SearchedBackup }
 import { describeLeftPrivate } from '../history/left-private.js'
 import { describeGranting, describeRecovery, planRecovery, recover } from '../history/recover-bucket.js'
 import { renderPlan, renderResult } from '../history/render-rewind.js'
+import { adviseGeneration } from '../measure-like-server.js'
 import { type Server, withServer } from '../with-server.js'
 import { coreShape } from '../cluster-options.js'
 
@@ -187,6 +188,8 @@ async function planAndRewind(
     if (!json) await showLeftPrivate(printLine)
     if (undoToMs !== null) say(describeUndo(args, folder, result))
     say(describeLeftOut(result, from, leftOut))
+    if (result.restored + result.reverted > 0)
+      say(await adviseGeneration(core.tree, args, folder).catch(() => []))
     return result.unknown + result.unavailable > 0 ? incompleteExitCode : exitCodes.done
   } catch (error) {
     // A repetition would take these objects for withdrawn ones.

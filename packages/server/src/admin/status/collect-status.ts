@@ -7,7 +7,10 @@ import {
 } from '@backpack/cluster-model'
 import {
   countByTarget,
+  describeGeneration,
   describeVariantCache,
+  type GenerationReport,
+  readGeneration,
   type OriginReport,
   readOriginReports,
   type ShownRepair,
@@ -32,6 +35,7 @@ import type { Server } from '../with-server.js'
 import { describeAddress } from '../cluster-options.js'
 
 const parkedListedMax = 1_000
+const generationShownMs = 7 * 86_400_000
 
 export interface ClusterStatus {
   readonly cluster: string
@@ -51,6 +55,8 @@ export interface ClusterStatus {
   readonly imageProblems?: ShownCondition['imageProblems']
   /** Missing unless variants are in use. */
   readonly variantCache?: VariantCache | undefined
+  /** The generation of variants for stored photos that is running, or has ended within the last week. */
+  readonly generation?: GenerationReport | undefined
   /** The long work that is in progress. */
   readonly work?: readonly ShownWork[] | undefined
   /** Only for a server that was observed for a day. */
@@ -152,6 +158,8 @@ export async function collectStatus(server: Server, signal: AbortSignal): Promis
   const forecast = await forecastFor({ tree, snapshot }, atMs, (id) => reports.get(id)?.figures).catch(
     () => undefined,
   )
+  const recorded = await readGeneration(tree).catch(() => undefined)
+  const generation = recorded && describeGeneration(recorded, atMs)
   return {
     cluster: describeAddress(address),
     atMs,
@@ -182,6 +190,7 @@ export async function collectStatus(server: Server, signal: AbortSignal): Promis
       (id) => reports.get(id)?.figures,
       reported?.variantRequests ?? { hits: 0, misses: 0 },
     ),
+    generation: atMs - (generation?.endedAtMs ?? atMs) < generationShownMs ? generation : undefined,
     work: [...starting, ...work],
     forecast,
     queue,

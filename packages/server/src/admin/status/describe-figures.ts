@@ -7,7 +7,8 @@ import {
   nameOfTarget,
   type QueueFigures,
 } from '@backpack/cluster-model'
-import { countOf, describeAge, formatBytes, formatCount, formatTime } from '@backpack/system'
+import type { GenerationReport } from '@backpack/coordinator/core'
+import { countOf, describeAge, describeWork, formatBytes, formatCount, formatTime } from '@backpack/system'
 
 const minuteMs = 60_000
 
@@ -61,4 +62,11 @@ export function describeBackup(record: BackupRecord, atMs: number): string {
     ...(vanishedObjects === 0 ? [] : [`the ONLY COPY of ${countOf(vanishedObjects, 'object')}`]),
   ]
   return `${nameOfTarget(record)}: ${facts.join(', ')}`
+}
+
+export function renderGeneration(generation: GenerationReport, nowMs: number): string[] {
+  const { state, title, summary, reason, endedAtMs } = generation
+  const progress = state === 'finished' ? title : describeWork(generation, nowMs)
+  const end = endedAtMs === undefined ? '' : `, ended at ${formatTime(endedAtMs)}`
+  return [progress + end, summary, ...(reason === undefined ? [] : [reason])]
 }

@@ -17,7 +17,7 @@ import type { ShownBacklog, ShownWork } from './query-condition.js'
 import { describeStopped, renderVerdict, section, type SeenDisk } from './render-verdict.js'
 import { renderRetention } from './collect-retention.js'
 import type { ClusterStatus, ServerStatus, ShardStatus } from './collect-status.js'
-import { describeBackup, describeFigures } from './describe-figures.js'
+import { describeBackup, describeFigures, renderGeneration } from './describe-figures.js'
 
 const barCells = 20
 const forecastDaysMax = 3_650
@@ -77,6 +77,7 @@ function renderSummary(status: ClusterStatus, owner: OwnerView | undefined, mode
     Work: renderWork(status, { allScrubs: false }),
     Trash: retention === undefined ? [] : renderRetention(retention, model),
     Variants: renderVariantCache(status, { allStores: false }),
+    Generate: status.generation ? renderGeneration(status.generation, status.atMs) : [],
     Origins: origins.flatMap(describeOrigin),
     Events: events.map(renderBacklog),
   }
@@ -110,6 +111,7 @@ function renderDetails(status: ClusterStatus, owner: OwnerView | undefined, mode
     ]),
     ...section('Retention', [...renderTrash(status, model), ...renderHistory(status)]),
     ...section('Variant cache', renderVariantCache(status, { allStores: true })),
+    ...section('Generation', status.generation ? renderGeneration(status.generation, atMs) : []),
     ...section('Origins', (status.origins ?? []).flatMap(describeOrigin).map(showName)),
     ...section('Events', (status.events ?? []).map(renderBacklog)),
     ...section('Backups', renderBackups(status)),

@@ -8,6 +8,8 @@ export class BucketReport implements ReportStyle {
   readonly verb: ReportStyle['verb']
   readonly noun = 'photo'
   readonly option = '--map'
+  /** Follows the summary if any photo was transferred. */
+  advice: readonly string[] = []
   readonly #bucket: string
   readonly #transferred = new EqualPhotos()
   readonly #readBack = new EqualPhotos()
@@ -58,10 +60,12 @@ export class BucketReport implements ReportStyle {
   lines(summary: CopySummary): readonly string[] {
     const { photos, bytes, checksum, unverified } = this.#equalIn(summary)
     const equal = `Equal on both sides: ${countOf(photos, this.noun)} (${formatBytes(bytes)}), checksum ${checksum}`
-    if (unverified === 0) return [equal]
+    const advice = summary.counts.imported > 0 ? this.advice : []
+    if (unverified === 0) return [equal, ...advice]
     return [
       equal,
       `The source has no usable checksum for ${formatCount(unverified)} of them: only the downloaded bytes were compared. --verify downloads them again.`,
+      ...advice,
     ]
   }
 

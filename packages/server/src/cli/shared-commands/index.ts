@@ -10,6 +10,7 @@ import {
 import { aclCommand } from './acl.js'
 import { auditCommand } from './audit.js'
 import { bucketCommands } from './bucket.js'
+import { generateCommand } from './generate.js'
 import { keyCommands } from './key.js'
 import { repairCommand } from './repair.js'
 import { retentionCommand } from './retention.js'
@@ -28,6 +29,7 @@ export const commonCommands: readonly (SharedCommand | SharedGroup)[] = [
   aclCommand,
   trashCommands,
   rewindCommand,
+  generateCommand,
   retentionCommand,
   auditCommand,
   repairCommand,

@@ -95,6 +95,7 @@ export const table: Readonly<Record<string, Entry>> = {
   'backpack rewind': changes(
     afterWipe(1, (site, { prefix }) => site.run(`backpack rewind photos/${prefix} --to 1h --yes --json`)),
   ),
+  'backpack generate': bytes(),
   'backpack grow': unmeasured('nothing', needs.shards),
   'backpack trash list': changes(tasks.trashOfLargeFolder, tasks.recentTrash),
   'backpack trash empty': bytes(),
@@ -217,9 +218,14 @@ export const table: Readonly<Record<string, Entry>> = {
   'console POST restore-version': changes(tasks.versionRoute('POST restore-version')),
   'console POST rewind-plan': changes(afterWipe(2, (site, wipe) => site.call('POST rewind-plan', wipe))),
   'console POST rewind': changes(afterWipe(3, (site, wipe) => site.call('POST rewind', wipe))),
+  'console GET generation': nothing(route('GET generation')),
+  'console POST generation-plan': names(),
+  'console POST generation': bytes(),
+  'console POST generation-cancel': nothing(route('POST generation-cancel')),
 
   'job scrub': bytes(),
   'job origins': bytes(),
+  'job variant-generation': bytes(),
   'job bucket-usage': names(),
   'job change-index-check': names(),
   'job name-attributes': names(),

@@ -196,6 +196,14 @@ export const configuration: Record<string, Work> = {
     await site.request(`DELETE /${bucket}`)
   },
 
+  async generation(site) {
+    if (isOtherBuild) return
+    const request = { prefix: 'cat.png', variants: ['w=8'] }
+    await site.call('POST generation-plan', request)
+    await site.call('POST generation', { ...request, objects: 1 })
+    await site.call('POST generation-cancel', {})
+  },
+
   async settings(site) {
     for (const [name, document] of Object.entries(documents)) {
       await site.request(`PUT /settings?${name}`, documentOf(document))

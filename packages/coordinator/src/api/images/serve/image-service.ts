@@ -51,6 +51,10 @@ export class ImageService {
     return this.#images.config.widths
   }
 
+  get presets(): readonly string[] {
+    return this.#images.config.presetTexts
+  }
+
   /** See WaitingRequests.release(). */
   releaseWaiting(): void {
     this.#images.waiting.release()
