@@ -8,6 +8,16 @@ export {
   type UploadOptions,
 } from './client/gateway-client.js'
 export { type ImageParameters, imageUrl, type ImageUrlOptions } from './client/image-url.js'
+export type { BucketAccess } from './client/s3-connection.js'
+export {
+  type BucketScanEntry,
+  bucketShards,
+  type LostObject,
+  type ScanBucketOptions,
+  scanBucket,
+  type ScannedObject,
+  type ShardRestart,
+} from './client/scan-bucket.js'
 export { type LinkRequest, signLink } from './client/sign-link.js'
 export {
   type BucketEvent,

@@ -218,10 +218,10 @@ export const clusterErrorCatalogue = {
   PRECONDITION_FAILED: { status: 412 },
   /** Gateway: redirects or static files are not configured. Remedy: Set `redirect-port` or `root`. */
   NOT_CONFIGURED: { status: 503 },
-  // a gateway's client
-  /** Gateway client: the gateway is unreachable. Remedy: Retry. */
+  // clients
+  /** `GatewayClient` and `scanBucket()`: the server is unreachable, or its response was cut. Remedy: Retry. */
   GATEWAY_AWAY: { status: 503, retryAfterSeconds: 1 },
-  /** Gateway client: the gateway rejected the request with the status in `details.status`. Remedy: Read the message. */
+  /** `GatewayClient` and `scanBucket()`: the server rejected the request with the status in `details.status`. Remedy: Read the message. */
   REQUEST_REFUSED: { status: 502 },
   // options
   /** Some options are invalid. `details.problems` lists every problem. Remedy: Correct them. */

@@ -179,6 +179,13 @@ export {
   variantKeyPattern,
   variantsTarget,
 } from './names/store-routes.js'
+export {
+  type ScanHead,
+  type ScanLine,
+  scanOrderTarget,
+  scanPositionPattern,
+  scanReadTarget,
+} from './names/scan-routes.js'
 export { bucketTagsMax, faultOfTags, objectTagsMax, sortedTags, type Tags } from './names/tags.js'
 export {
   formatVersion,
@@ -209,6 +216,17 @@ export {
   signDaemonRequest,
   daemonSignatureHeader,
 } from './signatures/daemon-signature.js'
+export {
+  type ArchiveFields,
+  archivePathOf,
+  encodeEntryHead,
+  paddingOf,
+  parseHeader,
+  parseRecords,
+  scanArchiveType,
+  type ScannedMetadata,
+  tarBlockBytes,
+} from './scan-archive.js'
 export { derivedKey, isSignatureOf, signText } from './signatures/hmac.js'
 export { HmacKey } from './signatures/hmac-key.js'
 export {
@@ -221,6 +239,7 @@ export {
   sigV4Time,
   stringToSign,
 } from './signatures/sigv4.js'
+export { type RequestSigner, signRequest } from './signatures/sign-request.js'
 export { Secret, secretMask } from './signatures/secret.js'
 export { formEncode, percentEncode, signedText } from './signatures/signed-text.js'
 export {

@@ -152,6 +152,10 @@ export class HttpNodeClient implements NodeClient {
     return result.outcome === 'on disk' ? this.lookUpOnDisk(node, name, variantKey) : result
   }
 
+  isDirect(node: StoreNode): boolean {
+    return this.#lookups.isDirect(node)
+  }
+
   lacks(node: StoreNode, name: string): boolean {
     return this.#lookups.lacks(node, name)
   }

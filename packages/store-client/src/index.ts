@@ -43,10 +43,12 @@ export {
   type NodeVersions,
   type PutNodeResult,
   type ResendableBody,
+  type ScannedPhoto,
   type StoredVariant,
   type StoreNode,
   type WriteFence,
 } from './node-client.js'
+export { linesIn } from './read-lines.js'
 export {
   metadataOfResponse,
   blobOf,

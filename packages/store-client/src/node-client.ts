@@ -163,6 +163,22 @@ export interface PutNodeOptions {
   readonly signal?: AbortSignal | undefined
 }
 
+export interface ScanBatch {
+  /** Selects the read-ahead of the store. */
+  readonly scanId: string
+  readonly names: readonly string[]
+}
+
+export interface ScannedPhoto {
+  /** The index of its name in the request. */
+  readonly place: number
+  /** As in the response of `/-/blobs/read`. */
+  readonly status: number
+  readonly version: string
+  /** Verified. Undefined unless the status is 200. */
+  readonly data: Buffer | undefined
+}
+
 /** A body that can be sent again after a node has failed: bytes, or a function that opens a new stream each time. */
 export type ResendableBody = Buffer | (() => Readable)
 
@@ -188,12 +204,18 @@ export interface NodeClient extends AsyncDisposable {
     ): Promise<AsyncIterable<Buffer> | Iterable<Buffer> | undefined>
     find(node: StoreNode, wanted: VersionAddress, signal?: AbortSignal): Promise<string | undefined>
   }
+  /** See PhotoBatches. */
+  readonly batches: {
+    scan(node: StoreNode, batch: ScanBatch, signal?: AbortSignal): Promise<ScannedPhoto[]>
+  }
   head(node: StoreNode, path: string, signal?: AbortSignal): Promise<HeadResult>
   /**
    * Like head(), but by name, and batched with concurrent lookups. The blob has no date and no metadata checksum. `variantKey` also
    * asks for that variant of it.
    */
   lookUp(node: StoreNode, name: string, variantKey?: string): Promise<HeadResult>
+  /** Whether the node is a store of this process. */
+  isDirect(node: StoreNode): boolean
   /** True if the node is a store of this process, and lookUp() would find nothing now. False says nothing. */
   lacks(node: StoreNode, name: string): boolean
   /** The first step of lookUp(), which the node serves from memory. Stores up to 1.3.0 read their disk, and do the whole lookup. */

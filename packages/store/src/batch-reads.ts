@@ -1,5 +1,5 @@
-// Reads blobs for a repair, in the order in which they are stored in the volumes. Small ones are returned in batches. A batch ends with
-// the header of a large one, whose data the repair then requests by itself. Both come from the same sequential reads.
+// Reads blobs for a repair or a scan, in the order in which they are stored in the volumes. Small ones are returned in batches. A batch ends with
+// the header of a large one, whose data is then requested by itself. Both come from the same sequential reads.
 import { batchBlobBytesMax } from '@backpack/protocol'
 import { ReusedBuffers } from '@backpack/system'
 import { neighboursIn } from './maintenance/compact/batch-reader.js'
@@ -8,7 +8,7 @@ import type { FoundNeedle } from './engine/blob/blob-finder.js'
 import { BlobHandle } from './engine/blob/blob-handle.js'
 import { infoOfNeedle } from './engine/blob/blob-info.js'
 import type { DownloadMemory } from './engine/blob/download-memory.js'
-import type { DiskShare } from './engine/disk/disk-share.js'
+import { type DiskShare, turnBytes } from './engine/disk/disk-share.js'
 import { readFairly } from './engine/disk/long-reads.js'
 import { readFully } from './engine/disk/whole-io.js'
 import { encodeName } from './engine/volume/blob-name.js'
@@ -50,10 +50,10 @@ export class BatchReads {
   readonly #ahead: ReadAhead
   readonly #buffers = new ReusedBuffers()
 
-  constructor(source: MoveSource, share: DiskShare) {
+  constructor(source: MoveSource, share: DiskShare, blockBytesMax: number = turnBytes.refill) {
     this.#source = source
     this.#share = share
-    this.#ahead = new ReadAhead(share)
+    this.#ahead = new ReadAhead(share, blockBytesMax)
   }
 
   /** Returns results for the names that have no blob, and for the first blobs up to `bytesMax`, at least one. The rest is left out. */

@@ -1,7 +1,7 @@
-// Reads volumes for a repair, which asks for needles in their order on the disk. While it asks for most of what it passes, the next
+// Reads volumes for a repair or a scan, which asks for needles in their order on the disk. While it asks for most of what it passes, the next
 // blocks are read before they are needed. So the disk sees one ascending series of large reads, and works while the photos are sent.
 import { ReusedBuffers } from '@backpack/system'
-import { type DiskShare, turnBytes } from './engine/disk/disk-share.js'
+import type { DiskShare } from './engine/disk/disk-share.js'
 import { readFully } from './engine/disk/whole-io.js'
 import type { VolumeFile } from './engine/volume/volume-file.js'
 
@@ -11,8 +11,6 @@ const gapBytesMax = 1536 * 1024
 const gapTimesMax = 16
 /** With less credit, nothing is read ahead. It is more than one batch, which proves no order yet. */
 const aheadBytesMin = 3 * 1024 * 1024
-/** With the block in use and the last one begun, a store holds about twice as much. */
-const aheadBytesMax = 2 * turnBytes.refill
 /** A very slow disk gets smaller blocks, so that neither its clients nor the repair time out. */
 const blockMsMax = 400
 const blockBytesMin = 512 * 1024
@@ -35,6 +33,9 @@ interface Block {
 
 export class ReadAhead {
   readonly #share: DiskShare
+  readonly #blockBytesMax: number
+  /** With the block in use and the last one begun, it holds about twice as much. */
+  readonly #aheadBytesMax: number
   readonly #buffers = new ReusedBuffers()
   #volume: VolumeFile | undefined
   /** Adjacent parts of `#volume`, in order. They have only committed bytes, which change only when a replaced needle is erased. */
@@ -43,14 +44,16 @@ export class ReadAhead {
   #wantedEndBytes = 0
   /** How far to read ahead: the bytes that were wanted in order, less the long gaps between them. */
   #creditBytes = 0
-  #blockBytes: number = turnBytes.refill
+  #blockBytes: number
   #lastCall: Promise<unknown> = Promise.resolve()
   #lastLoad: Promise<unknown> = Promise.resolve()
   #idleTimer: NodeJS.Timeout | undefined
   #isClosed = false
 
-  constructor(share: DiskShare) {
+  constructor(share: DiskShare, blockBytesMax: number) {
     this.#share = share
+    this.#blockBytes = this.#blockBytesMax = blockBytesMax
+    this.#aheadBytesMax = 2 * blockBytesMax
   }
 
   /** Whether this position was just read, or is being read ahead. */
@@ -143,7 +146,7 @@ export class ReadAhead {
     for (const { offsetBytes, into } of ranges) {
       const newBytes = Math.min(into.length, offsetBytes + into.length - this.#wantedEndBytes)
       if (newBytes <= 0) continue
-      this.#creditBytes = Math.min(aheadBytesMax, this.#creditBytes + newBytes)
+      this.#creditBytes = Math.min(this.#aheadBytesMax, this.#creditBytes + newBytes)
       this.#wantedEndBytes = offsetBytes + into.length
     }
   }
@@ -159,7 +162,7 @@ export class ReadAhead {
   ): void {
     const likelyBytes = this.#creditBytes < aheadBytesMin ? 0 : this.#creditBytes
     const neededEndBytes = Math.max(endBytes, untilBytes)
-    const aheadBytes = Math.min(aheadBytesMax, Math.max(likelyBytes, neededEndBytes - endBytes))
+    const aheadBytes = Math.min(this.#aheadBytesMax, Math.max(likelyBytes, neededEndBytes - endBytes))
     const { committedBytes } = volume
     for (let at = loadFromBytes; at < Math.min(committedBytes, endBytes + aheadBytes); ) {
       const bytes = Math.min(
@@ -183,7 +186,7 @@ export class ReadAhead {
         const readBytes = await readFully(volume.file, buffer, startBytes)
         const factor = performance.now() - startedAtMs > blockMsMax ? 0.5 : 1.25
         this.#blockBytes = Math.min(
-          turnBytes.refill,
+          this.#blockBytesMax,
           Math.max(blockBytesMin, Math.floor(this.#blockBytes * factor)),
         )
         return readBytes === lengthBytes ? buffer : undefined

@@ -43,6 +43,7 @@ import { StoreVariants } from './variants/store-variants.js'
 import { OperationStats, StatsCollector, type StoreStats } from './stats.js'
 import type { StoreClock } from './engine/store-clock.js'
 import type { StoreRetention } from './engine/store-retention.js'
+import { StoreScans } from './store-scans.js'
 import { StoreState } from './store-state.js'
 import { BlobFinder, type FoundNeedle } from './engine/blob/blob-finder.js'
 import { HotReader } from './engine/blob/hot-reader.js'
@@ -67,6 +68,8 @@ export class Store implements AsyncDisposable {
   readonly puts = new OperationStats()
   /** @internal */
   readonly batches: StoreBatches
+  /** @internal */
+  readonly scans: StoreScans
   /** @internal */
   readonly bodies: BodyReceiver
   /** @internal */
@@ -167,6 +170,8 @@ export class Store implements AsyncDisposable {
     this.history = new StoreHistory({ ...context, finder: this.#finder, changes, downloads: this.downloads })
     this.batches = this.#writers.batches
     this.names = this.#writers.names
+    const list = (query: ListOptions) => this.list(query)
+    this.scans = new StoreScans({ ...context, finder: this.#finder, share: disk.time.maintenance, list })
     this.leases = this.#writers.leases
     this.trash = this.#writers.trash
     const losses = new StoreLosses({ ...context, ...shared, blobs: this.#writers.blobs, state: this.#state })
@@ -203,10 +208,12 @@ export class Store implements AsyncDisposable {
     const startedAtMs = performance.now()
     this.#state.requireWritable()
     const encoded = encodePut(name, options)
+    const takeTail = this.#writers.tails.for(encoded)
     const body = await this.bodies.receive(
       source,
       options,
-      this.#writers.tails.for(encoded),
+      // The copy of a damaged blob must not go to an earlier volume, which a tail may be in.
+      async (bytes) => ((await this.#finder.isKnownAsLost(encoded.name)) ? undefined : takeTail(bytes)),
       encoded.isUrgent,
     )
     try {
@@ -457,6 +464,7 @@ export class Store implements AsyncDisposable {
     this.#state.set('closing')
     this.digests.close()
     this.batches.reads.close()
+    this.scans.close()
     this.history.close()
     try {
       await Promise.all([

@@ -22,7 +22,7 @@ async function start() {
     if (position <= disk.badAt && disk.badAt < position + buffer.length) throw new Error('EIO')
     return read(buffer, position)
   }
-  const ahead = new ReadAhead({ run: (work) => work() })
+  const ahead = new ReadAhead({ run: (work) => work() }, 8 * 1024 * 1024)
   onTestFinished(() => ahead.close())
   const want = async (offsetBytes: number, lengthBytes: number) => {
     const into = Buffer.alloc(lengthBytes)

@@ -57,7 +57,7 @@ export {
 } from './photo-metadata.js'
 export { S3Photos } from './s3/s3-photos.js'
 export { S3Target } from './s3/s3-target.js'
-export type { S3Address } from './s3/sign-request.js'
+export type { S3Address } from './s3/s3-address.js'
 export { DirectorySource } from './sources/directory-source.js'
 export { ListedSource } from './sources/listed-source.js'
 export {

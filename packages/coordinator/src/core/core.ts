@@ -91,6 +91,7 @@ import {
 } from './bucket/multipart/verify-parts.js'
 import { type Survey, type SurveyOptions, surveyOrigin } from './bucket/origin/survey-origin.js'
 import { afterFetch, afterFetchIfConditional, listIfComplete } from './bucket/origin/while-moving.js'
+import { type ScanItem, scanObjects, type ScanOptions, shardIdsOf } from './bucket/scan/scan-objects.js'
 import { type LostOptions, type LostReport, resolveLost } from './history/lost/resolve-lost.js'
 
 export interface Core {
@@ -150,6 +151,10 @@ export interface CoreBucket extends Omit<Bucket<BucketBody, InternalOptions>, 'g
   open(name: string, options?: ReadOptions): ReturnType<Bucket['get']>
   /** See listPhotoLines() and listIfComplete(). */
   listLines(options: PageOptions, mayBePartial?: boolean): Promise<LinePage>
+  /** See scanObjects(). */
+  scan(options?: ScanOptions): AsyncGenerator<ScanItem, void, undefined>
+  /** See shardIdsOf(). */
+  shardIds(): string[]
   /** See layoutOfPhoto(). */
   layout(name: string): Promise<PhotoLayout | undefined>
   deletedVersions(name: string): Promise<DeletedVersionsReport>
@@ -435,6 +440,14 @@ class BucketPhotos implements CoreBucket {
 
   listLines(options: PageOptions, mayBePartial = false) {
     return listIfComplete(this.#scope, () => listPhotoLines(this.#scope, options), mayBePartial)
+  }
+
+  scan(options?: ScanOptions) {
+    return scanObjects(this.#scope, options)
+  }
+
+  shardIds() {
+    return shardIdsOf(this.#scope)
   }
 
   expirationOf(photo: ListedPhoto) {

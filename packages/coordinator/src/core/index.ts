@@ -21,6 +21,7 @@ export { type CoordinatorLimits, coordinatorLimits, type FreeSpaceLimits } from 
 export { type CoordinatorOptions, type ResolvedOptions, resolveOptions } from './options.js'
 
 // Arguments and results
+export type { ScanItem } from './bucket/scan/scan-objects.js'
 export {
   type Bucket,
   type ListedPhoto,

@@ -151,6 +151,10 @@ export const coordinatorLimits = {
   announceMsMax: 45_000,
   /** How long a listing waits for a store that is building its name index. */
   nameIndexMs: 5_000,
+  /** How many scans of buckets are served at once. */
+  scansMax: 16,
+  /** How long a scan waits for its copy of a shard, before the shard begins again on another copy. */
+  scanCopyWaitMs: 10_000,
   /** The memory for the pages of all nodes while the history of a bucket is read. Each node gets at least 1/32 of it. */
   historyBytesMax: 128 * mebibyte,
   /** How many changed names are searched for renames, for each public object that is restored by name. */

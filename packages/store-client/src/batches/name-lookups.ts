@@ -51,6 +51,10 @@ export class NameLookups {
     this.#context = context
   }
 
+  isDirect(node: StoreNode): boolean {
+    return directStoreOf(this.#context.directStores, node) !== undefined
+  }
+
   lacks(node: StoreNode, name: string): boolean {
     const { fences, directStores } = this.#context
     return directStoreOf(directStores, node)?.lacks(name, fences.ofLookup(node, name)) === true

@@ -6,12 +6,18 @@ import {
   batchTombstonesTarget,
   type EncodedBatch,
   encodeHeads,
+  formatVersion,
+  isIntact,
   type PassedOn,
   passOnBatch,
+  readBatch,
+  type ReceivedRecord,
+  scanReadTarget,
   statusesIn,
 } from '@backpack/protocol'
 import type { BatchSupport } from '../operations/store-features.js'
-import type { StoreNode } from '../node-client.js'
+import type { ScanBatch, ScannedPhoto, StoreNode } from '../node-client.js'
+import { nodeUnreachable } from '../node-responses.js'
 import { batchBuffers, type WholeResponse } from '../dispatch/handlers.js'
 import { requestBatch, damaged } from './send-batch.js'
 import type { StoreRequests } from '../dispatch/store-requests.js'
@@ -71,6 +77,26 @@ export class PhotoBatches {
       throw damaged(node)
     }
     return { ...photos, release: () => response.release() }
+  }
+
+  /** Reads some of the photos for a scan, at least one. Throws NODE_AWAY. */
+  async scan(node: StoreNode, { scanId, names }: ScanBatch, signal?: AbortSignal): Promise<ScannedPhoto[]> {
+    const heads = headsOf(names.map((name) => ({ name, version: undefined })))
+    const target = `${scanReadTarget}?id=${scanId}`
+    const response = await requestBatch(this.#routed, { node, target, heads, mayRepeat: 'freely', signal })
+    if (response === undefined) throw nodeUnreachable(node, 'it has refused a batch of a scan')
+    // The reader keeps the photos for as long as it likes, and the memory of a response is reused.
+    const batch = readBatch(Buffer.from(response.body))
+    response.release()
+    const isValid = (record: ReceivedRecord) => record.place < names.length && isIntact(record)
+    if (typeof batch === 'string' || batch.records.length === 0 || !batch.records.every(isValid))
+      throw damaged(node)
+    return batch.records.map(({ place, status, version, data }) => ({
+      place,
+      status,
+      version: formatVersion(version),
+      data: status === 200 ? data : undefined,
+    }))
   }
 
   /**

@@ -1,4 +1,5 @@
 // Iterates over all blobs in the order of the volumes. It reads the index logs if names are enough, and the volumes if data is wanted.
+import { scanPositionPattern } from '@backpack/protocol'
 import { Readable } from 'node:stream'
 import type { BlobHandle } from './blob/blob-handle.js'
 import { type BlobInfo, toBlobInfo } from './blob/blob-info.js'
@@ -41,8 +42,6 @@ export interface ScanContext {
   readonly log: DaemonLog
   openBlob(name: string): Promise<BlobHandle | undefined>
 }
-
-const cursorPattern = /^(\d{1,7}):(\d{1,10})$/
 
 export async function* scanStore(
   context: ScanContext,
@@ -141,7 +140,7 @@ async function* readBlob(context: ScanContext, name: string): AsyncGenerator<Buf
 /** Throws INVALID_OPTIONS. */
 export function parseCursor(after: string | undefined): { volumeId: number; endBytes: number } {
   if (after === undefined) return { volumeId: 0, endBytes: 0 }
-  const [, volumeId, endBytes] = cursorPattern.exec(after) ?? []
+  const [, volumeId, endBytes] = scanPositionPattern.exec(after) ?? []
   if (volumeId === undefined || endBytes === undefined) {
     throw new StoreError('INVALID_OPTIONS', `${JSON.stringify(after)} is not a valid scan cursor`)
   }

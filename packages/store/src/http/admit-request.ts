@@ -9,6 +9,7 @@ import {
   batchTombstonesTarget,
   type Fence,
   lossesTarget,
+  scanOrderTarget,
   variantsTarget,
 } from '@backpack/protocol'
 import { StoreError } from '../errors.js'
@@ -68,7 +69,7 @@ export function kindOfRequest(method: string, target: string): RequestKind {
   }
   if (!isReservedTarget(target)) return 'read'
   if (target.startsWith(variantsTarget)) return 'variant read'
-  if (target.startsWith('/-/names')) return 'listing'
+  if (target.startsWith('/-/names') || target.startsWith(scanOrderTarget)) return 'listing'
   if (target === '/-/stats') return 'statistics'
   return isAboutBlobs(target) || target.startsWith(lossesTarget) ? 'deleted versions' : 'other read'
 }

@@ -31,6 +31,7 @@ import { registerLineageRoutes } from './routes/lineage-routes.js'
 import { registerLossRoutes } from './routes/loss-routes.js'
 import type { DaemonMetrics } from './metrics.js'
 import { registerModelRoutes } from './routes/model-routes.js'
+import { registerScanRoutes } from './routes/scan-routes.js'
 import { registerNamesRoute } from './routes/names-route.js'
 import { registerOwnRoutes } from './routes/own-routes.js'
 import { registerRetentionRoute } from './routes/retention-route.js'
@@ -90,6 +91,7 @@ export function buildApp(context: AppContext): FastifyInstance<Server> {
     app.get<{ Querystring: Record<string, unknown> }>('/-/machine', ({ query }) => describeMachine(query))
   registerDigestRoutes(app, context)
   registerNamesRoute(app, context)
+  registerScanRoutes(app, context)
   registerLeaseRoutes(app, context)
   registerLineageRoutes(app, context)
   registerLossRoutes(app, context)

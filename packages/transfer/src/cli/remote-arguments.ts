@@ -4,7 +4,7 @@ import { Secret } from '@backpack/protocol'
 import { loadProxy, type OpenProxied, proxyRule, proxyUrlOf, proxyVariableFor } from '@backpack/store-client'
 import { existsSync } from 'node:fs'
 import * as z from 'zod'
-import type { S3Address } from '../s3/sign-request.js'
+import type { S3Address } from '../s3/s3-address.js'
 import { connectionErrors, TransferError } from '../transfer-error.js'
 import { listsAddress } from './lists-address.js'
 

@@ -1,5 +1,5 @@
 // A bucket of a service that speaks S3. Transient failures are retried with backoff.
-import { detailOf, percentEncode, type Tags } from '@backpack/protocol'
+import { detailOf, percentEncode, signRequest, type Tags } from '@backpack/protocol'
 import { type NodeResponse, readText } from '@backpack/store-client'
 import { Backoff } from '@backpack/system'
 import { Readable } from 'node:stream'
@@ -28,7 +28,7 @@ import {
   s3Error,
   type S3Page,
 } from './s3-responses.js'
-import { type S3Address, signRequest, withPlainSpaces } from './sign-request.js'
+import { type S3Address, withPlainSpaces } from './s3-address.js'
 
 const pageBytesMax = 16 * 1024 * 1024
 /** These may concern a single object, unlike an endpoint that cannot be connected to. */

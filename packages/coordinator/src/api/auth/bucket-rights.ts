@@ -19,6 +19,7 @@ export type Right =
   | 'list'
   | 'write'
   | 'manage'
+  | 'scan'
   | 'getObject'
   | 'getPublicObject'
   | 'getLocation'
@@ -80,6 +81,8 @@ export function may(access: ShardAccess, sender: Sender, right: Exclude<Right, '
   if (entry === undefined) return false
   if ((right === 'write' || right === 'admin') && !has(entry, right)) return false
   if (verifiedIn(access, sender) !== undefined) return true
+  // A scan costs the owner more than any other request.
+  if (right === 'scan') return false
   // Names that nobody can guess protect public photos, so those who read without a signature get no list of them.
   const isListing = right === 'list' || right === 'listObjects'
   return has(entry, 'unsigned') && (!isListing || has(entry, 'write'))

@@ -1,6 +1,13 @@
 // Handles every S3 request: target → signature → operation → permission → response. Errors are converted to XML documents here.
 import { faultOfWriteHeader } from '@backpack/http-server'
-import { codeOf, detailOf, meaningOf, missingCacheControl, uncached } from '@backpack/protocol'
+import {
+  codeOf,
+  detailOf,
+  meaningOf,
+  missingCacheControl,
+  scanArchiveType,
+  uncached,
+} from '@backpack/protocol'
 import { logFailure } from '@backpack/system'
 import { randomBytes } from 'node:crypto'
 import { type Core, kindOfMethod, type RequestKind, requireWaiting } from '../../core/index.js'
@@ -103,7 +110,8 @@ export async function handleS3Request(
   headers['x-amz-request-id'] = requestId
   addCorsHeaders(headers, snapshot.buckets.get(target?.bucket ?? '')?.cors ?? [], request)
   // It comes last: node:http changes the bytes of a Content-Disposition that follows it.
-  if (status !== 204 && status !== 304 && pending === undefined)
+  const isChunked = pending !== undefined || (headers['Content-Type'] === scanArchiveType && !isObject)
+  if (status !== 204 && status !== 304 && !isChunked)
     headers['Content-Length'] = String(sizeBytes ?? (Buffer.isBuffer(body) ? body.length : 0))
   core.served.countPhotoResponse(request.method, countedStatus(request, response), isObject)
   if (pending !== undefined)

@@ -11,6 +11,7 @@ const irregularNames: ReadonlyMap<string, string> = new Map(
     GetBucket: 'ListObjects',
     GetBucketVersions: 'ListObjectVersions',
     GetBucketUploads: 'ListMultipartUploads',
+    GetBucketScan: 'ScanBucket',
     PutBucket: 'CreateBucket',
     PostBucket: 'PostObject',
     PostBucketDelete: 'DeleteObjects',

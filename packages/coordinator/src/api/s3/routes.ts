@@ -23,6 +23,7 @@ import { abortMultipartUpload, createMultipartUpload, listParts, uploadPart } fr
 import { getObjectAttributes } from './operations/object-attributes.js'
 import { postObject } from './operations/post-object.js'
 import { putObject } from './operations/put-object.js'
+import { scanBucket } from './operations/scan-bucket.js'
 import {
   deleteBucketTagging,
   deleteObjectTagging,
@@ -54,6 +55,7 @@ const ofBucket = routes({
   HEAD: [headBucket, 'headBucket'],
   GET: [listObjects, 'listObjects'],
   'GET versions': [listObjectVersions, 'list'],
+  'GET scan': [scanBucket, 'scan'],
   'GET uploads': [listMultipartUploads, 'list'],
   'GET location': [getBucketLocation, 'getLocation'],
   'GET versioning': [getBucketVersioning, 'read'],
@@ -104,7 +106,7 @@ const objectSubresources = words(
 const bucketSubresources =
   words(`abac accelerate acl analytics cors default-storage-class delete encryption events intelligent-tiering inventory lifecycle location
   logging metadataConfiguration metadataTable metrics notification object-lock ownershipControls policy policyStatus publicAccessBlock
-  replication requestPayment session tagging uploadId uploads versioning versions website`)
+  replication requestPayment scan session tagging uploadId uploads versioning versions website`)
 
 /** Subresources only without a value: with one, third parties use such words in the addresses of photos. */
 const bareSubresources = words('annotation part')

@@ -125,10 +125,10 @@ export async function requireComplete(scope: ConsistencyScope, level: DeletionLe
 export async function requireCaughtUp(
   scope: ConsistencyScope,
   responded: readonly ServerNode[],
+  shards: readonly Shard[] = bucketOf(scope).shards,
 ): Promise<void> {
   const { queue, incompleteNodes, currentCopies } = scope.context
   const hasResponded = ({ id }: ServerNode) => responded.some((node) => node.id === id)
-  const { shards } = bucketOf(scope)
   const outdated = shards.find((shard) => currentCopies.of(shard)?.current.some(hasResponded) === false)
   if (outdated !== undefined) throw noCurrentCopy(outdated, currentCopies.of(outdated))
   const reduced = shards.filter(

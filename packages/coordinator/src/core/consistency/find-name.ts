@@ -60,6 +60,7 @@ interface LookupOptions {
   /** With it, the first node of each shard may respond for the others, and so may any sibling that has the same sum. */
   readonly leaseUse?: LeaseUse | undefined
   readonly read?: NameQueryOptions['read']
+  readonly reader?: NameQueryOptions['reader']
 }
 
 /**
@@ -186,7 +187,7 @@ async function queryNodes(
 async function sendQueries(
   context: ConsistencyContext,
   lookup: Lookup,
-  { leaseUse, read }: LookupOptions,
+  { leaseUse, read, reader }: LookupOptions,
 ): Promise<ShardResponses<HeadResult>> {
   const { shards, name, purpose } = lookup
   for (let tries = 1; ; tries++) {
@@ -194,10 +195,11 @@ async function sendQueries(
     const query = new NameQuery(context, {
       name,
       read,
+      reader,
       isRevealed: purpose !== 'write',
       trustsSums: leaseUse !== undefined,
     })
-    const firstNodes = leaseUse && firstNodesInSync(context, shards, name, leaseUse)
+    const firstNodes = reader ? undefined : leaseUse && firstNodesInSync(context, shards, name, leaseUse)
     const responses =
       (firstNodes && (await queryFirstNodes(query, lookup, firstNodes))) ??
       (await collectResponses(

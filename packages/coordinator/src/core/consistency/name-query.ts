@@ -24,6 +24,8 @@ export interface NameQueryOptions {
   readonly trustsSums: boolean
   /** Used for the one node that must read its disk, so that the caller gets the data with it. Undefined leads to a lookup. */
   readonly read?: ((shard: Shard, node: ServerNode) => Promise<HeadResult | undefined>) | undefined
+  /** The node that should read its disk, because it has the needle in its page cache. */
+  readonly reader?: ServerNode | undefined
 }
 
 interface Step {
@@ -90,7 +92,7 @@ export class NameQuery {
   /** Never rejects. */
   async #plan(shard: Shard): Promise<Plan> {
     const { isUp, leases, health } = this.#context
-    const { name, trustsSums } = this.#options
+    const { name, trustsSums, reader } = this.#options
     const nodes = shard.nodes.filter(isUp)
     const settled = await Promise.allSettled(nodes.map((node) => this.#peek(node)))
     const outcomes = settled.map((each) => (each.status === 'fulfilled' ? each.value.outcome : 'missing'))
@@ -105,7 +107,7 @@ export class NameQuery {
     const isReported = (node: ServerNode) => reported[holders.indexOf(node)] === true
     const plan = new Map<ServerNode, Step>()
     const ordered = moveLast(orderNodes(holders, name, isUp), (node) =>
-      health.disks.isCongested(node, holders),
+      reader === undefined ? health.disks.isCongested(node, holders) : node.id !== reader.id,
     )
     for (const [at, node] of ordered.entries()) {
       if (!isOnDisk(node)) continue

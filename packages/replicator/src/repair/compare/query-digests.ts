@@ -1,7 +1,7 @@
 // Reads digests from a node, line by line. The request is retried if the node is busy with another digest.
-import { parseJson, sleep, ThreadSlices } from '@backpack/system'
+import { parseJson, sleep } from '@backpack/system'
 import type { ServerNode } from '@backpack/cluster-model'
-import type { NodeClient } from '@backpack/store-client'
+import { linesIn, type NodeClient } from '@backpack/store-client'
 import { ClusterError, codeOf, detailOf } from '@backpack/protocol'
 import type { Readable } from 'node:stream'
 import type { z } from 'zod'
@@ -71,34 +71,14 @@ async function open({ nodes, signal }: DigestQuery, node: ServerNode, target: st
   }
 }
 
-/**
- * The lines as they arrive, without their line feeds. Empty lines are skipped: a store sends them while it is busy reading. A store of
- * this process can send a whole digest without any wait, so the reads of clients get their turns here.
- */
+/** See linesIn(). */
 export async function* readLines(
   query: DigestQuery,
   node: ServerNode,
   target: string,
 ): AsyncGenerator<string[], void, undefined> {
-  const slices = new ThreadSlices()
-  let rest: Buffer = Buffer.alloc(0)
-  for await (const chunk of (await open(query, node, target)) as AsyncIterable<Buffer>) {
-    const bytes = rest.length === 0 ? chunk : Buffer.concat([rest, chunk])
-    const lines: string[] = []
-    let at = 0
-    // Each line is decoded by itself. Otherwise one name that the caller keeps would keep the text of the whole chunk in memory.
-    for (let end = bytes.indexOf(10); end !== -1; end = bytes.indexOf(10, at)) {
-      if (end > at) lines.push(bytes.toString('utf8', at, end))
-      at = end + 1
-    }
-    do {
-      if (slices.isOver) await slices.next()
-      yield lines.splice(0, linesAtOnce)
-    } while (lines.length > 0)
-    rest = bytes.subarray(at)
-    if (rest.length > lineBytesMax) throw damaged(node, 'a line without an end')
-  }
-  if (rest.length > 0) throw damaged(node, 'a last line without an end')
+  const rules = { lineBytesMax, linesAtOnce, damaged: (fault: string) => damaged(node, fault) }
+  yield* linesIn(await open(query, node, target), rules)
 }
 
 export function parseLine<Schema extends z.ZodType>(

@@ -127,6 +127,12 @@ export class BlobFinder {
     return !this.#keyMap.exact && this.#keyMap.find(name) === undefined
   }
 
+  /** Whether the needle of this name is a loss marker, or is known to be damaged. Throws KEY_MAP_AWAY. */
+  async isKnownAsLost(name: Buffer): Promise<boolean> {
+    const entry = await this.#keyMap.find(name)
+    return entry !== undefined && this.#volumes.isLost(entry)
+  }
+
   /**
    * Returns the present needle for a writer. Damage is not an error here, and neither is a failed read of the needle, because a writer
    * must be able to replace it.

@@ -288,6 +288,8 @@ function draftOf({
     data,
     replaces: present?.entry,
     replaced: present,
+    // A scan that has passed earlier volumes must still find a blob that was only repaired.
+    aboveVolumeId: present?.rank.version === version ? present.entry.volumeId - 1 : undefined,
   }
 }
 

@@ -178,6 +178,7 @@ export class VolumeWriter {
       const alone = !Array.isArray(draft.data)
       if (count > 0 && (alone || count >= batchBlobsMax || bytes + lengthBytes > batchBytesMax)) break
       if (count > 0 && !volumes.hasRoom(volume, bytes + lengthBytes)) break
+      if (count > 0 && volume.id <= (draft.aboveVolumeId ?? 0)) break
       bytes += lengthBytes
       count++
       if (alone) break

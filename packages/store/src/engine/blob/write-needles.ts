@@ -44,7 +44,7 @@ export interface Draft extends NeedleDraft {
   readonly replaces: NeedleLocation | undefined
   /** The needle at that location. Compaction omits it. */
   readonly replaced?: Publication['replaced']
-  /** The needle must go to a volume with a higher id. All drafts of one batch must have the same. */
+  /** The needle must go to a volume with a higher id. */
   readonly aboveVolumeId?: number | undefined
   /** Its data is in a file, and fails its checksums. */
   readonly isDamaged?: boolean | undefined

@@ -7,7 +7,7 @@ import {
   type ReceivedRecord,
 } from '@backpack/protocol'
 import type { DaemonLog, ReusedBuffers } from '@backpack/system'
-import type { BatchRead, ReadBatch } from '../../batch-reads.js'
+import type { BatchRead, BatchReads, ReadBatch } from '../../batch-reads.js'
 import type { Store } from '../../store.js'
 import { requireServable } from '../../engine/blob/blob-info.js'
 import { hasExpired } from '../../engine/volume/blob-metadata.js'
@@ -24,6 +24,13 @@ const readBytesMax = 3 * 1024 * 1024
 /** The minimum average. Smaller photos are cheaper to copy into one buffer than to send as separate chunks. */
 const chunkBytesMin = 8 * 1024
 
+interface ReadContext {
+  readonly store: Store
+  readonly log: DaemonLog
+  /** Default: those that all repairs share. */
+  readonly reads?: BatchReads | undefined
+}
+
 export interface BatchReadRequest {
   /** The heads of the response, and the data as it was read. */
   readonly chunks: readonly Buffer[]
@@ -34,9 +41,10 @@ export interface BatchReadRequest {
 
 /** Never rejects because of a photo. */
 export async function readBatch(
-  { store, log }: { readonly store: Store; readonly log: DaemonLog },
+  { store, log, reads = store.batches.reads }: ReadContext,
   records: readonly ReceivedRecord[],
   buffers: ReusedBuffers,
+  _isAbandoned?: () => boolean,
 ): Promise<BatchReadRequest> {
   const startedAtMs = performance.now()
   const { downloads } = store
@@ -50,7 +58,7 @@ export async function readBatch(
   }
   try {
     const names = records.map(({ name }) => name)
-    read = await store.batches.reads.read(names, mayWait ? responseBytesMax : shortResponseBytesMax)
+    read = await reads.read(names, mayWait ? responseBytesMax : shortResponseBytesMax)
     const { blobs } = read
     const responses = blobs.map((each) => responseOf(each, records[each.place] as ReceivedRecord, log))
     const tookMs = performance.now() - startedAtMs

@@ -2,7 +2,13 @@
 // which exist. So one request, one signature, one write and one sync serve them all. docs/design/formats/batch.md has the format. Most
 // batches go through batch-fast-path.ts instead.
 import { type BodyReader, clientOfAddress, watchAbandonment } from '@backpack/http-server'
-import { batchHeadTarget, batchReadTarget, batchTarget, batchTombstonesTarget } from '@backpack/protocol'
+import {
+  batchHeadTarget,
+  batchReadTarget,
+  batchTarget,
+  batchTombstonesTarget,
+  scanReadTarget,
+} from '@backpack/protocol'
 import { historyTargets } from '@backpack/store-client'
 import { type DaemonLog, ReusedBuffers } from '@backpack/system'
 import type { FastifyInstance } from 'fastify'
@@ -15,6 +21,8 @@ import type { Permit, RequestAccess } from '../auth/request-access.js'
 import { fenceIn } from '../request-fence.js'
 import { storeBatch } from '../batch/store-batch.js'
 import { tombstoneBatch } from '../batch/tombstone-batch.js'
+import { parsedQuery } from './read-options.js'
+import { scanQuery } from './scan-routes.js'
 
 interface RouteContext {
   readonly store: Store
@@ -63,10 +71,14 @@ export function registerBatchRoute(app: FastifyInstance, { store, bodies, log, a
   for (const [target, read] of [
     [batchHeadTarget, headBatch],
     [batchReadTarget, readBatch],
+    [scanReadTarget, readBatch],
     [historyTargets.readBatch, historyBatch],
   ] as const)
     app.post(target, async (request, reply) => {
       access.requireReader()
+      const reads =
+        target === scanReadTarget ? store.scans.readsOf(parsedQuery(scanQuery, request).id) : undefined
+      const context = { store, log, reads }
       const sizeBytes = announcedBatchBytes(request)
       const releaseNames = await store.batches.writes.hold(
         sizeBytes,
@@ -74,12 +86,7 @@ export function registerBatchRoute(app: FastifyInstance, { store, bodies, log, a
       )
       try {
         const names = await receiveBatch({ request, reply, bodies }, sizeBytes)
-        const { chunks, release } = await read(
-          { store, log },
-          names,
-          buffers,
-          watchAbandonment(request.raw.socket),
-        )
+        const { chunks, release } = await read(context, names, buffers, watchAbandonment(request.raw.socket))
         // The client may have gone meanwhile.
         if (reply.raw.closed) release()
         else reply.raw.once('close', release)

@@ -160,10 +160,12 @@ async function* linesOfPages(
  */
 export class OpenResponses {
   readonly #responsesMax: number
+  readonly #refusal: string
   /** In the order in which they began. */
   readonly #open = new Set<ServerResponse>()
 
-  constructor(responsesMax: number) {
+  constructor(responsesMax: number, refusal = 'Too many digests are being read') {
+    this.#refusal = refusal
     this.#responsesMax = responsesMax
   }
 
@@ -174,7 +176,7 @@ export class OpenResponses {
   add(response: ServerResponse): void {
     if (this.#open.size >= this.#responsesMax) {
       const slow = [...this.#open].find(({ writableLength }) => writableLength > 0)
-      if (slow === undefined) throw new StoreError('STORE_BUSY', 'Too many digests are being read')
+      if (slow === undefined) throw new StoreError('STORE_BUSY', this.#refusal)
       this.#open.delete(slow)
       slow.destroy()
     }

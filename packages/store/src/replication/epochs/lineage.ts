@@ -32,6 +32,8 @@ const stateSchema = z.object({
   inDoubt: z.boolean(),
   /** The copied volumes that were compared. */
   copies: z.record(z.string(), z.string()),
+  /** A random text that is renewed whenever the store becomes unverified. */
+  restoreId: z.string().optional(),
 })
 
 type EpochHistoryState = z.infer<typeof stateSchema>
@@ -46,6 +48,10 @@ export interface LineageContext extends StateFileContext {
 
 function fileOf(context: StateFileContext): StateFile<EpochHistoryState> {
   return new StateFile(context, 'lineage.json', stateSchema)
+}
+
+function unverified(state: EpochHistoryState): EpochHistoryState {
+  return state.inDoubt ? state : { ...state, inDoubt: true, restoreId: randomBytes(8).toString('hex') }
 }
 
 export class Lineage {
@@ -89,7 +95,7 @@ export class Lineage {
     if (state === undefined) return lineage
     const isCopy = Object.entries(lineage.#copies).some(([name, copy]) => state.copies[name] !== copy)
     const runs = [lineage.#epoch, ...state.runs].slice(0, epochsMax)
-    lineage.#state = { ...state, runs, inDoubt: state.inDoubt || isCopy }
+    lineage.#state = isCopy ? unverified({ ...state, runs }) : { ...state, runs }
     if (isCopy && !context.standalone && context.writable) {
       context.log.warn(
         { node: state.node },
@@ -108,6 +114,11 @@ export class Lineage {
   /** For another process than the store's. False if the store was never compared, or its file cannot be read. */
   static isRecordedAsVerified(context: StateFileContext): boolean {
     return fileOf(context).read()?.inDoubt === false
+  }
+
+  /** @internal While it stays the same, the volumes have only grown or been compacted. */
+  get restoreId(): string {
+    return this.#state?.restoreId ?? ''
   }
 
   get isUnverified(): boolean {
@@ -211,7 +222,7 @@ export class Lineage {
     this.#firstVerdict.end()
     return this.#saves.run(async () => {
       const runs = this.#state?.runs ?? [this.#epoch]
-      const state = { runs, node, inDoubt: false, copies: this.#copies }
+      const state = { ...this.#state, runs, node, inDoubt: false, copies: this.#copies }
       await this.#write(state)
       this.#state = state
     })
@@ -235,7 +246,7 @@ export class Lineage {
   }
 
   #unverifiedAs(node: string): EpochHistoryState {
-    return { runs: [this.#epoch], copies: {}, ...this.#state, node: this.#state?.node ?? node, inDoubt: true }
+    return unverified(this.#state ?? { runs: [this.#epoch], copies: {}, node, inDoubt: false })
   }
 
   /** When it resolves, the file is not touched any more. */

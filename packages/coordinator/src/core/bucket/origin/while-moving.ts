@@ -42,7 +42,8 @@ export async function listIfComplete<Result>(
   return result
 }
 
-function requireListable(scope: BucketScope): void {
+/** Throws LISTING_INCOMPLETE. */
+export function requireListable(scope: BucketScope): void {
   if (movingOf(scope)?.allowsPartialListings !== false) return
   throw new ClusterError(
     'LISTING_INCOMPLETE',
