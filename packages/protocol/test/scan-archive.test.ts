@@ -50,7 +50,7 @@ test('the head of an entry has its key and its size, also above 8 GiB', () => {
 test('a changed header is refused, and no bytes make the parser of records throw or hang', () => {
   const header = encodeEntryHead({ type: 'end' }).subarray(0, 512)
   for (const at of [0, 124, 150, 156, 511])
-    expect(parseHeader(header.map((byte, i) => byte ^ Number(i === at)))).toBeUndefined()
+    expect(parseHeader(Buffer.from(header.map((byte, i) => byte ^ Number(i === at))))).toBeUndefined()
   fc.assert(
     fc.property(fc.stringMatching(/^[0-9 =a\n]{0,30}$/), (text) => {
       const records = parseRecords(Buffer.from(text))
