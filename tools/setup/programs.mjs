@@ -140,6 +140,7 @@ export const catalogue = {
       'firefox-esr',
       'haproxy',
       'openssl',
+      'python3',
       'rclone',
       'restic',
       'rsync',

@@ -21,7 +21,7 @@ const entities: Readonly<Record<string, string>> = { lt: '<', gt: '>', amp: '&',
 
 /** The first four are named as in the AWS SDK, so one object can configure both. */
 export interface BucketAccess {
-  /** The address of Backpack, such as `http://127.0.0.1:9000`. */
+  /** The address of Backpack, such as `http://127.0.0.1:12002`. */
   readonly endpoint: string
   /** A key that may read the bucket. Only a bucket without any key needs none. */
   readonly credentials?: { readonly accessKeyId: string; readonly secretAccessKey: string } | undefined
