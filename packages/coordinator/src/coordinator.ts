@@ -116,7 +116,9 @@ export class Coordinator implements AsyncDisposable {
       const coordinator = new Coordinator(core, { gateway, closers, signs })
       if (resolved.images !== undefined) await coordinator.#openImages(resolved.images)
       inspectOnDemand(core, () => coordinator.#openImages({}))
-      if (resolved.mayLead) closers.push(startGenerationJob(core, () => coordinator.#openImages({})))
+      // It ends with the listeners, so that it takes no stopped image process for the failure of a photo.
+      if (resolved.mayLead)
+        coordinator.#listening.add({ drain: startGenerationJob(core, () => coordinator.#openImages({})) })
       return coordinator
     } catch (error) {
       await closeAll(closers)

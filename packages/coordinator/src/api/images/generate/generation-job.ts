@@ -1,6 +1,5 @@
 // The leading coordinator runs the generation that the tree records. Without one, this job has no timer, and has loaded nothing else.
 import { treePaths } from '@backpack/cluster-model'
-import { anySignal } from '@backpack/system'
 import { type Core, readGeneration } from '../../../core/index.js'
 import type { ImageContext } from '../open-images.js'
 
@@ -10,41 +9,21 @@ const retryMs = 2_000
 /** Returns the function that closes the job. */
 export function startGenerationJob(core: Core, openImages: () => Promise<ImageContext>): () => Promise<void> {
   let isUnfinished = true
-  let current: { readonly id: string; readonly ended: AbortController } | undefined
   const job = core.status.jobs.start({
     name: 'variant-generation',
     failure: 'the variants of stored photos will be generated later',
     waitMs: () => (isUnfinished ? retryMs : undefined),
-    async run(closed) {
+    async run(signal) {
+      isUnfinished = true
       if (core.tree.state !== 'connected') return 'skipped'
       const generation = await readGeneration(core.tree)
       isUnfinished = generation?.state === 'running'
       if (generation?.state !== 'running' || !core.status.isLeader) return 'idle'
-      const { ended } = (current = { id: generation.id, ended: new AbortController() })
-      try {
-        const [{ GenerationRun }, images] = await Promise.all([import('./generation-run.js'), openImages()])
-        const signal = anySignal([closed, ended.signal])
-        return await new GenerationRun({ core, images, signal, jobSignal: closed }, generation).run()
-      } finally {
-        current = undefined
-      }
+      const [{ GenerationRun }, images] = await Promise.all([import('./generation-run.js'), openImages()])
+      return new GenerationRun({ core, images, signal }, generation).run()
     },
   })
-
-  async function noteChange(): Promise<void> {
-    const running = current
-    if (running === undefined) return job.runWithin(0)
-    const generation = await readGeneration(core.tree)
-    if (generation?.id === running.id && generation.state === 'running') return
-    running.ended.abort()
-    job.runWithin(0)
-  }
-
-  // A failed read is repeated when the tree has reconnected.
-  const stopWatching = core.tree.watchNode(
-    treePaths.generation,
-    () => void noteChange().catch(() => undefined),
-  )
+  const stopWatching = core.tree.watchNode(treePaths.generation, () => job.runWithin(0))
   job.runWithin(0)
   core.variants.planWith(async (request) => {
     const [{ planGeneration }, images] = await Promise.all([import('./plan-generation.js'), openImages()])

@@ -1,7 +1,7 @@
 // Works on a generation from its saved cursor, until it ends or must wait. Several photos are rendered at once, but they are counted in the
 // order of the scan, so a saved cursor never passes an unfinished photo.
 import type { Variant } from '@backpack/images'
-import { ClusterError, codeOf, messageOf } from '@backpack/protocol'
+import { ClusterError, codeOf, detailOf, messageOf } from '@backpack/protocol'
 import { anySignal, noteProgress, ProgressMeter, sleepUnlessAborted, ThreadSlices } from '@backpack/system'
 import { once } from 'node:events'
 import { Readable } from 'node:stream'
@@ -10,6 +10,7 @@ import {
   type Generation,
   type GenerationProgress,
   type Original,
+  readGeneration,
   saveGeneration,
 } from '../../../core/index.js'
 import { keyOf } from '../variant-key.js'
@@ -36,10 +37,12 @@ const uncountedMax = 10_000
 const bufferedBytesMax = 8 * 1024 ** 2
 const namedMax = 20
 const reasonLengthMax = 300
-/** For a photo whose process was killed, or whose variants no store took. */
+/** For a photo with one of these errors, or whose variants no store took. */
 const attemptsMax = 2
+const passingCodes: ReadonlySet<string | undefined> = new Set(['IMAGE_FAILED', 'OUT_OF_RESOURCES'])
+const checkMs = 1_000
 /** Each save syncs the tree, so they become rarer as the generation gets older. */
-const saveMs = { min: 1_000, max: 10_000, ofAge: 1 / 10 }
+const saveMs = { max: 10_000, ofAge: 1 / 10 }
 /** These end the generation: only its owner can correct them. */
 const lastingCodes: ReadonlySet<string | undefined> = new Set([
   'BUCKET_UNKNOWN',
@@ -61,13 +64,9 @@ export class GenerationRun {
   #counted: Promise<void> = Promise.resolve()
   #uncounted = 0
 
-  /** `jobSignal` is told of the progress. */
-  constructor(
-    { jobSignal, ...context }: GenerationContext & { readonly jobSignal: AbortSignal },
-    generation: Generation,
-  ) {
+  constructor(context: GenerationContext, generation: Generation) {
     this.#context = { ...context, signal: anySignal([context.signal, this.#ended.signal]) }
-    this.#jobSignal = jobSignal
+    this.#jobSignal = context.signal
     this.#generation = generation
     this.#progress = structuredClone(generation.progress)
     this.#room = new CacheRoom(context.core)
@@ -76,7 +75,7 @@ export class GenerationRun {
   /** Throws the errors of the tree, and unexpected ones. The generation then continues in a later run. */
   async run(): Promise<void> {
     const { core, signal } = this.#context
-    const saving = this.#keepSaving()
+    const saving = this.#keepSaving().catch((error: unknown) => this.#fail(error))
     // A stop or a cancellation does not wait for a slow image.
     const work = this.#scan().then(
       () => 'finished' as const,
@@ -124,15 +123,21 @@ export class GenerationRun {
     return saveGeneration(this.#context.core.tree, { ...this.#generation, ...state, ...changes })
   }
 
+  /** Ends the run if it was cancelled, or if another coordinator leads. Throws the errors of the tree. */
   async #keepSaving(): Promise<void> {
     const { core, signal } = this.#context
-    const { startedAtMs, objects } = this.#generation
-    const waitMs = () => Math.min(saveMs.max, Math.max(saveMs.min, saveMs.ofAge * (Date.now() - startedAtMs)))
+    const { id, startedAtMs, objects } = this.#generation
+    let savedAtMs = performance.now()
     this.#meter.note(this.#done, objects)
-    while (await sleepUnlessAborted(waitMs(), { signal })) {
+    while (await sleepUnlessAborted(checkMs, { signal })) {
+      const present = await readGeneration(core.tree)
+      if (present?.id !== id || present.state !== 'running' || !core.status.isLeader)
+        throw new ClusterError('COORDINATOR_BUSY', 'Another coordinator continues it')
+      if (performance.now() - savedAtMs < Math.min(saveMs.max, saveMs.ofAge * (Date.now() - startedAtMs)))
+        continue
+      savedAtMs = performance.now()
       this.#meter.note(this.#done, objects)
-      if (!core.status.isLeader) this.#fail(new ClusterError('TREE_AWAY', 'Another coordinator leads'))
-      else await this.#save({}).catch((error: unknown) => this.#fail(error))
+      await this.#save({})
     }
   }
 
@@ -193,7 +198,10 @@ export class GenerationRun {
     if (missing.length === 0) return { outcome: 'present' }
     // After a failure, the read in its turn tries the other copies.
     if (photo.sizeBytes <= bufferedBytesMax) bytes = await buffer(item.open()).catch(() => undefined)
-    const outcome = this.#generate(original, missing)
+    const outcome = this.#generate(original, missing).catch((error: unknown) => {
+      if (detailOf(error, 'damaged') !== true) throw error
+      return { failure: messageOf(error) }
+    })
     const rendering: Promise<unknown> = outcome
       .catch((error: unknown) => this.#fail(error))
       .finally(() => this.#rendering.delete(rendering))
@@ -230,7 +238,7 @@ export class GenerationRun {
       return problem === 'changed' ? problem : 'notImages'
     if (problem === undefined && stored.size === pictures.length) return 'generated'
     if (problem === undefined && (await this.#findUnchanged(original)) === undefined) return 'changed'
-    if (attempt < attemptsMax && (problem === undefined || codeOf(problem.error) === 'IMAGE_FAILED'))
+    if (attempt < attemptsMax && (problem === undefined || passingCodes.has(codeOf(problem.error))))
       return this.#generate(
         original,
         missing.filter((variant) => !stored.has(variant)),

@@ -152,7 +152,6 @@ const temporaryCodes: ReadonlySet<string | undefined> = new Set([
   'COORDINATOR_BUSY',
   'LISTING_INCOMPLETE',
   'NODES_AWAY',
-  'OUT_OF_RESOURCES',
   'TREE_AWAY',
 ])
 
