@@ -5,7 +5,6 @@ import { ClusterError, codeOf, detailOf, messageOf } from '@backpack/protocol'
 import { anySignal, noteProgress, ProgressMeter, sleepUnlessAborted, ThreadSlices } from '@backpack/system'
 import { once } from 'node:events'
 import { Readable } from 'node:stream'
-import { buffer } from 'node:stream/consumers'
 import {
   type Generation,
   type GenerationProgress,
@@ -47,6 +46,7 @@ const saveMs = { max: 10_000, ofAge: 1 / 10 }
 const lastingCodes: ReadonlySet<string | undefined> = new Set([
   'BUCKET_UNKNOWN',
   'MARK_MISSING',
+  'REQUEST_INVALID',
   'SIZE_INVALID',
 ])
 
@@ -197,7 +197,14 @@ export class GenerationRun {
     const missing = await findMissing(core, original, wanted)
     if (missing.length === 0) return { outcome: 'present' }
     // After a failure, the read in its turn tries the other copies.
-    if (photo.sizeBytes <= bufferedBytesMax) bytes = await buffer(item.open()).catch(() => undefined)
+    if (photo.sizeBytes <= bufferedBytesMax)
+      bytes = await item
+        .open()
+        .toArray()
+        .then(
+          (chunks: Buffer[]) => Buffer.concat(chunks),
+          () => undefined,
+        )
     const outcome = this.#generate(original, missing).catch((error: unknown) => {
       if (detailOf(error, 'damaged') !== true) throw error
       return { failure: messageOf(error) }
