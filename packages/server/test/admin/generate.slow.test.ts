@@ -174,7 +174,6 @@ test('with workers, it gives way to a visitor, continues after a kill and a rest
   configure(600_000)
   const server = await new TestServer({ args: ['--workers=2', `--images-config=${config}`] }).start()
   const photo = await noise(100, 100)
-  // Both the names and the disk have this order.
   for (const name of ['a', 'b', 'm', 'x', 'y']) await server.write(name, name === 'm' ? slowDrawing : photo)
   // The plan of the command would wait for the slow photo.
   const start = (variant: string) =>

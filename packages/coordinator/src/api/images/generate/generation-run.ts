@@ -11,6 +11,7 @@ import {
   type Original,
   readGeneration,
   saveGeneration,
+  type ScanItem,
 } from '../../../core/index.js'
 import { keyOf } from '../variant-key.js'
 import { toStoredVariant } from '../variant-maker.js'
@@ -24,7 +25,6 @@ import {
   isTemporary,
   renderVariants,
 } from './photo-variants.js'
-import { type ScanItem, scanObjects } from './stand-in.js'
 
 type Outcome = 'generated' | 'present' | 'changed' | 'notImages' | { readonly failure: string }
 
@@ -149,7 +149,7 @@ export class GenerationRun {
       throw new ClusterError('BUCKET_UNKNOWN', `Bucket ${name} was removed`)
     const slices = new ThreadSlices()
     try {
-      for await (const item of scanObjects(core, bucket, { prefix, cursor: this.#progress.cursor, signal })) {
+      for await (const item of bucket.scan({ prefix, cursor: this.#progress.cursor, signal })) {
         signal.throwIfAborted()
         if (item.kind === 'object') {
           const { outcome } = await this.#begin(item, bucket.storedName(item.photo.name))
