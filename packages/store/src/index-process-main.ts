@@ -10,7 +10,7 @@ import {
   type SentRequest,
 } from './indexes/index-messages.js'
 import type { IndexKind, IndexName } from './indexes/index-kind.js'
-import { lowerPriorityFor } from './indexes/process-priority.js'
+import { lowerPriority } from './indexes/process-priority.js'
 import { nameKind } from './names/name-kind.js'
 import { changeKind } from './changes/change-kind.js'
 
@@ -22,6 +22,16 @@ const keepers = new Map<number, IndexKeeper<unknown, unknown>>()
 /** Without waiting for LevelDB, whose lock the next store needs. */
 const end = () => process.kill(process.pid, 'SIGKILL')
 const send = batchedPerTurn(sendNow)
+/** 'settled': the priority is low, but the long work has ended. */
+let priority: 'normal' | 'low' | 'settled' = 'normal'
+
+function reviewPriority(): void {
+  const all = [...keepers.values()]
+  if (priority === 'normal' && all.some(({ hasLongWork }) => hasLongWork) && lowerPriority()) priority = 'low'
+  if (priority !== 'low' || !all.every(({ isSettled }) => isSettled)) return
+  priority = 'settled'
+  send({ hasSettled: true })
+}
 
 function sendNow(messages: ProcessMessage[], onSent: () => void = () => undefined): void {
   process.send?.(messages, undefined, undefined, onSent)
@@ -42,7 +52,14 @@ async function start(): Promise<void> {
         const kind = kinds[request.orders.name]
         keepers.set(
           indexId,
-          new IndexKeeper({ ...request.orders, kind, Level: ClassicLevel, onFailure, onPending }),
+          new IndexKeeper({
+            ...request.orders,
+            kind,
+            Level: ClassicLevel,
+            onFailure,
+            onPending,
+            onStep: reviewPriority,
+          }),
         )
       }
       const respond = (about: Outcome) => send({ id, status: keepers.get(indexId)?.status, ...about })
@@ -58,8 +75,8 @@ async function handle(indexId: number, request: IndexRequest): Promise<Outcome> 
     case 'open':
       return {}
     case 'follow':
-      lowerPriorityFor(request.volumes)
       keeper.follow(request.volumes, request)
+      reviewPriority()
       return {}
     case 'query':
       return { result: await keeper.query(request.query) }
@@ -68,10 +85,13 @@ async function handle(indexId: number, request: IndexRequest): Promise<Outcome> 
     case 'startAgain':
       keeper.startAgain(request.volumeId)
       return {}
-    case 'close':
+    case 'close': {
+      const { isVerified } = keeper
       await keeper.close()
       keepers.delete(indexId)
-      return {}
+      reviewPriority()
+      return { isVerified }
+    }
   }
 }
 

@@ -45,6 +45,8 @@ export interface IndexDescription<Query> {
   readonly emptyQuery: Query
   /** If this text of a volume differs from the last run, the index is rebuilt. */
   readonly stateOf?: (volume: Volume) => string
+  /** Whether visitors wait for its queries. Its process is then replaced after it has done long work at a low priority. */
+  readonly servesVisitors?: boolean
   /** See KeeperContext. */
   readonly onPending?: () => void
 }
@@ -63,6 +65,11 @@ export class DerivedIndex<Query, Result> {
   #isIsolated = false
   #starting: Promise<void> | undefined
   #worker: IndexWorker | undefined
+  /** Set while the index moves to a new process. Queries and releases wait for it. It never rejects. */
+  #moving: Promise<void> | undefined
+  /** Those in flight. */
+  readonly #queries = new Set<Promise<unknown>>()
+  readonly #releases = new Set<Promise<unknown>>()
   /** The length of each index log that the worker knows. */
   readonly #reportedLogBytes = new Map<number, number>()
   /** Those that are about to be removed. A worker that starts now must not look for them. */
@@ -120,6 +127,11 @@ export class DerivedIndex<Query, Result> {
     if (this.#worker === undefined && performance.now() >= (this.#reloadAtMs ?? Number.POSITIVE_INFINITY))
       this.#missing = this.#starting = this.#reloadAtMs = undefined
     await this.#start()
+    while (this.#moving !== undefined) await this.#moving
+    return track(this.#queries, this.#query(query))
+  }
+
+  async #query(query: Query): Promise<Result> {
     const worker = this.#worker
     if (worker === undefined) throw this.#unavailableError(this.#endCause)
     try {
@@ -140,6 +152,7 @@ export class DerivedIndex<Query, Result> {
   }
 
   async stats(): Promise<IndexStats> {
+    if (this.#moving !== undefined) return { state: 'ready', progress: 1 }
     const worker = this.#worker
     // Monitoring must get a response even if LevelDB hangs.
     if (worker !== undefined) return (await within(statusMsMax, this.#follow())) ?? worker.status
@@ -170,6 +183,11 @@ export class DerivedIndex<Query, Result> {
 
   /** Call it before a volume is removed. Then the index needs no record of it any more. Throws only the reason of the signal. */
   async release(volume: Volume, signal: AbortSignal): Promise<void> {
+    while (this.#moving !== undefined) await this.#moving
+    return track(this.#releases, this.#release(volume, signal))
+  }
+
+  async #release(volume: Volume, signal: AbortSignal): Promise<void> {
     const worker = this.#worker
     if (worker === undefined) {
       // The next worker sees that the volume is missing.
@@ -203,6 +221,7 @@ export class DerivedIndex<Query, Result> {
     this.#closing.abort()
     await this.#removing
     await this.#starting
+    await this.#moving
     await this.#worker?.close()
     this.#worker = undefined
   }
@@ -213,7 +232,7 @@ export class DerivedIndex<Query, Result> {
     return this.#starting
   }
 
-  async #begin(): Promise<void> {
+  async #begin(isVerified = false): Promise<void> {
     const { options, uuid, volumes, disk } = this.#context
     if (this.#missing !== undefined || this.#closed) return
     const file = findBuiltFile('names-worker.js', import.meta.url)
@@ -225,12 +244,13 @@ export class DerivedIndex<Query, Result> {
     this.#copies = copiedVolumes(await statVolumeFiles(volumes.directory), volumes.all())
     if (this.#closed) return
     this.#reportedLogBytes.clear()
-    const { name, title, consequence } = this.#description
-    const orders = { name, path: this.#path, volumesPath: volumes.directory, uuid }
+    const { name, title, consequence, servesVisitors } = this.#description
+    const orders = { name, path: this.#path, volumesPath: volumes.directory, uuid, isVerified }
     const indexProcess = this.#isIsolated ? new IndexProcess(file) : IndexProcess.shared(file, name)
     this.#worker = new IndexWorker(indexProcess, orders, {
       isDiskSlow: () => disk.isSlow,
       onPending: this.#description.onPending,
+      onSettled: servesVisitors === true ? () => void this.#moveSoon() : undefined,
       onNote: ({ reason, missing }) => {
         if (missing) {
           this.#missing = reason
@@ -247,6 +267,28 @@ export class DerivedIndex<Query, Result> {
       },
     })
     void this.#follow()
+  }
+
+  /** A release can take minutes, and the index would be rebuilt if it failed. So queries continue until it has ended. */
+  async #moveSoon(): Promise<void> {
+    const worker = this.#worker
+    while (this.#moving !== undefined || this.#releases.size > 0)
+      await (this.#moving ?? Promise.allSettled(this.#releases))
+    if (worker === undefined || worker !== this.#worker || this.#closed) return
+    this.#moving = this.#move(worker)
+      .catch((err: unknown) => this.#end(err))
+      .finally(() => (this.#moving = undefined))
+  }
+
+  async #move(worker: IndexWorker): Promise<void> {
+    await Promise.allSettled(this.#queries)
+    const isVerified = await worker.close()
+    // If the process has ended meanwhile, the index is already restarting.
+    if (worker !== this.#worker) return
+    this.#worker = undefined
+    await this.#begin(isVerified)
+    // Until the index is open again, it would report that it is being built.
+    await this.#query(this.#description.emptyQuery).catch(() => undefined)
   }
 
   #end(cause: unknown, wasShared = false): void {
@@ -313,6 +355,11 @@ export class DerivedIndex<Query, Result> {
       progress,
     })
   }
+}
+
+function track<Result>(inFlight: Set<Promise<unknown>>, work: Promise<Result>): Promise<Result> {
+  inFlight.add(work)
+  return work.finally(() => inFlight.delete(work))
 }
 
 /** Returns whether the request must be repeated. */

@@ -42,6 +42,8 @@ export interface FolderOptions<Query, Result> extends IndexFolder {
   readonly kind: IndexKind<Query, Result>
   /** `DIR/volumes` */
   readonly volumesPath: string
+  /** The tables need no check. */
+  readonly isVerified?: boolean | undefined
 }
 
 /** Without this file, an index is ignored. */
@@ -82,7 +84,7 @@ async function openPresent<Query, Result>(
   })
   if (text !== identityText(folder)) return undefined
   const paths = tablePaths(folder)
-  const check = await TableCheck.prepare(paths)
+  const check = folder.isVerified === true ? new TableCheck(paths) : await TableCheck.prepare(paths)
   const table = await folder.kind.open({
     ...folder,
     volumes,

@@ -23,6 +23,8 @@ const backlogBytesMax = 64 * 1024 * 1024
 const releaseMsMax = 5_000
 /** The indexes share their threads, and a disk that hangs keeps one for each query. */
 const queriesAtOnce = 4
+/** To index this much of the logs is long work, and so is verifying the tables of such an index. */
+const longWorkBytesMin = 64 * 1024 * 1024
 /** After an error. */
 const retryMs = 10_000
 /** A page of folders takes a thousand steps, and each would wait for a table check. So the check rests while a query takes long. */
@@ -47,6 +49,8 @@ export interface KeeperContext<Query, Result> extends FolderOptions<Query, Resul
   readonly onFailure: (reason: string) => void
   /** Called when the index begins to have pending attributes, or has opened with some. */
   readonly onPending?: () => void
+  /** Called when `hasLongWork` or `isSettled` may have changed. */
+  readonly onStep?: () => void
 }
 
 /** A caller that waits until these index logs have been read up to the given offsets. */
@@ -78,6 +82,8 @@ export class IndexKeeper<Query, Result> {
   /** There is new work for the loop. */
   #isCalled = false
   #startsAgain = false
+  /** Only the first opening may skip the check of the tables. */
+  #skipsCheck: boolean
   #isShort = false
   #hasPending = false
   /** Set while an index that is not essential leaves the last free space of a full disk to deletes. */
@@ -90,6 +96,23 @@ export class IndexKeeper<Query, Result> {
   constructor(context: KeeperContext<Query, Result>) {
     this.#context = context
     this.location = new IndexLocation(context)
+    this.#skipsCheck = context.isVerified === true
+  }
+
+  get isVerified(): boolean {
+    return this.#open?.check.isDone ?? this.#skipsCheck
+  }
+
+  get hasLongWork(): boolean {
+    const bytes = this.isVerified ? (this.#open?.follower.behindBytes ?? 0) : this.#logBytes
+    return bytes >= longWorkBytesMin
+  }
+
+  /** Whether the index is complete, and another process could continue it without any work. */
+  get isSettled(): boolean {
+    const { state, attributes } = this.status
+    const isAtHome = this.location.folder.path === this.#context.path
+    return this.isVerified && state === 'ready' && attributes === undefined && isAtHome
   }
 
   get status(): IndexStatus {
@@ -242,6 +265,7 @@ export class IndexKeeper<Query, Result> {
       try {
         const isDone = await this.#step()
         this.#failure = undefined
+        this.#context.onStep?.()
         // Nobody can call between this and the end of the loop.
         if (isDone && !this.#isCalled) break
       } catch (error) {
@@ -303,7 +327,7 @@ export class IndexKeeper<Query, Result> {
   }
 
   async #start(): Promise<OpenIndex<Query, Result>> {
-    const folder = { ...this.#context, ...this.location.folder }
+    const folder = { ...this.#context, ...this.location.folder, isVerified: this.#skipsCheck }
     await this.location.removeLeftovers()
     const volumes = [...this.#volumes.values()]
     const { table, check } = await openFolder(folder, volumes, (error) => this.#noteDamage(error))
@@ -319,6 +343,7 @@ export class IndexKeeper<Query, Result> {
   async #leave(): Promise<void> {
     const open = this.#open
     this.#open = undefined
+    this.#skipsCheck = false
     this.#news = new Set(this.#volumes.keys())
     await open?.table.checkpoints.database.close().catch(() => undefined)
   }

@@ -10,6 +10,8 @@ export interface WorkerOrders {
   /** `DIR/volumes` */
   readonly volumesPath: string
   readonly uuid: string
+  /** The last process of this store has verified the tables, and closed them. */
+  readonly isVerified?: boolean
 }
 
 export type IndexRequest =
@@ -33,6 +35,8 @@ export interface IndexResponse {
   readonly result?: unknown
   /** If it was a release that has made progress, and must be requested again. */
   readonly isPending?: boolean
+  /** If it was a close. See WorkerOrders. */
+  readonly isVerified?: boolean
   readonly error?: string | undefined
   /** Undefined if the index is closed. */
   readonly status?: IndexStatus | undefined
@@ -52,7 +56,12 @@ export interface PendingNote {
   readonly pendingIndexId: number
 }
 
-export type ProcessMessage = IndexResponse | IndexNote | PendingNote
+/** The process has lowered its priority for long work, and all of that has ended. */
+export interface SettledNote {
+  readonly hasSettled: true
+}
+
+export type ProcessMessage = IndexResponse | IndexNote | PendingNote | SettledNote
 
 /** Returns a function that collects the messages of one turn of the event loop, and sends them together. */
 export function batchedPerTurn<Message>(send: (messages: Message[]) => void): (message: Message) => void {

@@ -45,6 +45,8 @@ export interface IndexOwner {
   isDiskSlow(): boolean
   onNote(note: IndexNote): void
   readonly onPending?: (() => void) | undefined
+  /** The process stays at a low priority, although its long work has ended. An owner with this function moves to a new process. */
+  readonly onSettled?: (() => void) | undefined
   /** Not called after leave(). */
   onEnd(end: ProcessEnd): void
 }
@@ -74,6 +76,8 @@ export class IndexProcess {
   readonly #send = batchedPerTurn((requests: SentRequest[]) => this.#sendNow(requests))
   #suspects: readonly IndexOwner[] = []
   #wasShared = false
+  /** Its owners move to a new process. */
+  #isReplaced = false
   #lastId = 0
   #timer: NodeJS.Timeout | undefined
   #tick = 0
@@ -85,7 +89,7 @@ export class IndexProcess {
   static shared(file: string, name: IndexName): IndexProcess {
     const key = `${name} ${file}`
     let shared = sharedProcesses.get(key)
-    if (shared === undefined || shared.#end !== undefined)
+    if (shared === undefined || shared.#end !== undefined || shared.#isReplaced)
       sharedProcesses.set(key, (shared = new IndexProcess(file, sharedThreads)))
     return shared
   }
@@ -149,6 +153,11 @@ export class IndexProcess {
         this.#inFlight.get(message.id)?.resolve(message)
         this.#inFlight.delete(message.id)
       } else if ('pendingIndexId' in message) this.#owners.get(message.pendingIndexId)?.onPending?.()
+      else if ('hasSettled' in message)
+        for (const { onSettled } of this.#owners.values()) {
+          this.#isReplaced ||= onSettled !== undefined
+          onSettled?.()
+        }
       else
         for (const [indexId, owner] of this.#owners)
           if ((message.indexId ?? indexId) === indexId) owner.onNote(message)

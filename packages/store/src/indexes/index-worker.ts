@@ -26,11 +26,12 @@ export class IndexWorker {
     return response
   }
 
-  /** When it resolves, nothing touches the index any more. */
-  async close(): Promise<void> {
+  /** When it resolves, nothing touches the index any more. Returns whether the next worker may trust the tables. */
+  async close(): Promise<boolean> {
     const closed = this.request({ kind: 'close' }).catch(() => undefined)
     // What is left undone is done after the next start.
-    const isClosed = (await within(closeMsMax, closed)) !== undefined
-    await this.#process.leave(this.#indexId, { isClosed })
+    const response = await within(closeMsMax, closed)
+    await this.#process.leave(this.#indexId, { isClosed: response !== undefined })
+    return response?.isVerified === true
   }
 }

@@ -33,6 +33,7 @@ export class NameIndex implements NameLists {
       consequence: 'listings are refused',
       firstUse: 'listing',
       emptyQuery: { query: pageQueryOf({ limit: 1 }), format: { kind: 'lines' } },
+      servesVisitors: true,
       onPending: () => this.#startFill(),
     })
   }
