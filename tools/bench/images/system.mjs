@@ -52,7 +52,7 @@ export async function startOthers({ work }, scope, files) {
 }
 
 /** Detail at every scale, so that the file and its variants have as many bytes as those of a phone's photo. */
-async function makePhoto() {
+export async function makePhoto() {
   const size = { width: 4_000, height: 3_000 }
   const grainOf = async (/** @type {number} */ scale, /** @type {number} */ sigma) => {
     const [width, height] = [size.width / scale, size.height / scale]

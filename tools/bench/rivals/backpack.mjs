@@ -15,7 +15,7 @@ import { makeCertificate } from './certificate.mjs'
 const startMsMax = 120_000
 
 /** @param {string} checkout */
-const programIn = (checkout) => join(checkout, 'packages/store/bin/backpack.cjs')
+export const programIn = (checkout) => join(checkout, 'packages/store/bin/backpack.cjs')
 
 /**
  * A cluster with the bucket, but without a coordinator. Its shards have two stores each, and its daemons sign their requests.

@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { workspaceRoot } from '../../setup/commands.mjs'
 import { range, required } from '../lists.mjs'
+import { programIn } from '../rivals/backpack.mjs'
 import { rowOptions, runBench, wholeNumber } from '../run-bench.mjs'
 import { startClients } from '../scale/clients.mjs'
 import { isBodyOf, isDeleted, isForSteps, keyOf, uploadCount } from '../scale/photos.mjs'
@@ -16,7 +17,7 @@ import { HttpConnection, requestHead } from '../store/load/http-client.mjs'
 import { median } from '../store/measure/interleave.mjs'
 import { startProfile } from '../store/measure/profile.mjs'
 import { compare, single } from '../store/report/row.mjs'
-import { jobs } from './jobs.mjs'
+import { fillGallery, jobs } from './jobs.mjs'
 /** @import { Site } from '../scale/site.mjs' */
 /** @import { Line } from '../types.js' */
 
@@ -64,11 +65,7 @@ Most photos have 4 bytes, so the CPU limits every job. CPU time covers the serve
     const setting = { say, partsPath: await buildEngineParts(work), report: () => undefined, fail: say }
     /** Both builds take turns on the same directory. @param {string} checkout */
     const siteOf = (checkout) =>
-      defineSite(
-        { ...setting, bin: join(checkout, 'packages/store/bin/backpack.cjs') },
-        join(work, `site-${photos}`),
-        shape,
-      )
+      defineSite({ ...setting, bin: programIn(checkout) }, join(work, `site-${photos}`), shape)
     const ours = await siteOf(workspaceRoot)
     const theirs = earlier === undefined ? undefined : await siteOf(earlier)
     /** @type {Line[]} */
@@ -116,7 +113,9 @@ async function prepare(site) {
     writeFileSync(marker, '')
   }
   mountDisks(site)
+  await site.start()
   await restoreDeleted(site)
+  await fillGallery(site)
 }
 
 /** Adds a run to `results` for each row of the job. @param {Site} site @param {string} key @param {Map<string, Run[]>} results @param {number} [perSecond] */
@@ -136,8 +135,9 @@ async function runJob(site, key, results, perSecond) {
     /** @type {Run} */
     const run = { ...cost.value, ...reads }
     const latency = run.p99Ms === undefined ? '' : `, 99 % of reads in ${run.p99Ms.toFixed(1)} ms`
+    const build = site.bin === programIn(workspaceRoot) ? '' : ' (the other checkout)'
     site.say(
-      `  ${work}: ${run.seconds.toFixed(1)} s, ${run.cpuSeconds.toFixed(1)} s of CPU${latency} (${site.bin})`,
+      `  ${work}: ${run.seconds.toFixed(1)} s, ${run.cpuSeconds.toFixed(1)} s of CPU${latency}${build}`,
     )
     results.set(work, [...(results.get(work) ?? []), run])
   })
