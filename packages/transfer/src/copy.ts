@@ -39,6 +39,8 @@ export interface CopyResult {
   readonly sizeBytes: number | undefined
   readonly checksum: number | undefined
   readonly shardId?: string | undefined
+  /** As the source has offered it. */
+  readonly version?: bigint | undefined
   readonly outcome: CopyOutcome
   readonly reason: string | undefined
   /** See SourceItem. */
@@ -76,6 +78,11 @@ export interface CopyOptions {
   readonly onVerified?: (result: CopyResult) => void
 }
 
+/** Copies some blobs in its own way, and passes one result for each to `onResult`. Yields the other entries of the source. */
+export type Shortcut<Item extends SourceItem = SourceItem> = (
+  options: CopyOptions,
+) => AsyncIterable<Item | SourceRejection>
+
 type VerifiedTarget = BlobTarget | Pick<ItemTarget, 'read' | 'hasMetadata'>
 type SourceEntries<Item extends SourceItem> = Pick<Source<Item>, 'unit' | 'entries'>
 
@@ -86,7 +93,7 @@ type SourceEntries<Item extends SourceItem> = Pick<Source<Item>, 'unit' | 'entri
 export async function copy<Item extends SourceItem>(
   source: SourceEntries<Item>,
   target: BlobTarget | ItemTarget<Item>,
-  options: CopyOptions,
+  { shortcut, ...options }: CopyOptions & { readonly shortcut?: Shortcut<Item> | undefined },
 ): Promise<CopySummary> {
   const { keep = false, overrides = noMetadata, failFast = false } = options
   const counts = { imported: 0, present: 0, kept: 0, skipped: 0, failed: 0 }
@@ -97,12 +104,13 @@ export async function copy<Item extends SourceItem>(
     if (result.outcome === 'imported') importedBytes += result.sizeBytes ?? 0
     options.onResult(result)
   }
-  await forEachItem(source, options, {
+  const entries = () => shortcut?.({ ...options, onResult: record }) ?? source.entries()
+  await forEachItem({ unit: source.unit, entries }, options, {
     smallInFlightMax: () => target.smallInFlightMax ?? 0,
     refused: (rejection) =>
       record({ ...rejection, name: undefined, sizeBytes: undefined, checksum: undefined }),
     async item(item, signal) {
-      const { origin, name, sizeBytes } = item
+      const { origin, name, sizeBytes, version } = item
       if (hasExpired(item, options)) {
         const reason = `it expired at ${new Date(item.expiresAtMs ?? 0).toISOString()}`
         record({ origin, name, sizeBytes, checksum: undefined, outcome: 'skipped', reason })
@@ -113,7 +121,7 @@ export async function copy<Item extends SourceItem>(
           ? target.take(item, signal)
           : copyBlob(item, { target, keep, overrides, verify: options.verify === true, signal }))
         const unverified = item.isUnverified?.() === true && { isUnverified: true }
-        record({ origin, name, sizeBytes, ...copied, ...unverified, reason: copied.reason })
+        record({ origin, name, sizeBytes, version, ...copied, ...unverified, reason: copied.reason })
       } catch (error) {
         if (signal.aborted) return
         if (failFast || isFatal(error)) throw error

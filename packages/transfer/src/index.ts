@@ -39,6 +39,7 @@ export {
 export { Daemon, errorBodyBytesMax, systemErrorOf } from './client/daemon.js'
 export { type CompactionOptions, requestCompaction } from './client/request-compaction.js'
 export { copy, copyConcurrency, type CopyResult, type CopySummary } from './copy.js'
+export { inDiskOrder, type ScannedPhoto } from './disk-order.js'
 export { ExportList, type ListOptions, listPath } from './export-format/export-list.js'
 export { escapedSegments } from './export-format/export-path.js'
 export { LineIndex } from './export-format/line-index.js'

@@ -12,7 +12,14 @@ import { anySignal, countOf, formatBytes, formatCount } from '@backpack/system'
 import { once } from 'node:events'
 import { createWriteStream, type WriteStream } from 'node:fs'
 import { formatChecksum } from '@backpack/protocol'
-import { copy, type CopyOptions, type CopyOutcome, type CopyResult, type CopySummary } from '../copy.js'
+import {
+  copy,
+  type CopyOptions,
+  type CopyOutcome,
+  type CopyResult,
+  type CopySummary,
+  type Shortcut,
+} from '../copy.js'
 import type { Source } from '../sources/source.js'
 import type { BlobTarget, ItemTarget } from '../targets/target.js'
 import type { HiddenFiles } from '../sources/hidden-files.js'
@@ -46,6 +53,7 @@ const storeStyle: ReportStyle = {
 
 interface ReportOptions extends Pick<CopyOptions, 'keep' | 'overrides' | 'verify' | 'parallel' | 'signal'> {
   readonly style?: ReportStyle
+  readonly shortcut?: Shortcut
   readonly report?: string | undefined
   readonly json: boolean
   readonly quiet: boolean

@@ -15,7 +15,7 @@ import fs from 'node:fs/promises'
 import { ExportList, listPath } from '../export-format/export-list.js'
 import { escapedSegments, exportPathOf } from '../export-format/export-path.js'
 import { listLine, needsLine, recordsMetadata, timeStepMs } from '../export-format/listed-photo.js'
-import { ownFolder, partPrefix, replacedFolder } from '../export-format/own-folder.js'
+import { ownFolder, partPrefix, replacedFolder, scanMarkName } from '../export-format/own-folder.js'
 import { TargetDisk, type TargetFiles } from '../export-format/target-disk.js'
 import type { PhotoInfo } from '../photo-metadata.js'
 import type { SourceItem } from '../sources/source.js'
@@ -120,6 +120,32 @@ export class DirectoryTarget implements ItemTarget {
     })
   }
 
+  /** The folder for the export's own files. */
+  get ownPath(): string {
+    return join(this.#target, ownFolder)
+  }
+
+  /** See TargetDisk. */
+  get folds(): boolean {
+    return this.#disk.folds
+  }
+
+  async hasUnfinishedScan(): Promise<boolean> {
+    return (await this.#disk.find(join(this.ownPath, scanMarkName))) !== undefined
+  }
+
+  async markScan(isUnfinished: boolean): Promise<void> {
+    const path = join(this.ownPath, scanMarkName)
+    if (!isUnfinished) await this.#files.rm(path, { force: true })
+    else if (!(await this.hasUnfinishedScan()))
+      await (await this.#files.open(path, 'a', privateFileMode)).close()
+  }
+
+  /** Whether there is a file with the size and the time of the blob. */
+  async seemsToHave(item: SourceItem): Promise<boolean> {
+    return (await this.#likelyPathOf(infoOf(item))) !== undefined
+  }
+
   /** The blob is complete when this resolves. An item from a listing is not downloaded if an earlier export has written it. */
   async take(found: SourceItem, signal: AbortSignal): Promise<CopiedBlob> {
     const isListed = found.load !== undefined
@@ -175,10 +201,14 @@ export class DirectoryTarget implements ItemTarget {
 
   /** Whether an earlier export has written this very blob. Reads the file. */
   async #has(blob: PhotoInfo): Promise<boolean> {
+    const path = await this.#likelyPathOf(blob)
+    return path !== undefined && (await checksumOfFile(path)) === formatChecksum(blob.checksum)
+  }
+
+  async #likelyPathOf(blob: PhotoInfo): Promise<string | undefined> {
     const file = await this.#fileOf(blob.name)
-    if (file === undefined || Number(file.stats.size) !== blob.sizeBytes) return false
-    if (Math.round(Number(file.stats.mtimeNs) / 1e6) !== blob.modifiedAtMs) return false
-    return (await checksumOfFile(file.path)) === formatChecksum(blob.checksum)
+    if (file === undefined || Number(file.stats.size) !== blob.sizeBytes) return undefined
+    return Math.round(Number(file.stats.mtimeNs) / 1e6) === blob.modifiedAtMs ? file.path : undefined
   }
 
   async #write(photo: SourceItem & PhotoInfo): Promise<WriteOutcome> {
@@ -299,14 +329,14 @@ export class DirectoryTarget implements ItemTarget {
 
   async close(): Promise<void> {
     await this.#list.close()
-    await this.#files.rmdir(join(this.#target, ownFolder)).catch(() => undefined)
+    await this.#files.rmdir(this.ownPath).catch(() => undefined)
   }
 }
 
 /** A killed export leaves the file that it was writing. Another export may be running now. */
 async function removeOldTempFiles(folder: string, files: TargetFiles): Promise<void> {
   for (const name of await files.readdir(folder)) {
-    if (!name.startsWith(partPrefix)) continue
+    if (!name.startsWith(partPrefix) || name === scanMarkName) continue
     const path = join(folder, name)
     const changedAtMs = (await files.lstat(path).catch(() => undefined))?.ctimeMs ?? Date.now()
     if (Date.now() - changedAtMs > tempFileMsMax) await files.rm(path, { force: true })

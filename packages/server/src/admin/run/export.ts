@@ -4,6 +4,7 @@ import {
   copyWithReport,
   DirectoryTarget,
   HttpTarget,
+  inDiskOrder,
   isInside,
   isStore,
   ListedSource,
@@ -11,6 +12,8 @@ import {
   S3Photos,
   S3Target,
 } from '@backpack/transfer'
+import { existsSync } from 'node:fs'
+import { tmpdir } from 'node:os'
 import { resolve } from 'node:path'
 import * as z from 'zod'
 import { clusterAddress } from '../cluster-options.js'
@@ -33,8 +36,11 @@ export async function runExport(given: unknown, signal: AbortSignal): Promise<nu
     await announceAcls(warnOfExport(photos.model(), side), { json: args.json, yes: args.yes }, signal)
     const source = new ListedSource(photos, { prefix: args.prefix, rename, signal })
     const target = await openTarget(side, args, signal)
+    const scan = () => photos.scan(args.prefix, signal)
+    const spoolDirectory = args.spool ?? (existsSync('/var/tmp') ? '/var/tmp' : tmpdir())
+    const shortcut = inDiskOrder({ source, scan, rename, target, spoolDirectory })
     try {
-      return await copyWithReport(source, target, { ...args, style, report: args.map, signal })
+      return await copyWithReport(source, target, { ...args, shortcut, style, report: args.map, signal })
     } finally {
       await target.close()
     }

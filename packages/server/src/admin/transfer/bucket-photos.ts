@@ -13,6 +13,7 @@ import {
   type PhotoProperties,
   type PhotoService,
   readFrom,
+  type ScannedPhoto,
   type StoredBlob,
   type TargetBlob,
   type TargetPut,
@@ -28,6 +29,7 @@ import {
 } from '@backpack/coordinator/core'
 import { Backoff } from '@backpack/system'
 import { Readable } from 'node:stream'
+import { buffer } from 'node:stream/consumers'
 
 type Codes = ReadonlySet<string | undefined>
 
@@ -51,6 +53,9 @@ const permanent: Codes = new Set([
   'SHARD_FULL',
   'SPOOL_FAILED',
 ])
+
+/** A scan leaves larger photos out. They would fill the memory, and their seeks hardly count. */
+const scannedBytesMax = 8 * 1024 * 1024
 
 interface BucketPhotosOptions {
   readonly smallInFlightMax: number
@@ -96,6 +101,30 @@ export class BucketPhotos implements PhotoService, BlobTarget {
       yield page
       after = page.next
     } while (after !== undefined)
+  }
+
+  /** Leaves out what it cannot read, such as a shard whose stores have no scan. Reading those photos by name reports the cause. */
+  async *scan(prefix: string, signal: AbortSignal): AsyncGenerator<ScannedPhoto, void, undefined> {
+    for (const shardId of this.#bucket.shardIds()) {
+      let cursor: string | undefined
+      /** Only a scan that has begun is resumed. */
+      let backoff: Backoff | undefined
+      for (let isOver = false; !isOver && !signal.aborted; ) {
+        try {
+          for await (const item of this.#bucket.scan({ prefix, shardId, cursor, signal })) {
+            if (item.cursor !== cursor) backoff = new Backoff({ withinMs: this.#options.waitMs, signal })
+            cursor = item.cursor
+            if (item.kind !== 'object' || item.photo.sizeBytes > scannedBytesMax) continue
+            const data = item.data ?? (await buffer(item.open()).catch(() => undefined))
+            if (data !== undefined) yield { ...propertiesOf(item.photo, this.#bucket.model()), data }
+          }
+          isOver = true
+        } catch (error) {
+          if (codeOf(error) === undefined && !signal.aborted) throw error
+          isOver = !transient.has(codeOf(error)) || (await backoff?.pause().catch(() => false)) !== true
+        }
+      }
+    }
   }
 
   adapt(metadata: ObjectMetadata): AdaptedMetadata {
