@@ -9,18 +9,20 @@ import { blobBytes } from '../store/blobs.mjs'
 import { kinds } from './contenders.mjs'
 import { countedRows } from './counted-rows.mjs'
 import { checkMachine } from './disks.mjs'
+import { scannedBytes, scannedTimes, scanRows } from './scan-rows.mjs'
 import { startSubject } from './subject.mjs'
 import { graceMs, throttledRows } from './throttled-rows.mjs'
 /** @import { Line, Report, Session } from '../types.js' */
 /** @import { Kind } from './contenders.mjs' */
 
 /**
- * @typedef {Omit<Line, 'key' | 'value' | 'notes'> & { notes?: string[] }} Figure
+ * With `rival`, a figure is compared with the same row of the contender that has this label.
+ * @typedef {Omit<Line, 'key' | 'value' | 'notes'> & { notes?: string[], rival?: string }} Figure
  * @typedef {{ appliesTo?: (kind: Kind) => boolean,
  *   measure: (subject: import('./subject.mjs').Subject, seconds: number) => Promise<Figure[]> }} Row
  */
 
-const rows = { ...countedRows, ...throttledRows }
+const rows = { ...countedRows, ...throttledRows, ...scanRows }
 const flags = {
   only: Object.keys(rows).join(','),
   contenders: Object.keys(kinds)
@@ -50,6 +52,7 @@ SeaweedFS (weed) and Garage come from PATH, or else micromamba installs them fro
 const footnote = `Reads are counted at the devices, after the page cache is emptied and Backpack is restarted.
 With a sick disk, rates leave out the first ${graceMs / 1000} s, and errors do not.
 SeaweedFS and Garage keep two copies, and nginx one. The filer of SeaweedFS is not on the disks, and Garage's mapped database stays cached.
+The rows scan, export and visit have their own photos of 50 KB, four times as many. Backpack is scanned, and SeaweedFS listed and read.
 With so few files, Garage and nginx soon have most folders and inodes cached. The throttle counts each block of ext4's inode
 readahead, so compare these two by their reads, not by their rates.`
 
@@ -86,7 +89,10 @@ await runBench({
     const diskCount = Math.max(
       ...contenders.map((key) => required(kinds[key])).map(({ shards, copies }) => shards * copies),
     )
-    return { memoryBytes: 1.5e9, diskBytes: diskCount * (0.2e9 + 4 * photos * blobBytes) }
+    return {
+      memoryBytes: 1.5e9,
+      diskBytes: diskCount * (0.2e9 + photos * (4 * blobBytes + 2 * scannedTimes * scannedBytes)),
+    }
   },
   startSystem: async (_, scope) => scope,
   async measure(context) {
@@ -103,10 +109,19 @@ await runBench({
     }
     return {
       ...report,
-      lines: context.only.flatMap((key) => report.lines.filter((line) => line.key === key)),
+      lines: context.only.flatMap((key) => report.lines.filter((line) => line.key === key).map(withRival)),
     }
   },
 })
+
+/** If the rival has not run, there is no goal. @param {Line & Pick<Figure, 'rival'>} figure @param {number} _ @param {Line[]} row @returns {Line} */
+function withRival({ rival, ...line }, _, row) {
+  if (rival === undefined) return line
+  const theirs = row.find(({ work }) => work.endsWith(`: ${rival}`))?.ours
+  return theirs === undefined
+    ? { ...line, goal: undefined }
+    : { ...line, theirs, against: rival, value: line.ours / theirs }
+}
 
 /**
  * Adds to `report`. A row that fails does not stop the others.

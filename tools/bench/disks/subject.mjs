@@ -83,6 +83,7 @@ export async function startSubject({ work, pool, checkout, photos, readsPerSecon
     scope,
     disks,
     clients,
+    photos,
     readsPerSecond,
     runs,
     /** The CPU time of the server so far, if its processes are known. */

@@ -14,7 +14,7 @@ import { runLoad } from './load.mjs'
 /** How long a server may take to notice a sick disk. */
 export const graceMs = 5_000
 /** The throttle allows a burst at first. */
-const rampMs = 1_000
+export const rampMs = 1_000
 /** The pause leaves the CPU to the GETs. */
 const uploadPlan = { clients: 16, pauseMs: 200 }
 /** Unlike a real store, this one fits in memory, so readahead, a scrub or a backup would cache photos before they are requested. */
@@ -23,7 +23,7 @@ const backupEndMs = 120_000
 
 /** @typedef {{ fromMs: number, toMs: number }} Window The part of a load that counts. */
 /** @param {number} fromMs @param {number} seconds @returns {Window} */
-const windowOf = (fromMs, seconds) => ({ fromMs, toMs: fromMs + seconds * 1000 })
+export const windowOf = (fromMs, seconds) => ({ fromMs, toMs: fromMs + seconds * 1000 })
 /** @type {NonNullable<Row['appliesTo']>} */
 const hasCopies = ({ copies }) => copies > 1
 
@@ -104,7 +104,7 @@ export const throttledRows = {
 }
 
 /** Heals the disks at the end of the window, so that the last requests end too. @param {Subject} subject @param {Window} window */
-async function runGets(subject, { toMs }, dropMs = dropEveryMs.usual) {
+export async function runGets(subject, { toMs }, dropMs = dropEveryMs.usual) {
   const calls = subject.gets()
   const dropPages = subject.hasFilePerPhoto ? undefined : subject.disks.pageDropper()
   const endsMs = performance.now() + toMs
@@ -243,7 +243,7 @@ function failureNotes(outcomes) {
 const errorsOf = (outcomes) => outcomes.flatMap(({ error }) => error ?? [])
 
 /** The successful requests per second. @param {Outcome[]} outcomes @param {Window} window */
-function rateOf(outcomes, { fromMs, toMs }) {
+export function rateOf(outcomes, { fromMs, toMs }) {
   const counted = outcomes.filter(
     ({ error, endedMs }) => error === undefined && endedMs >= fromMs && endedMs < toMs,
   )
