@@ -315,7 +315,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "The writable shards have less than 5 % of their capacity left"
+          summary: "The writable shards have less than 5 % of their capacity left, or a bucket with a quota has used 90 % of it or has an unknown size"
           description: *remedy
       - alert: BackpackFullSoon
         expr: max(backpack_coordinator_alarms{code="FULL_SOON"}) > 0

@@ -16,6 +16,18 @@ export interface AclEntry {
   readonly flags: number
 }
 
+/** A key that is in no access list. It works only for S3, variants and scans, or only for metrics. */
+export interface LimitedKey {
+  readonly user: string
+  readonly token: Secret
+  readonly write: boolean
+  /** It may use only the objects whose keys begin with this. */
+  readonly prefix: string
+  /** It may add objects, but not delete, replace or change one. */
+  readonly noDelete: boolean
+  readonly expiresAtMs?: number | undefined
+}
+
 export interface ShardAcl {
   /** By user. Never empty: an empty list in the tree counts as no ACL. */
   readonly users: ReadonlyMap<string, AclEntry>
@@ -225,6 +237,8 @@ export interface BucketSettings {
   readonly etags?: 'md5' | undefined
   /** The name of the watermark on its public variants. It is not in `publicVariants`, where version 1.4.0 accepts no other field. */
   readonly requiredMark?: string | undefined
+  /** Uploads are refused if the objects and the unfinished uploads would have more bytes. Only the operator sets it. */
+  readonly quotaBytes?: number | undefined
   /** Default: any file. Objects that are stored already are not affected. */
   readonly acceptedImages?: AcceptedImages | undefined
   readonly publicAccess?: PublicAccess | undefined
@@ -251,6 +265,8 @@ export interface NamedBucket extends BucketSettings {
   /** For each of its shards by id, also for one that the model has lost: when it starts to accept uploads, in ms since 1970. */
   readonly writableAtMs: ReadonlyMap<string, number>
   readonly access: ShardAccess
+  /** By name. Absent if it has none. */
+  readonly limitedKeys?: ReadonlyMap<string, LimitedKey> | undefined
   /** Who has granted its anonymous access. It decides nothing: `access` and `publicAccess` have the sum. */
   readonly grants?: PublicGrants | undefined
   readonly createdAtMs: number
@@ -327,6 +343,8 @@ export interface ClusterSnapshot {
   readonly daemons: readonly DaemonEntry[]
   /** Who may administer: 'open' when there is no admin ACL. */
   readonly adminAccess: ShardAccess
+  /** The keys that may only read metrics, by name. Absent if there are none. */
+  readonly metricsKeys?: ReadonlyMap<string, LimitedKey> | undefined
   /** Permanently true once a one-process server has had a key. Shard addresses and new buckets are then closed. */
   readonly requiresKeys: boolean
   /** The parts of the tree that could not be used, in sentences. Their last usable values stay in use. */

@@ -69,6 +69,7 @@ export {
   type Setup,
   setups,
   programFor,
+  type LimitedKey,
   type NamedBucket,
   type QueueAddresses,
   reservedUser,
@@ -118,6 +119,7 @@ export {
 } from './edit/edit-buckets.js'
 export { type EditOptions, type EditReport, questionsOf } from './edit/apply-edit.js'
 export { defaultOriginBytesPerSecond, originAfter, originSetAtMs } from './edit/plans/bucket-origin.js'
+export { describeKeyLimits, hasKeyExpired } from './limited-keys.js'
 export { noPublicVariants } from './private-originals.js'
 export { acceptedImageLimits, lifecycleLimits, settingsOf } from './schema/bucket-settings.js'
 export { generateToken } from './edit/plans/access-lists.js'

@@ -38,7 +38,7 @@ export {
   unsignedUsersOf,
   userRows,
 } from './settings/describe-access.js'
-export { describeKeys, type Grant } from './settings/describe-keys.js'
+export { describeKeys, type Grant, type KeyLimits } from './settings/describe-keys.js'
 export { examineSecret } from './settings/examine-secret.js'
 export { prefixesArgument } from './settings/public-prefixes.js'
 export {

@@ -158,6 +158,8 @@ export const clusterErrorCatalogue = {
   // buckets
   /** The bucket does not exist. Remedy: Create it with `backpack-cluster bucket add`. */
   BUCKET_UNKNOWN: { status: 404 },
+  /** The upload would take its bucket beyond its quota. Remedy: Delete objects, or raise the limit with `backpack bucket quota`. */
+  QUOTA_EXCEEDED: { status: 403 },
   /** The multipart upload was completed or aborted, or is older than a day. Remedy: Start a new upload. */
   UPLOAD_UNKNOWN: { status: 404 },
   /**

@@ -22,6 +22,7 @@ export const supportedFeatures = [
   'origin-public',
   'event-authorization',
   'trash-thresholds',
+  'bucket-quota',
 ] as const
 
 export type Feature = (typeof supportedFeatures)[number]

@@ -165,6 +165,8 @@ export {
   bucketDigestLength,
   type BucketDigests,
   bucketDigestsTarget,
+  type BucketFigures,
+  bucketSizesTarget,
   leaseGroupCount,
   leaseTarget,
   lineageJsonOf,

@@ -84,9 +84,10 @@ export class StoreWriters {
       for (const index of indexes) index.noteIndexed()
     }
     this.leases = new LeaseGrants({ keyMap, volumes, clock, log, sums: context.sums })
+    const watched = this.leases.watch(keyMap)
     const writer = {
       volumes,
-      keyMap: this.leases.watch(keyMap),
+      keyMap: context.bucketSizes?.watch(watched) ?? watched,
       durability,
       batchBlobsMax,
       flushIntervalMs,

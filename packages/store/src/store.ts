@@ -71,6 +71,8 @@ export class Store implements AsyncDisposable {
   /** @internal */
   readonly scans: StoreScans
   /** @internal */
+  readonly bucketSizes: StoreContext['bucketSizes']
+  /** @internal */
   readonly bodies: BodyReceiver
   /** @internal */
   readonly downloads: DownloadMemory
@@ -131,6 +133,7 @@ export class Store implements AsyncDisposable {
     this.tombstones = context.tombstones
     this.lineage = context.lineage
     this.written = context.written
+    this.bucketSizes = context.bucketSizes
     this.historyBounds = context.history
     this.clock = clock
     this.retention = context.retention

@@ -2,7 +2,8 @@
 import { parseJson } from '@backpack/system'
 import { isDeepStrictEqual } from 'node:util'
 import * as z from 'zod'
-import { describeAdminFlags, describeFlags, reservedUser } from '../cluster-snapshot.js'
+import { aclFlags, describeAdminFlags, describeFlags, reservedUser } from '../cluster-snapshot.js'
+import { describeKeyLimits, limitedKeysIn } from '../limited-keys.js'
 import { treePaths } from '../znode-paths.js'
 import type { AuditEvent } from './audit-format.js'
 
@@ -15,7 +16,7 @@ type Place = Pick<AuditEvent, 'bucket' | 'shard'>
 /** A bucket, the access list of a shard, or the admin list. */
 interface Owner {
   readonly place: Place
-  readonly users: ReadonlyMap<string, { readonly token: string; readonly flags: number }>
+  readonly users: ReadonlyMap<string, { readonly token: string; readonly rights: string }>
   readonly settings: Fields
 }
 
@@ -38,6 +39,8 @@ const unloggedFields: ReadonlySet<string> = new Set([
   'grants',
   'grows',
   'hasObjectTags',
+  'limitedKeys',
+  'metrics_keys',
   'provisionedKeys',
   'provisioned_keys',
   'requires',
@@ -108,13 +111,11 @@ function changesOfOwner(old: Owner | undefined, now: Owner | undefined): AuditEv
     const [from = { open: true }, to = { open: true }] = [old?.settings, now?.settings]
     events.push(...changesOfSettings(from, to, { action: 'setting-changed', ...place }))
   }
-  const describe = (place.bucket ?? place.shard) === undefined ? describeAdminFlags : describeFlags
   for (const key of union(old?.users.keys() ?? [], now?.users.keys() ?? [])) {
     const from = old?.users.get(key)
     const to = now?.users.get(key)
-    const before = from && describe(from.flags)
-    const after = to && describe(to.flags)
-    if (from?.flags !== to?.flags) {
+    const [before, after] = [from?.rights, to?.rights]
+    if (before !== after) {
       const action = from === undefined ? 'access-granted' : to ? 'access-changed' : 'access-removed'
       events.push({ action, ...place, key, before, after })
     }
@@ -151,7 +152,18 @@ function ownersOf(znodes: Znodes): Map<string, Owner> {
 /** An empty list admits everybody, which the log shows as the setting `open`. */
 function ownerOf(place: Place, fields: Fields): Owner {
   const acl = aclSchema.parse(fields['acl'])
-  const users = new Map(acl.filter(({ user }) => user !== reservedUser).map((entry) => [entry.user, entry]))
+  const isAdminList = (place.bucket ?? place.shard) === undefined
+  const describe = isAdminList ? describeAdminFlags : describeFlags
+  const users = new Map<string, { token: string; rights: string }>()
+  for (const [user, key] of limitedKeysIn(fields[isAdminList ? 'metrics_keys' : 'limitedKeys']) ?? []) {
+    const rights = [
+      isAdminList ? 'metrics' : describeFlags(key.write ? aclFlags.write : 0),
+      ...describeKeyLimits(key),
+    ]
+    users.set(user, { token: key.token.reveal(), rights: rights.join(', ') })
+  }
+  for (const { user, token, flags } of acl)
+    if (user !== reservedUser) users.set(user, { token, rights: describe(flags) })
   return { place, users, settings: { ...settingsOf(fields), open: acl.length === 0 } }
 }
 

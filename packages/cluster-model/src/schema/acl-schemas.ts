@@ -59,6 +59,8 @@ export const shardAclSchema = z.looseObject({
   provisioned_keys: z.array(z.looseObject({ user: userSchema, digest: z.string() })).optional(),
   /** The digests of the keys that no start may create again. */
   revoked_keys: z.array(z.string()).optional(),
+  /** Only in `/admin-acl`. limited-keys.ts parses it. */
+  metrics_keys: z.unknown().optional(),
 })
 
 export type ShardAclEntry = z.output<typeof shardAclSchema>
@@ -85,6 +87,8 @@ const bucketSchema = z.looseObject({
   publicRead: z.boolean().optional(),
   /** Who has granted its anonymous access. public-grants.ts parses it, so that a bad record never makes the map unreadable. */
   grants: z.unknown().optional(),
+  /** limited-keys.ts parses it. */
+  limitedKeys: z.unknown().optional(),
   /** Where the stores keep its photos. Default: the name of the bucket. */
   namespace: z.string().refine(isNamespace, 'must be the namespace of a bucket').optional(),
   /** The features without which a daemon must not serve or edit the bucket. */

@@ -149,6 +149,7 @@ export const bucketSettingsShape = {
   etags: z.literal('md5').optional(),
   requiredMark: z.string().min(1).max(255).optional(),
   acceptedImages: acceptedImagesSchema.optional(),
+  quotaBytes: z.int().min(1).optional(),
   publicAccess: publicAccessSchema.optional(),
   publicVariants: publicVariantsSchema.optional(),
   origin: originSchema.optional(),

@@ -1,11 +1,13 @@
 // Builds the frozen snapshot that callers see from the content of the tree, and compares snapshots. Pure.
 import { excludesPublicAccess, exposuresOf, withoutExposures } from '../private-originals.js'
+import { limitedKeysIn } from '../limited-keys.js'
 import { grantsOf } from '../public-grants.js'
 import { settingsOf } from '../schema/bucket-settings.js'
 import {
   type AclEntry,
   type ClusterSnapshot,
   type DaemonEntry,
+  type LimitedKey,
   type NamedBucket,
   reservedUser,
   type ServerNode,
@@ -82,6 +84,7 @@ export function buildSnapshot(content: ModelContent): ClusterSnapshot {
       return [id, Object.freeze(shard)]
     }),
   )
+  const metricsKeys = typeof content.adminAcl === 'object' && limitedKeysIn(content.adminAcl.metrics_keys)
   return Object.freeze({
     setup: setupOf(servers),
     servers,
@@ -98,6 +101,7 @@ export function buildSnapshot(content: ModelContent): ClusterSnapshot {
     queue: content.queue === undefined ? undefined : freezeQueue(content.queue),
     daemons: Object.freeze([...content.daemons]),
     adminAccess: accessOf(content.adminAcl, unlisted),
+    ...(metricsKeys && { metricsKeys }),
     requiresKeys: requiresKeys(content),
     problems: Object.freeze([
       ...content.problems,
@@ -163,6 +167,7 @@ function unlistedAccessOf({ adminAcl }: ModelContent): ShardAccess {
 }
 
 function bucketOf(name: string, entry: BucketEntry, shards: ReadonlyMap<string, Shard>): NamedBucket {
+  const limitedKeys = limitedKeysIn(entry.limitedKeys)
   return Object.freeze({
     name,
     namespace: entry.namespace ?? name,
@@ -177,6 +182,7 @@ function bucketOf(name: string, entry: BucketEntry, shards: ReadonlyMap<string, 
       entry.eventAuthorization !== undefined && {
         events: { ...entry.events, hasAuthorization: true as const },
       }),
+    ...(limitedKeys && { limitedKeys }),
     grants: grantsOf(entry),
     createdAtMs: entry.createdAtMs,
   })
@@ -244,7 +250,8 @@ export function sameSnapshot(one: ClusterSnapshot, other: ClusterSnapshot): bool
 function describe({ servers, shards, buckets, adminAccess, ...rest }: ClusterSnapshot): string {
   const accesses = [...[...shards.values()].map(({ access }) => access), adminAccess].map(describeAccess)
   const named = [...buckets.values()].map((bucket) => [describeBucket(bucket), bucket.grants])
-  return JSON.stringify([[...servers.values()], [...shards.values()], accesses, named, rest])
+  const keys = describeLimited(rest.metricsKeys)
+  return JSON.stringify([[...servers.values()], [...shards.values()], accesses, named, rest, keys])
 }
 
 /** Changes with every edit of the bucket that affects requests. It leaves out `grants`, because version 1.2.0 must get the same digest. */
@@ -253,7 +260,11 @@ export function digestOfBucket(bucket: NamedBucket): string {
 }
 
 function describeBucket({ shards: _, grants: __, writableAtMs, access, ...bucket }: NamedBucket): unknown {
-  return [bucket, [...writableAtMs], describeAccess(access)]
+  return [bucket, [...writableAtMs], describeAccess(access), ...describeLimited(bucket.limitedKeys)]
+}
+
+function describeLimited(keys: ReadonlyMap<string, LimitedKey> | undefined): unknown[] {
+  return [...(keys?.values() ?? [])].map((key) => ({ ...key, token: key.token.reveal() }))
 }
 
 /** Secrets hide their text, so tokens are revealed to notice a change. The text is only compared. */

@@ -50,7 +50,7 @@ export function BucketList(): VNode {
                 <h2 class="grow">{bucket.name}</h2>
                 <Exposure bucket={bucket} />
               </div>
-              <Size usage={counts.get(bucket.name)} />
+              <Size usage={counts.get(bucket.name)} quotaBytes={bucket.quotaBytes} />
               {bucket.isMoving && <p class="info">Still moving in, so the count is partial.</p>}
             </a>
           </li>
@@ -79,11 +79,26 @@ function askForBucket(): void {
   ask('Create bucket', { action: 'Create', onSubmit }, fields)
 }
 
-function Size({ usage }: { usage: Usage | undefined }): VNode {
-  if (usage === undefined) return <p class="soft">Counting …</p>
+function Size({ usage, quotaBytes }: { usage: Usage | undefined; quotaBytes: number | undefined }): VNode {
+  const { estimate, countedAtMs = 0 } = usage ?? {}
+  const { objects, bytes = 0 } = estimate ?? usage ?? {}
+  if (objects === undefined) return <p class="soft">Counting …</p>
+  const title = estimate
+    ? `As of ${formatTime(estimate.estimatedAtMs)}`
+    : `Counted on ${formatTime(countedAtMs)}`
+  const { unfinishedUploads = 0, unfinishedBytes = null } = estimate ?? {}
   return (
-    <p class="soft" title={`Counted on ${formatTime(usage.countedAtMs)}`}>
-      {countOf(usage.objects, 'object')} · {formatBytes(usage.bytes)}
-    </p>
+    <>
+      <p class="soft" title={title}>
+        {countOf(objects, 'object')} · {formatBytes(bytes)}
+        {quotaBytes !== undefined && ` of ${formatBytes(quotaBytes)}`}
+      </p>
+      {unfinishedUploads > 0 && (
+        <p class="soft">
+          Including {unfinishedBytes !== null && `${formatBytes(unfinishedBytes)} in `}
+          {countOf(unfinishedUploads, 'unfinished upload')}
+        </p>
+      )}
+    </>
   )
 }

@@ -81,7 +81,7 @@ function Forms({ bucket }: { bucket: BucketView }): VNode {
       {mayManageKeys && hasKeys && <BucketKeys bucket={bucket} />}
       {maySeeHealth && <BucketEvents bucket={bucket.name} />}
       {formOf(crossOrigin)}
-      {mayManageKeys && [acceptedFiles, etagForm].map(formOf)}
+      {mayManageKeys && [acceptedFiles, quota, etagForm].map(formOf)}
       {mayManageKeys && Boolean(bucket.shards?.unused.length) && formOf(moreShards)}
       <section class="card row">
         <span class="grow soft">Only an empty bucket can be deleted.</span>
@@ -94,7 +94,7 @@ function Forms({ bucket }: { bucket: BucketView }): VNode {
 function acceptedFiles({ acceptedImages }: BucketView): Setting {
   const usualTypes = ['image/jpeg', 'image/png', 'image/webp', 'image/heic']
   const { types = usualTypes, bytesMax, pixelsMax = '' } = acceptedImages ?? {}
-  const size = !bytesMax ? '' : bytesMax % 2 ** 20 === 0 ? `${bytesMax / 2 ** 20}mb` : String(bytesMax)
+  const size = sizeText(bytesMax)
   const modes = { all: 'Any file', some: 'Only images, judged by their bytes' }
   const fields = [
     <Choices label="Uploads can be" name="mode" chosen={acceptedImages ? 'some' : 'all'} options={modes} />,
@@ -112,6 +112,27 @@ function acceptedFiles({ acceptedImages }: BucketView): Setting {
     return { anything: false, types: form.getAll('types'), maxSize, maxPixels }
   }
   return { command: 'accept', title: 'Accepted files', fields, read }
+}
+
+function quota({ quotaBytes }: BucketView): Setting {
+  const hint =
+    'Such as 500gb. Further uploads are refused, and a warning comes at 90 %. Leave it empty for no quota.'
+  const fields = (
+    <Field label="Largest size of the bucket" name="size" defaultValue={sizeText(quotaBytes)} hint={hint} />
+  )
+  return {
+    command: 'quota',
+    title: 'Quota',
+    fields,
+    read: (form) => ({ size: textIn(form, 'size') || undefined }),
+  }
+}
+
+/** In the largest unit that is exact. */
+function sizeText(bytes: number | undefined): string {
+  if (!bytes) return ''
+  const power = [4, 3, 2].find((each) => bytes % 1024 ** each === 0)
+  return power === undefined ? String(bytes) : `${bytes / 1024 ** power}${['mb', 'gb', 'tb'][power - 2]}`
 }
 
 function crossOrigin({ origins }: BucketView): Setting {

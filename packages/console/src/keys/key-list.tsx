@@ -5,6 +5,7 @@ import { ask, Dialog, openDialog } from '../components/dialog.js'
 import { Choices, Field, optionsOf, ReportLines, textIn } from '../components/form.js'
 import { Badge, Button, Empty, Failure, focusHeading, Heading } from '../components/layout.js'
 import { notify } from '../components/notices.js'
+import { formatName, formatTime } from '../format.js'
 import { useEvent, useLoad } from '../hooks.js'
 import { getJson, postJson, setCredentials, signedInKey } from '../server/requests.js'
 import type { CreatedKey, Key, Report } from '../server/responses.js'
@@ -12,7 +13,13 @@ import { currentSession, refreshSession, requireUnchangedHost } from '../session
 import { SetupCodeField } from './setup-code-field.js'
 
 const grantsShownMax = 12
-const roles = { read: 'Read only', write: 'Read and write', admin: 'Admin: also manage buckets and keys' }
+const roles = {
+  read: 'Read only',
+  write: 'Read and write',
+  add: 'Read and add, but never delete or overwrite',
+  admin: 'Admin: also manage buckets and keys',
+  metrics: 'Only read metrics',
+}
 
 export function KeyList(): VNode {
   const { mayManageKeys } = currentSession()
@@ -31,11 +38,17 @@ export function KeyList(): VNode {
         </Empty>
       )}
       <ul class="cards">
-        {keys.value?.map(({ accessKey, admin, ...grants }) => (
-          <li key={accessKey} class="card">
+        {keys.value?.map(({ accessKey, admin, limits, ...grants }) => (
+          <li key={`${accessKey} ${limits === undefined}`} class="card">
             <div class="row">
               <h2>{accessKey}</h2>
               {admin && <Badge kind="info" label="Admin" />}
+              {limits && (
+                <Badge
+                  kind={hasExpired(limits) ? 'warning' : 'info'}
+                  label={hasExpired(limits) ? 'Expired' : 'Limited'}
+                />
+              )}
               <span class="grow" />
               {accessKey === signedInKey() ? (
                 <Badge kind="good" label="Signed in" />
@@ -45,7 +58,8 @@ export function KeyList(): VNode {
                 </button>
               )}
             </div>
-            <div class="soft">{describeGrants(grants)}</div>
+            <div class="soft">{limits?.metrics ? 'Metrics only' : describeGrants(grants)}</div>
+            {limits && <div class="soft">{describeLimits(limits)}</div>}
           </li>
         ))}
       </ul>
@@ -61,8 +75,20 @@ function askForKey(onCreated: () => void): void {
     requireUnchangedHost()
     const role = hasKeys ? textIn(form, 'role') : 'admin'
     const access = { buckets: form.getAll('buckets'), readOnly: role === 'read', admin: role === 'admin' }
-    if (!access.admin && access.buckets.length === 0) throw new Error('Select at least one bucket')
-    const key = await postJson<CreatedKey>('keys', { accessKey: textIn(form, 'accessKey'), ...access })
+    const limits = {
+      // Spaces can be part of a prefix.
+      prefix: (form.get('prefix') as string | null) || undefined,
+      noDelete: role === 'add',
+      metrics: role === 'metrics',
+      expiresInDays: textIn(form, 'days') === '' ? undefined : Number(textIn(form, 'days')),
+    }
+    if (!access.admin && !limits.metrics && access.buckets.length === 0)
+      throw new Error('Select at least one bucket')
+    const key = await postJson<CreatedKey>('keys', {
+      accessKey: textIn(form, 'accessKey'),
+      ...access,
+      ...limits,
+    })
     if (!hasKeys) setCredentials({ accessKey: key.accessKey, secretKey: key.secretKey })
     // After the form has closed, so that the focus returns to the button that opened it.
     setTimeout(() => openDialog((close) => <NewKey created={key} onDone={close} />))
@@ -80,6 +106,23 @@ function askForKey(onCreated: () => void): void {
       {usable.length > 0 && (
         <Choices label="Buckets" name="buckets" chosen={hasKeys ? [] : usable} options={optionsOf(usable)} />
       )}
+      {hasKeys && (
+        <>
+          <Field
+            label="Prefix"
+            name="prefix"
+            hint="Optional. The key works only below it, such as users/1/"
+          />
+          <Field
+            label="Days until it expires"
+            name="days"
+            type="number"
+            min={1}
+            max={36_500}
+            hint="Optional. A key with any limit cannot sign in to the console."
+          />
+        </>
+      )}
     </>
   )
   ask('Create key', { action: 'Create', onSubmit }, fields)
@@ -93,6 +136,22 @@ function askToRevoke(accessKey: string, onRevoked: () => void): void {
   }
   const effect = <p>Requests and presigned links that use it fail from now on. This cannot be undone.</p>
   ask(`Revoke key ${accessKey}?`, { action: 'Revoke', kind: 'destructive', onSubmit }, effect)
+}
+
+type Limits = NonNullable<Key['limits']>
+
+function hasExpired({ expiresAtMs = Number.POSITIVE_INFINITY }: Limits): boolean {
+  return expiresAtMs <= Date.now()
+}
+
+function describeLimits({ prefix, noDelete, expiresAtMs }: Limits): string {
+  return [
+    prefix !== '' && `Only below ${formatName(prefix)}`,
+    noDelete && 'Never deletes or overwrites',
+    expiresAtMs !== undefined && `Valid until ${formatTime(expiresAtMs)}`,
+  ]
+    .filter(Boolean)
+    .join(' · ')
 }
 
 function describeGrants({ buckets, shards }: Pick<Key, 'buckets' | 'shards'>): VNode | string {

@@ -45,6 +45,7 @@ export interface BucketView {
         readonly prefixes: readonly string[]
       }
     | undefined
+  readonly quotaBytes?: number | undefined
   readonly requiredMark?: string | undefined
   readonly acceptedImages?:
     | { readonly types: readonly string[]; readonly bytesMax: number; readonly pixelsMax: number }
@@ -57,9 +58,20 @@ export interface BucketView {
 
 export interface Usage {
   readonly bucket: string
-  readonly objects: number
-  readonly bytes: number
-  readonly countedAtMs: number
+  /** These three are missing until the bucket has been counted. */
+  readonly objects?: number
+  readonly bytes?: number
+  readonly countedAtMs?: number
+  /** At most a minute old. Its bytes include the unfinished uploads. */
+  readonly estimate?:
+    | {
+        readonly objects: number
+        readonly bytes: number
+        readonly unfinishedUploads: number
+        readonly unfinishedBytes: number | null
+        readonly estimatedAtMs: number
+      }
+    | undefined
 }
 
 export interface Key {
@@ -67,6 +79,12 @@ export interface Key {
   readonly admin: boolean
   readonly buckets: readonly { readonly name: string; readonly write: boolean }[]
   readonly shards: readonly { readonly name: string; readonly write: boolean }[]
+  readonly limits?: {
+    readonly prefix: string
+    readonly noDelete: boolean
+    readonly metrics: boolean
+    readonly expiresAtMs?: number | undefined
+  }
 }
 
 /** The result of an edit, in sentences without a full stop. */

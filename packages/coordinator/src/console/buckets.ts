@@ -9,7 +9,7 @@ import {
   publicRightsOf,
   setBucketSettings,
 } from '@backpack/cluster-model'
-import { parseArguments } from '@backpack/command-line'
+import { parseArguments, sizeArgument } from '@backpack/command-line'
 import type { BucketView, Report, Session, Usage } from '@backpack/console'
 import * as z from 'zod'
 import { exposureOf } from '../settings/describe-access.js'
@@ -53,10 +53,17 @@ export async function describeUsage(call: ConsoleCall): Promise<Usage[]> {
   const buckets = visibleBuckets(call)
   // A stranger must not make the server count.
   const counts = buckets.length === 0 ? undefined : await call.core.usage()
-  return buckets.flatMap(({ name }) => {
+  const usages: Usage[] = []
+  for (const { name } of buckets) {
+    // A bucket that has just been removed, or that this version cannot serve, must not hide the others.
+    const estimate = await call.core
+      .bucket(name)
+      .size()
+      .catch(() => undefined)
     const usage = counts?.get(name)
-    return usage === undefined ? [] : { bucket: name, ...usage }
-  })
+    if ((usage ?? estimate) !== undefined) usages.push({ bucket: name, ...usage, estimate })
+  }
+  return usages
 }
 
 /** Those of ListBuckets. */
@@ -93,6 +100,7 @@ function viewOf(call: ConsoleCall, bucket: NamedBucket, mayCreateBuckets: boolea
     publicObjects: rights.find(({ kind }) => kind === 'read' || kind === 'write')?.patterns ?? [],
     publicVariants,
     acceptedImages,
+    quotaBytes: bucket.quotaBytes,
     requiredMark: bucket.requiredMark,
     origins: [...new Set(cors.flatMap((rule) => rule.origins))],
     etags,
@@ -122,6 +130,10 @@ export async function changeSetting(call: ConsoleCall): Promise<Report> {
       return chooseObjectAcls(call, bucket)
     case 'accept':
       return set(acceptSettings(parseArguments(acceptSchema.strict(), body)))
+    case 'quota': {
+      const size = sizeArgument.refine((bytes) => bytes > 0, 'must be more than 0').optional()
+      return set({ quotaBytes: parseArguments(z.strictObject({ size }), body).size })
+    }
     case 'cors':
       return set(corsSettings(parseArguments(corsSchema.strict(), body)))
     case 'etags': {

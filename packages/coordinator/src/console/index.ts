@@ -10,6 +10,7 @@ import { type Core, type LoggedRequest, requireWaiting } from '../core/index.js'
 import { checkedAgain, ifAuthorized } from '../api/auth/authorize-again.js'
 import { denialOf, verifiedAnywhere } from '../api/auth/bucket-rights.js'
 import { senderOf } from '../api/auth/client-actor.js'
+import { anyLimitedKeyOf } from '../api/auth/key-limits.js'
 import { readClaim, SignatureV4 } from '../api/auth/sigv4.js'
 import type { ConsoleContext } from '../api/combined/server-pages.js'
 import { ApiError, apiStatuses, asApiError } from '../api/common/api-error.js'
@@ -144,6 +145,8 @@ async function respond(
   if (claim?.isLink === true && !isForm)
     throw new ApiError('AccessDenied', 'The console accepts no presigned links')
   const signature = claim && new SignatureV4(claim, request, target)
+  if (anyLimitedKeyOf(context.core.snapshot(), signature) !== undefined)
+    throw new ApiError('AccessDenied', 'This key has limits, so it cannot be used in the console')
   const call = {
     ...context,
     request,

@@ -13,6 +13,7 @@ import type { CreatedKey, Key, Report } from '@backpack/console'
 import * as z from 'zod'
 import { keysOf } from '../settings/describe-access.js'
 import { describeKeys } from '../settings/describe-keys.js'
+import { limitedKeysNamed } from '../api/auth/key-limits.js'
 import { hasKeys } from '../api/auth/setup-code.js'
 import { ApiError } from '../api/common/api-error.js'
 import {
@@ -30,6 +31,11 @@ const createSchema = keySchema.extend({
   buckets: z.array(z.string()),
   readOnly: z.boolean(),
   admin: z.boolean(),
+  prefix: z.string().optional(),
+  noDelete: z.boolean().optional(),
+  metrics: z.boolean().optional(),
+  /** The server's clock decides, and not the browser's. */
+  expiresInDays: z.int().min(1).max(36_500).optional(),
 })
 const grantSchema = keySchema.extend({ access: z.enum(['none', 'read', 'write']) })
 
@@ -41,7 +47,8 @@ export function listKeys(call: ConsoleCall): Key[] {
 export async function addKey(call: ConsoleCall): Promise<CreatedKey> {
   const { core } = call
   requireOwner(call)
-  const request = parseArguments(createSchema, call.body)
+  const { expiresInDays, ...given } = parseArguments(createSchema, call.body)
+  const request = { ...given, expiresAtMs: expiresInDays && Date.now() + expiresInDays * 86_400_000 }
   if (!request.admin && !hasKeys(core.snapshot()))
     throw new ApiError(
       'InvalidArgument',
@@ -86,6 +93,11 @@ export function grantAccess(call: ConsoleCall): Promise<Report> {
   const lists = [adminAccess, ...[...buckets.values(), ...shards.values()].map((each) => each.access)]
   const tokens = lists.flatMap(keysOf).flatMap((entry) => (entry.user === user ? entry.token : []))
   const [token] = tokens
+  if (token === undefined && limitedKeysNamed(core.snapshot(), user).length > 0)
+    throw new ApiError(
+      'InvalidArgument',
+      `Key ${user} has limits, so its access cannot be changed: create a new key`,
+    )
   if (token === undefined) throw new ApiError('InvalidArgument', `There is no key ${JSON.stringify(user)}`)
   if (tokens.some((other) => other.reveal() !== token.reveal()))
     throw new ApiError(

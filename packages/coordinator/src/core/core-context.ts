@@ -9,6 +9,7 @@ import type { AlarmWatch } from './alarms/alarm-watch.js'
 import type { ConsistencyContext } from './consistency/consistency-context.js'
 import type { PartListCache } from './bucket-caches.js'
 import type { UploadCounters } from './receive/upload-counters.js'
+import type { Quotas } from './quota/quotas.js'
 import type { Stragglers } from './nodes/node-health.js'
 import type { BlobMetadata } from '@backpack/protocol'
 import type { PlacementContext } from './placement/placement-context.js'
@@ -82,6 +83,7 @@ export interface CoreContext extends ConsistencyContext, PlacementContext {
   /** For reads whose responses are forwarded as they arrive. They have connections of their own. */
   readonly reads: StoreRequests
   readonly partLists: PartListCache
+  readonly quotas: Quotas
   readonly origins: OriginReader
   readonly events: EventLink
   /** Schedules the removal of an upload's parts, except those that its photo uses by then. */

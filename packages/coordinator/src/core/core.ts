@@ -31,6 +31,7 @@ import { loopbackNetworks, TrustedProxies } from './trusted-proxies.js'
 import { abortRuleOf, type Expiration, expirationOf } from './bucket/lifecycle/expiration.js'
 import { listTrash } from './history/trash/list-trash.js'
 import { type BucketRemoval, removeIfEmpty } from './bucket/remove-bucket.js'
+import { type BucketSize, describeSize } from './bucket/usage/describe-size.js'
 import type { BucketUsage } from './bucket/usage/saved-usage.js'
 import type { BucketBody } from './bucket/objects/upload-to-bucket.js'
 import { deleteObject } from './bucket/objects/delete-object.js'
@@ -153,6 +154,8 @@ export interface CoreBucket extends Omit<Bucket<BucketBody, InternalOptions>, 'g
   listLines(options: PageOptions, mayBePartial?: boolean): Promise<LinePage>
   /** See scanObjects(). */
   scan(options?: ScanOptions): AsyncGenerator<ScanItem, void, undefined>
+  /** See describeSize(). */
+  size(): Promise<BucketSize | undefined>
   /** See shardIdsOf(). */
   shardIds(): string[]
   /** See layoutOfPhoto(). */
@@ -444,6 +447,10 @@ class BucketPhotos implements CoreBucket {
 
   scan(options?: ScanOptions) {
     return scanObjects(this.#scope, options)
+  }
+
+  size() {
+    return describeSize(this.#scope)
   }
 
   shardIds() {

@@ -27,6 +27,7 @@ import { ClockCheck } from './nodes/node-figures.js'
 import { NodeHealth, Stragglers } from './nodes/node-health.js'
 import { NodeProbe } from './nodes/node-probe.js'
 import { NodeRechecks } from './consistency/node-rechecks.js'
+import { Quotas } from './quota/quotas.js'
 import { NodeStats } from './nodes/node-stats.js'
 import { OrphanCopies } from './nodes/orphan-copies.js'
 import { ReadLeases } from './consistency/read-leases.js'
@@ -178,7 +179,9 @@ export async function openCore(options: ResolvedOptions, closers: Closer[]): Pro
   const growth =
     options.mayLead && !options.isCommand ? new GrowthWatch({ tree, watch, leadership, jobs }) : undefined
   closers.push(async () => growth?.close())
+  const quotas = new Quotas({ watch, nodes, health, limits, currentCopies })
   const alarms: AlarmWatch = new AlarmWatch({
+    quotas,
     growth,
     currentCopies,
     incompleteNodes,
@@ -225,6 +228,7 @@ export async function openCore(options: ResolvedOptions, closers: Closer[]): Pro
     incompleteShards,
     intents: new IntentReader(tree),
     partLists: makePartListCache(),
+    quotas,
     origins,
     events,
     releaseParts: (owner) => maintenance.release(owner),

@@ -1,5 +1,5 @@
 // Collects the permissions of each key from all access lists. It never includes a secret.
-import { aclFlags, type ClusterSnapshot } from '@backpack/cluster-model'
+import { aclFlags, type ClusterSnapshot, type LimitedKey } from '@backpack/cluster-model'
 import { keysOf } from './describe-access.js'
 
 export interface Grant {
@@ -13,9 +13,20 @@ interface KeyDescription {
   admin: boolean
   readonly buckets: Grant[]
   readonly shards: Grant[]
+  /** Only for a limited key. */
+  readonly limits?: KeyLimits
 }
 
-export function describeKeys({ adminAccess, buckets, shards }: ClusterSnapshot): KeyDescription[] {
+export interface KeyLimits extends Pick<LimitedKey, 'prefix' | 'noDelete' | 'expiresAtMs'> {
+  readonly metrics: boolean
+}
+
+export function describeKeys({
+  adminAccess,
+  metricsKeys,
+  buckets,
+  shards,
+}: ClusterSnapshot): KeyDescription[] {
   const keys = new Map<string, KeyDescription>()
   const keyOf = (accessKey: string) => {
     const key = keys.get(accessKey) ?? { accessKey, admin: false, buckets: [], shards: [] }
@@ -31,5 +42,19 @@ export function describeKeys({ adminAccess, buckets, shards }: ClusterSnapshot):
       for (const { user, flags } of keysOf(access))
         keyOf(user)[kind].push({ name, write: (flags & aclFlags.write) !== 0 })
   }
-  return [...keys.values()].sort((one, other) => (one.accessKey < other.accessKey ? -1 : 1))
+  // An earlier version may have given the name to an ordinary key too.
+  const limited = new Map<string, KeyDescription>()
+  const limitedOf = ({ user: accessKey, prefix, noDelete, expiresAtMs }: LimitedKey, metrics: boolean) => {
+    const limits = { prefix, noDelete, expiresAtMs, metrics }
+    const key = limited.get(accessKey) ?? { accessKey, admin: false, buckets: [], shards: [], limits }
+    limited.set(accessKey, key)
+    return key
+  }
+  for (const key of metricsKeys?.values() ?? []) limitedOf(key, true)
+  for (const [name, { limitedKeys }] of buckets)
+    for (const key of limitedKeys?.values() ?? [])
+      limitedOf(key, false).buckets.push({ name, write: key.write })
+  return [...keys.values(), ...limited.values()].sort((one, other) =>
+    one.accessKey < other.accessKey ? -1 : 1,
+  )
 }

@@ -57,6 +57,11 @@ export interface BucketDigests {
   readonly digests: string
 }
 
+/** See docs/design/quotas.md. */
+export const bucketSizesTarget = '/-/bucket-sizes'
+
+export type BucketFigures = readonly [objects: number, bytes: number, partBytes: number, uploads: number]
+
 /** See docs/design/formats/leases.md. */
 export const leaseTarget = '/-/lease'
 /** The term of a read lease. Daemons of all versions must agree on it. */

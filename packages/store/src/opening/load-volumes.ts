@@ -1,4 +1,5 @@
 // Recovers the volumes of a store, and computes from their index logs what the store keeps in memory.
+import type { BucketSizes } from '../engine/bucket-sizes.js'
 import { createKeyMap } from '../engine/key-map/create-key-map.js'
 import type { KeyMap } from '../engine/key-map/key-map.js'
 import { LocationIndex } from '../engine/key-map/location-index.js'
@@ -27,6 +28,8 @@ export interface LoadedVolumes {
   readonly reports: readonly RecoveryReport[]
   /** Undefined if a scan must compute them. */
   readonly sums?: VersionSums | undefined
+  /** Undefined with a key map in Redis. */
+  readonly bucketSizes?: BucketSizes | undefined
   /** These two are set only if the store is as its last run left it at a clean stop. */
   readonly fullScan?: FullScanSchedule | undefined
   readonly resumedSum?: string | undefined
@@ -67,7 +70,14 @@ export async function loadVolumes(context: LoadContext): Promise<LoadedVolumes> 
   const resumed = isUntouched && cleanStop !== undefined ? resume(cleanStop, context) : undefined
   // The clock of a new store may not be set yet, and its scan costs nothing.
   const sums = source.recordCount === 0 ? undefined : scan?.bucketSums
-  return { keyMap, reports, sums, fullScan: resumed?.fullScan, resumedSum: resumed && scan?.sumOfAllNames() }
+  return {
+    keyMap,
+    reports,
+    sums,
+    bucketSizes: scan?.bucketSizes,
+    fullScan: resumed?.fullScan,
+    resumedSum: resumed && scan?.sumOfAllNames(),
+  }
 }
 
 /** Whether the store compacts or scrubs in the background. */

@@ -1,6 +1,8 @@
 // Lets everything that a store computes from its index logs share the two passes of its opening. In the first pass, recovery verifies the
 // logs, the key map takes the names, and every needle counts as current. In the second, the key map decides between the needles of each
-// name, and the replaced ones are subtracted again. What remains are the version sums and the live bytes of each volume.
+// name, and the replaced ones are subtracted again. What remains are the version sums, the sizes of the buckets and the live bytes
+// of each volume.
+import { BucketSizes, type SizeValues } from '../engine/bucket-sizes.js'
 import { nameHashOf } from '../engine/key-map/create-key-map.js'
 import { LocationIndex } from '../engine/key-map/location-index.js'
 import { type TableContents, TableKeyMap } from '../engine/key-map/table-key-map.js'
@@ -33,12 +35,14 @@ export interface ScanResult {
   readonly bucketSums: SumValues | undefined
   readonly otherSums: SumValues | undefined
   readonly totals: Map<number, VolumeTotals>
+  readonly bucketSizes: SizeValues
   readonly highestVersionMs: number
 }
 
 export class OpeningScan {
   readonly keyMap: TableKeyMap
   readonly bucketSums: VersionSums | undefined
+  readonly bucketSizes = new BucketSizes()
   /** How many records were visited. */
   records = 0
   readonly #otherSums: VersionSums | undefined
@@ -88,16 +92,21 @@ export class OpeningScan {
       bucketSums: this.bucketSums?.values,
       otherSums: this.#otherSums?.values,
       totals: this.#totals,
+      bucketSizes: this.bucketSizes.values,
       highestVersionMs: this.#highestVersionMs,
     }
   }
 
   /** Instead of both passes. The result must be of a scan with the same options. */
-  adopt({ table, bucketSums, otherSums, totals, highestVersionMs }: ScanResult, volumes: VolumeSet): void {
+  adopt(
+    { table, bucketSums, otherSums, totals, bucketSizes, highestVersionMs }: ScanResult,
+    volumes: VolumeSet,
+  ): void {
     this.keyMap.adopt(table)
     if (bucketSums) this.bucketSums?.adopt(bucketSums)
     if (otherSums) this.#otherSums?.adopt(otherSums)
     this.#totals = totals
+    this.bucketSizes.adopt(bucketSizes)
     volumes.highestVersionMs = highestVersionMs
   }
 
@@ -124,6 +133,7 @@ export class OpeningScan {
     if (needle.tombstone) totals.tombstones += sign
     const sums = name.bytes[name.nameStart] === hyphen ? this.bucketSums : this.#otherSums
     sums?.add(name.nameChecksum, needle, sign)
+    this.bucketSizes.add(name.bytes, name.nameStart, name.nameEnd, needle, sign)
   }
 
   #totalsOf(volumeId: number): VolumeTotals {

@@ -3,6 +3,7 @@ import { createHash, randomBytes } from 'node:crypto'
 import { Secret } from '@backpack/protocol'
 import { programOfModel, requiresKeys } from '../../watch/build-snapshot.js'
 import { aclFlags, reservedUser } from '../../cluster-snapshot.js'
+import { nameOfStoredKey, storedKeysIn } from '../../limited-keys.js'
 import { conflictsOf } from '../../private-originals.js'
 import {
   revokedKeysMax,
@@ -54,16 +55,29 @@ export function refuseReservedUser(user: string): void {
   if (user === reservedUser) refuse(`The user ${reservedUser} is reserved for the admin command`)
 }
 
-/** One reason for each entry whose secret was revoked. With that secret, the links that it has signed would work again. */
+/** The names of the limited keys, also of those that this version cannot use. */
+export function limitedNamesOf({ adminAcl, buckets }: ClusterModel): ReadonlySet<string | undefined> {
+  const fields = [...(buckets?.values() ?? [])].map(({ limitedKeys }) => limitedKeys)
+  if (typeof adminAcl === 'object') fields.push(adminAcl.metrics_keys)
+  return new Set(fields.flatMap(storedKeysIn).map(nameOfStoredKey))
+}
+
+/**
+ * One reason for each entry that must not enter a list. With a revoked secret, the links that it has signed would work again. A limited
+ * key would lose its limits.
+ */
 export function findRevoked(
-  { adminAcl }: ClusterModel,
+  model: ClusterModel,
   entries: readonly Pick<ListEntry, 'user' | 'token'>[],
 ): string[] {
+  const { adminAcl } = model
+  const limited = limitedNamesOf(model)
   const revoked = new Set(typeof adminAcl === 'object' ? adminAcl.revoked_keys : [])
-  const users = entries.flatMap((entry) => (revoked.has(keyDigest(entry)) ? entry.user : []))
-  return [...new Set(users)].map(
-    (user) =>
-      `This secret of key ${JSON.stringify(user)} was revoked: use a new one, such as from "openssl rand -hex 32"`,
+  const users = entries.filter((entry) => limited.has(entry.user) || revoked.has(keyDigest(entry)))
+  return [...new Set(users.map(({ user }) => user))].map((user) =>
+    limited.has(user)
+      ? `Key ${JSON.stringify(user)} already exists, and its limits cannot be changed: choose another name, or revoke it first`
+      : `This secret of key ${JSON.stringify(user)} was revoked: use a new one, such as from "openssl rand -hex 32"`,
   )
 }
 
@@ -136,6 +150,11 @@ export class AccessLists {
       this.#shards.set(id, { ...shard, acl: withEntry(shard.acl, this.#reserved) })
   }
 
+  /** Makes an open bucket private, without giving it a key. */
+  close(name: string): void {
+    this.changeBucket(name, ({ acl }) => ({ acl: this.nonEmpty(acl) }))
+  }
+
   /** Adds or replaces a user. An open bucket becomes private. */
   allow(name: string, entry: ListEntry): void {
     const closing = this.admin.requires_keys === true ? [this.#reserved] : []
@@ -169,7 +188,12 @@ export class AccessLists {
     const provisioned = (this.admin.provisioned_keys ?? []).filter((key) => key.user === user)
     const digests = [...this.entriesOf(user).map(keyDigest), ...provisioned.map(({ digest }) => digest)]
     const added = digests.filter((digest) => digest !== except)
-    if (added.length === 0) return false
+    if (added.length > 0) this.recordRevoked(added)
+    return added.length > 0
+  }
+
+  /** No release then puts a key with one of these digests into a list. */
+  recordRevoked(added: readonly string[]): void {
     const revoked = [...new Set([...(this.admin.revoked_keys ?? []), ...added])]
     if (revoked.length > revokedKeysMax) {
       refuse(
@@ -177,7 +201,6 @@ export class AccessLists {
       )
     }
     this.admin = { ...this.admin, revoked_keys: revoked }
-    return true
   }
 
   /**

@@ -1,6 +1,6 @@
 // Plans the one edit that changes settings of a bucket. Pure.
 import type { Feature } from '@backpack/protocol'
-import { problemsOf } from '@backpack/system'
+import { formatBytes, problemsOf } from '@backpack/system'
 import * as z from 'zod'
 import type { BucketSettings } from '../../cluster-snapshot.js'
 import { describePublicVariants } from '../../private-originals.js'
@@ -72,6 +72,11 @@ const rules: Readonly<Record<keyof PlainSettings, SettingRule>> = {
           `${accepted.pixelsMax} pixels; stored objects are not checked`,
     gate: { feature: 'accepted-images', action: 'Accepting only images' },
   },
+  quotaBytes: {
+    describe: (name, { quotaBytes }) =>
+      `Bucket ${name} has ${quotaBytes === undefined ? 'no quota' : `a quota of ${formatBytes(quotaBytes)}`}`,
+    gate: { feature: 'bucket-quota', action: 'A quota' },
+  },
   hasObjectTags: {
     describe: (name) => `The objects of bucket ${name} can have tags`,
     gate: { feature: 'object-tags', action: 'Tagging an object, or importing its ETag,' },
@@ -99,9 +104,10 @@ export function planSetSettings(model: ClusterModel, request: SettingsRequest): 
     const { gate } = rules[field]
     if (gate !== undefined && data[field] !== undefined) entry = requireFeature(model, entry, gate)
   }
-  // A mark leaves nothing behind that 1.4.0 would get wrong.
-  if (entry.requiredMark === undefined)
-    entry = { ...entry, requires: entry.requires?.filter((each) => each !== 'required-mark') }
+  // A mark or a quota leaves nothing behind that an earlier version would get wrong.
+  for (const field of ['requiredMark', 'quotaBytes'] as const)
+    if (entry[field] === undefined)
+      entry = { ...entry, requires: entry.requires?.filter((each) => each !== rules[field].gate?.feature) }
   return {
     writes: writeBuckets(model, [[name, entry]], leavesReserve),
     done: fields.map((field) => rules[field].describe(name, entry)),

@@ -8,6 +8,7 @@ import { accessOfGrants, grantsOf, withExactAccess } from '../../public-grants.j
 import { aclEntryShape, type BucketEntry, type BucketsMap } from '../../schema/acl-schemas.js'
 import { programOfModel } from '../../watch/build-snapshot.js'
 import { bucketsMapCodec } from '../../znode-codec.js'
+import { nameOfStoredKey, storedKeysIn, withoutStoredKey } from '../../limited-keys.js'
 import { treePaths } from '../../znode-paths.js'
 import {
   initialUsersOf,
@@ -190,7 +191,8 @@ export function planDenyUser(
   const endsPublicAccess = user === '*' && entry.publicAccess !== undefined
   const endsVariants =
     user === '*' && describePublicVariants(entry.publicVariants ?? noPublicVariants) !== undefined
-  if (acl.length === entry.acl.length && !endsPublicAccess && !endsVariants)
+  const isLimited = storedKeysIn(entry.limitedKeys).some((each) => nameOfStoredKey(each) === user)
+  if (acl.length === entry.acl.length && !isLimited && !endsPublicAccess && !endsVariants)
     refuse(
       user === '*' && entry.objectAcls !== undefined
         ? `The objects of bucket ${name} are public by their ACLs. To end that, run: ${programOfModel(model)} bucket object-acls ${name} --off`
@@ -205,7 +207,12 @@ export function planDenyUser(
   const done = [`Removed user ${shown} from bucket ${name}`]
   if (endsVariants) done.push(`No variant of bucket ${name} is public any more`)
   // The setting stays, because signed links to variants depend on it.
-  const denied = { ...entry, acl, ...(endsVariants && { publicVariants: noPublicVariants }) }
+  const denied = {
+    ...entry,
+    acl,
+    limitedKeys: withoutStoredKey(entry.limitedKeys, user),
+    ...(endsVariants && { publicVariants: noPublicVariants }),
+  }
   const changed = user === '*' ? withGrants(model, denied, {}) : denied
   const remaining = user === '*' && acl.length > 0 && rightsOfEntry(changed).length > 0
   const warnings = remaining ? [describeAnonymousAccess(name, changed)] : warnIfOpen(name, changed)

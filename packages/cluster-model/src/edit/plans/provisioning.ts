@@ -4,7 +4,7 @@ import type { Secret } from '@backpack/protocol'
 import { aclFlags } from '../../cluster-snapshot.js'
 import { accessOfGrants, grantsOf, operatorAccessOf } from '../../public-grants.js'
 import { provisionedKeysMax } from '../../schema/acl-schemas.js'
-import { AccessLists, keyDigest, withEntry } from './access-lists.js'
+import { AccessLists, keyDigest, limitedNamesOf, withEntry } from './access-lists.js'
 import type { GatedRequest } from '../feature-gate.js'
 import { type BucketModel, requireInitialised } from '../read-model.js'
 import { type EditPlan, refuse } from './edit-plan.js'
@@ -61,14 +61,21 @@ function provisionKey(draft: Draft, key: Key, bucket: string | undefined): void 
   const { lists, done, warnings } = draft
   const { user, token } = key
   const digest = keyDigest(key)
+  const known = lists.admin.provisioned_keys ?? []
+  const previous = known.find((each) => each.user === user)
+  // A start of an earlier version may have given the name to an admin. A new secret must still replace that admin's old one.
+  if (previous === undefined && limitedNamesOf(lists.model).has(user)) {
+    warnings.push(
+      `The key ${user} has limits, which a start does not lift, so it is ignored: give a key with another name, or leave the key out`,
+    )
+    return
+  }
   if (lists.admin.revoked_keys?.includes(digest) === true) {
     warnings.push(
       `The key ${user} with this secret was revoked and is ignored: give a new secret key, or leave the key out`,
     )
     return
   }
-  const known = lists.admin.provisioned_keys ?? []
-  const previous = known.find((each) => each.user === user)
   if (previous?.digest !== digest) {
     const others = known.filter((each) => each !== previous)
     if (others.length >= provisionedKeysMax)

@@ -1,6 +1,6 @@
 // Decides whether a request for metrics or status comes from an administrator. The peer's address never counts: behind a proxy,
 // every request comes from this machine.
-import { type AclEntry, aclFlags, type ShardAccess } from '@backpack/cluster-model'
+import { type AclEntry, aclFlags, hasKeyExpired, type ShardAccess } from '@backpack/cluster-model'
 import { asSignature } from './client-actor.js'
 import { plainCredentials, plainRights } from './plain-access.js'
 import { codeOf, uncached } from '@backpack/protocol'
@@ -10,6 +10,7 @@ import { sendCode } from '../common/responses.js'
 import { readClaim, SignatureV4 } from './sigv4.js'
 import type { Signature } from './signature.js'
 import { isAdmin } from './bucket-rights.js'
+import { limitedKeyOf } from './key-limits.js'
 import { headersOf } from '../common/serve-http.js'
 import { ApiError } from '../common/api-error.js'
 import { bucketOfHost, type HostRules, parseTarget } from '../common/target.js'
@@ -19,9 +20,13 @@ export function isHealthCheck(target: string): boolean {
   return /^\/-\/(?:live|ready)(?:\?|$)/.test(target)
 }
 
-/** Accepts HTTP Basic, AWS Signature Version 4 and the signature of the plain API. False if there is no admin list. */
+/**
+ * Accepts HTTP Basic, AWS Signature Version 4 and the signature of the plain API. False if there is no admin list. A key for metrics counts in a
+ * request for metrics.
+ */
 export function hasAdminKey(core: HostRules, request: IncomingMessage): boolean {
   const { adminAccess } = core.snapshot()
+  if (hasMetricsKey(core, request)) return true
   if (typeof adminAccess === 'string') return false
   const basic = basicOf(request)
   if (basic !== undefined) return !isSentForOtherOrigin(request) && isAdminPassword(adminAccess, basic)
@@ -32,6 +37,14 @@ export function hasAdminKey(core: HostRules, request: IncomingMessage): boolean 
     if (error instanceof ApiError || codeOf(error) !== undefined) return false
     throw error
   }
+}
+
+function hasMetricsKey(core: HostRules, request: IncomingMessage): boolean {
+  const { metricsKeys: limitedKeys } = core.snapshot()
+  if (limitedKeys === undefined || !/^\/-\/metrics(?:\?|$)/.test(request.url ?? '')) return false
+  if (isSentForOtherOrigin(request) || bucketOfHost(core, request.headers.host) !== undefined) return false
+  const keys = signaturesOf(request).flatMap((signature) => limitedKeyOf({ limitedKeys }, signature) ?? [])
+  return keys.some((key) => !hasKeyExpired(key, Date.now()))
 }
 
 /** For the request log: the credentials that hasAdminKey() accepts, whoever they belong to. Malformed ones are left out. */
@@ -64,7 +77,7 @@ export function requireAdminKey(core: HostRules, response: ServerResponse): bool
   sendCode(
     response,
     'KEY_REQUIRED',
-    'This route requires an admin key. Send its access key and secret key as user and password, or sign the request with it. A proxy must preserve Authorization, and for a signature also Host and the path',
+    'This route requires an admin key, or for /-/metrics a key with --metrics. Send its access key and secret key as user and password, or sign the request with it. A proxy must preserve Authorization, and for a signature also Host and the path',
   )
   return false
 }

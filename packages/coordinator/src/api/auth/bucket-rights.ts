@@ -3,11 +3,20 @@ import {
   type AclEntry,
   aclFlags,
   type ClusterSnapshot,
+  hasKeyExpired,
   matchesPattern,
   type NamedBucket,
   type ShardAccess,
 } from '@backpack/cluster-model'
 import { ApiError } from '../common/api-error.js'
+import {
+  anyLimitedKeyOf,
+  type KeyUse,
+  limitedKeyAllows,
+  limitedKeyOf,
+  limitedKeysNamed,
+  refusalOf,
+} from './key-limits.js'
 import { type Signature, signatureMismatch } from './signature.js'
 
 /**
@@ -31,32 +40,44 @@ type Sender = Signature | undefined
 
 const anybody = '*'
 
-/** Returns the bucket. `subject` is as for isPublic(). Throws NoSuchBucket, or what denialOf() returns. */
+/**
+ * Returns the bucket. `subject` is as for isPublic(). Without `use`, a limited key may do only what anybody may. Throws NoSuchBucket, or
+ * what denialOf() returns.
+ */
 export function checkRight(
   snapshot: ClusterSnapshot,
   sender: Sender,
   name: string,
   right: Right,
   subject = '',
+  use?: KeyUse,
 ): NamedBucket {
   const bucket = snapshot.buckets.get(name)
   if (bucket === undefined) throw noSuchBucket(name)
-  const isAllowed =
+  const limited = limitedKeyOf(bucket, sender)
+  const refusal = limited && refusalOf(limited, use, subject)
+  const mayByLists = () =>
     right === 'manage' ? mayManage(snapshot, sender, bucket) : may(bucket.access, sender, right)
-  if (isAllowed) return bucket
+  if (limited === undefined ? mayByLists() : refusal === undefined) return bucket
   // A wrong signature is reported even where none is needed.
   if (
     isPublic(bucket, right, subject) &&
     (sender === undefined || verifiedAnywhere(snapshot, sender) !== undefined)
   )
     return bucket
-  throw denialOf(snapshot, sender)
+  throw refusal === undefined ? denialOf(snapshot, sender) : new ApiError('AccessDenied', refusal)
 }
 
 /** The right by which the sender reads objects. With `getPublicObject`, the caller must read from Core.publicObjects(). */
-export function readingRight({ buckets }: ClusterSnapshot, sender: Sender, name: string): Right {
+export function readingRight(
+  { buckets }: ClusterSnapshot,
+  sender: Sender,
+  { bucket: name, key }: { readonly bucket: string; readonly key: string },
+): Right {
   const bucket = buckets.get(name)
-  return bucket?.objectAcls === undefined || may(bucket.access, sender, 'getObject')
+  return bucket?.objectAcls === undefined ||
+    may(bucket.access, sender, 'getObject') ||
+    limitedKeyAllows(bucket, sender, 'read', key)
     ? 'getObject'
     : 'getPublicObject'
 }
@@ -127,20 +148,31 @@ function mayManage(snapshot: ClusterSnapshot, sender: Sender, { access }: NamedB
   return may(access, sender, 'write') && creatorOf(snapshot, sender) !== undefined
 }
 
-/** The entry of any list whose token signed the request. */
-export function verifiedAnywhere(snapshot: ClusterSnapshot, sender: Sender): AclEntry | undefined {
+/** The entry of any list, or the unexpired limited key, whose token signed the request. */
+export function verifiedAnywhere(
+  snapshot: ClusterSnapshot,
+  sender: Sender,
+): Pick<AclEntry, 'user' | 'token'> | undefined {
+  const limited = anyLimitedKeyOf(snapshot, sender)
+  if (limited !== undefined) return hasKeyExpired(limited, Date.now()) ? undefined : limited
   return entriesOf(listsOf(snapshot), sender).find(({ token }) => sender?.isMadeWith(token))
 }
 
 export function isKnownKey(snapshot: ClusterSnapshot, user: string): boolean {
-  return listsOf(snapshot).some((access) => typeof access !== 'string' && access.users.has(user))
+  return (
+    limitedKeysNamed(snapshot, user).length > 0 ||
+    listsOf(snapshot).some((access) => typeof access !== 'string' && access.users.has(user))
+  )
 }
 
 /** Why a sender is refused: InvalidAccessKeyId, SignatureDoesNotMatch or AccessDenied. */
 export function denialOf(snapshot: ClusterSnapshot, sender: Sender): ApiError {
   if (sender === undefined || verifiedAnywhere(snapshot, sender) !== undefined)
     return new ApiError('AccessDenied', 'Access Denied')
-  if (entriesOf(listsOf(snapshot), sender).length > 0) return signatureMismatch(sender)
+  const expired = anyLimitedKeyOf(snapshot, sender)
+  if (expired !== undefined) return new ApiError('AccessDenied', refusalOf(expired, undefined, '') as string)
+  if (sender.claim.user !== anybody && isKnownKey(snapshot, sender.claim.user))
+    return signatureMismatch(sender)
   return new ApiError('InvalidAccessKeyId', 'No access list has a user with the name of this access key')
 }
 

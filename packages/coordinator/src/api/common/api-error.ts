@@ -35,6 +35,7 @@ export const apiStatuses = {
   AccessForbidden: 403,
   InvalidAccessKeyId: 403,
   InvalidChunkSizeError: 403,
+  QuotaExceeded: 403,
   RequestTimeTooSkewed: 403,
   SignatureDoesNotMatch: 403,
   NoSuchBucket: 404,
@@ -98,6 +99,7 @@ const translations: Readonly<Partial<Record<ClusterErrorCode, ApiCode>>> = {
   PART_INVALID: 'InvalidPart',
   PART_TOO_SMALL: 'EntityTooSmall',
   PRECONDITION_FAILED: 'PreconditionFailed',
+  QUOTA_EXCEEDED: 'QuotaExceeded',
   RANGE_INVALID: 'InvalidRange',
   UPLOAD_UNKNOWN: 'NoSuchUpload',
 }

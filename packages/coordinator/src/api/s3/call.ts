@@ -1,7 +1,8 @@
 // The argument of every operation, and helpers to access its bucket.
-import type { NamedBucket } from '@backpack/cluster-model'
+import type { LimitedKey, NamedBucket } from '@backpack/cluster-model'
 import type { Core, CoreBucket } from '../../core/index.js'
 import { checkRight, type Right, verifiedAnywhere } from '../auth/bucket-rights.js'
+import { type KeyUse, limitedKeyOf } from '../auth/key-limits.js'
 import type { Signature } from '../auth/signature.js'
 import { SignatureV4 } from '../auth/sigv4.js'
 import { ApiError, noSuchKey } from '../common/api-error.js'
@@ -19,6 +20,8 @@ export interface Call {
   readonly signature: Signature | undefined
   /** The permission that the operation needs on the bucket. Undefined if it checks access itself. */
   readonly right: Right | undefined
+  /** Undefined if limited keys may not use the operation. */
+  readonly use?: KeyUse | undefined
   /** Set if the request was made from an HTML form. */
   readonly isForm?: true
   /** Undefined unless the request log is on. */
@@ -34,9 +37,15 @@ export function allowedBucket({
   signature,
   target,
   right = 'manage',
+  use,
 }: Omit<Call, 'request'>): NamedBucket {
-  const subject = right === 'listObjects' ? target.query.get('prefix') : target.key
-  return checkRight(core.snapshot(), signature, target.bucket, right, subject)
+  const subject = use === 'list' ? target.query.get('prefix') : target.key
+  return checkRight(core.snapshot(), signature, target.bucket, right, subject, use)
+}
+
+/** The limited key of the bucket that has signed the request. */
+export function limitsOf({ core, signature, target }: Omit<Call, 'request'>): LimitedKey | undefined {
+  return limitedKeyOf(core.snapshot().buckets.get(target.bucket), signature)
 }
 
 export function bucketOf({ core, request, target }: Call): CoreBucket {

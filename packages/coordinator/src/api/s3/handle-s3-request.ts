@@ -27,7 +27,7 @@ import { crc32Header } from './body/checksums.js'
 import { hasBody, refuseBody, checkBucketConfiguration, pathStyleRequired } from './body/unexpected-body.js'
 import { allowedBucket, type Call } from './call.js'
 import { createBucket } from './operations/buckets.js'
-import { checkVersionId } from './operations/conditions.js'
+import { checkVersionId, refuseDeferredDelete } from './operations/conditions.js'
 import { copySourceHeader } from './operations/copy-object.js'
 import { getObject } from './operations/get-object.js'
 import { bodyOfPending, type PendingResponse } from './keep-alive.js'
@@ -124,9 +124,9 @@ export async function handleS3Request(
 export function mayUpload(core: Core, head: RequestHead): boolean {
   try {
     const target = parseTarget(head.target, bucketOfHost(core, head.headers.get('host')))
-    const [, right, body] = routeOf(head.method, target)
+    const [, right, body, use] = routeOf(head.method, target)
     if (body !== 'upload') return false
-    allowedBucket({ core, target, signature: signatureOf(head, target), right })
+    allowedBucket({ core, target, signature: signatureOf(head, target), right, use })
     return true
   } catch {
     return false
@@ -149,13 +149,13 @@ async function operate(
   const signature = signatureOf(sent, target)
   if (logged !== undefined) logged.signature = signature
   const route = routeOf(method, target)
-  const [operation, needed, body] = route
-  const right = needed === 'getObject' ? readingRight(core.snapshot(), signature, target.bucket) : needed
+  const [operation, needed, body, use] = route
+  const right = needed === 'getObject' ? readingRight(core.snapshot(), signature, target) : needed
   // Third parties append arbitrary parameters to the URL of a public photo.
   if (target.isQueryMalformed && (signature !== undefined || operation !== getObject)) throw invalidUri()
   const request = signature?.claim.isLink === true ? withHeadersOfLink(sent, signature, target) : sent
   requirePathStyle(request, target)
-  const call: Call = { core, request, target, signature, right, logged }
+  const call: Call = { core, request, target, signature, right, use, logged }
   // A form names its sender and its key in its body, so it is checked later, as the PutObject that it becomes.
   if (body === 'form') return await operation(call, perform)
   if (hasBody(request)) await checkBody(route, request)
@@ -163,8 +163,7 @@ async function operate(
     return await perform(call, route)
   } catch (error) {
     // ACLs have replaced the public grant during the read. Its result may have been a private object, so the read is repeated.
-    if (right !== 'getObject' || readingRight(core.snapshot(), signature, target.bucket) === right)
-      throw error
+    if (right !== 'getObject' || readingRight(core.snapshot(), signature, target) === right) throw error
     return await perform({ ...call, right: 'getPublicObject' }, route)
   }
 }
@@ -181,6 +180,7 @@ async function perform(
     const cors = right === 'write' ? core.snapshot().buckets.get(target.bucket)?.cors : undefined
     refuseForeignPage(cors ?? [], request)
     checkWriteHeaders(request)
+    if (call.use === 'create') refuseDeferredDelete(call)
     // For objects, the core checks this just before it writes.
     if (right !== 'write') await requireWaiting(request.requester)
   }

@@ -1,5 +1,6 @@
 // Maps a request's method and subresource to its operation, with the right that it needs.
 import type { Right } from '../auth/bucket-rights.js'
+import type { KeyUse } from '../auth/key-limits.js'
 import { ApiError } from '../common/api-error.js'
 import type { ApiResponse } from '../common/messages.js'
 import type { Target } from '../common/target.js'
@@ -45,20 +46,31 @@ import {
 type Operation = (call: Call, perform: Perform) => ApiResponse | Promise<ApiResponse>
 /** What an operation reads from the body of its request. An `upload` has no body if it is a copy. Any other body is refused. */
 type Body = 'document' | 'form' | 'upload'
-export type Route = readonly [operation: Operation, right?: Right | undefined, body?: Body]
+/** Without a `use`, a limited key is refused. */
+export type Route = readonly [
+  operation: Operation,
+  right?: Right | undefined,
+  body?: Body | undefined,
+  use?: KeyUse,
+]
+
+/** A route that limited keys may use. */
+function limited(use: KeyUse, [operation, right, body]: Route): Route {
+  return [operation, right, body, use]
+}
 
 const routes = (table: Record<string, Route>): ReadonlyMap<string, Route> => new Map(Object.entries(table))
 
 const ofService = routes({ GET: [listBuckets], HEAD: [listBuckets] })
 
 const ofBucket = routes({
-  HEAD: [headBucket, 'headBucket'],
-  GET: [listObjects, 'listObjects'],
-  'GET versions': [listObjectVersions, 'list'],
-  'GET scan': [scanBucket, 'scan'],
-  'GET uploads': [listMultipartUploads, 'list'],
-  'GET location': [getBucketLocation, 'getLocation'],
-  'GET versioning': [getBucketVersioning, 'read'],
+  HEAD: limited('visit', [headBucket, 'headBucket']),
+  GET: limited('list', [listObjects, 'listObjects']),
+  'GET versions': limited('list', [listObjectVersions, 'list']),
+  'GET scan': limited('list', [scanBucket, 'scan']),
+  'GET uploads': limited('list', [listMultipartUploads, 'list']),
+  'GET location': limited('visit', [getBucketLocation, 'getLocation']),
+  'GET versioning': limited('visit', [getBucketVersioning, 'read']),
   'GET acl': [getAcl, 'list'],
   'GET cors': [getBucketCors, 'list'],
   'GET policy': [getBucketPolicy, 'list'],
@@ -68,7 +80,7 @@ const ofBucket = routes({
   'PUT policy': [putBucketPolicy, 'manage', 'document'],
   'PUT cors': [putBucketCors, 'manage', 'document'],
   POST: [postObject, undefined, 'form'],
-  'POST delete': [deleteObjects, 'write', 'document'],
+  'POST delete': limited('change each', [deleteObjects, 'write', 'document']),
   DELETE: [deleteBucket, 'manage'],
   'DELETE policy': [deleteBucketPolicy, 'manage'],
   'DELETE cors': [deleteBucketCors, 'manage'],
@@ -81,21 +93,21 @@ const ofBucket = routes({
 })
 
 const ofObject = routes({
-  HEAD: [getObject, 'getObject'],
-  GET: [getObject, 'getObject'],
-  'GET acl': [getAcl, 'read'],
-  'GET attributes': [getObjectAttributes, 'read'],
-  'GET uploadId': [listParts, 'list'],
-  PUT: [uploadOrCopy(putObject, copyObject), 'write', 'upload'],
-  'PUT acl': [putObjectAcl, 'write', 'document'],
-  'PUT uploadId': [uploadOrCopy(uploadPart, uploadPartCopy), 'write', 'upload'],
-  'POST uploads': [createMultipartUpload, 'write'],
-  'POST uploadId': [completeMultipartUpload, 'write', 'document'],
-  DELETE: [deleteObject, 'write'],
-  'DELETE uploadId': [abortMultipartUpload, 'write'],
-  'GET tagging': [getObjectTagging, 'list'],
-  'PUT tagging': [putObjectTagging, 'write', 'document'],
-  'DELETE tagging': [deleteObjectTagging, 'write'],
+  HEAD: limited('read', [getObject, 'getObject']),
+  GET: limited('read', [getObject, 'getObject']),
+  'GET acl': limited('read', [getAcl, 'read']),
+  'GET attributes': limited('read', [getObjectAttributes, 'read']),
+  'GET uploadId': limited('read', [listParts, 'list']),
+  PUT: limited('create', [uploadOrCopy(putObject, copyObject), 'write', 'upload']),
+  'PUT acl': limited('change', [putObjectAcl, 'write', 'document']),
+  'PUT uploadId': limited('create', [uploadOrCopy(uploadPart, uploadPartCopy), 'write', 'upload']),
+  'POST uploads': limited('create', [createMultipartUpload, 'write']),
+  'POST uploadId': limited('create', [completeMultipartUpload, 'write', 'document']),
+  DELETE: limited('change', [deleteObject, 'write']),
+  'DELETE uploadId': limited('create', [abortMultipartUpload, 'write']),
+  'GET tagging': limited('read', [getObjectTagging, 'list']),
+  'PUT tagging': limited('change', [putObjectTagging, 'write', 'document']),
+  'DELETE tagging': limited('change', [deleteObjectTagging, 'write']),
 })
 
 const words = (text: string): ReadonlySet<string> => new Set(text.split(/\s+/))

@@ -24,7 +24,7 @@ import type { IncompleteNodes } from '../consistency/incomplete-nodes.js'
 import type { IncompleteShards } from '../consistency/incomplete-shards.js'
 import type { NodeStats } from '../nodes/node-stats.js'
 import type { QueueLink } from '../queue/queue-link.js'
-import { type Alarm, type AlarmCode, keyOf, sortAlarms } from './alarm.js'
+import { type Alarm, type AlarmCode, keyOf, type RaisedAlarm, sortAlarms } from './alarm.js'
 import { AlarmChanges, type AlarmNews } from './alarm-changes.js'
 import { ClockBlame } from './clock-blame.js'
 import { type FailureContext, FailureWatch } from './failure-watch.js'
@@ -50,6 +50,7 @@ export interface AlarmWatchContext extends FailureContext, ReportContext {
   readonly arePartsOverdue?: () => boolean
   readonly queue: QueueLink
   readonly growth?: Pick<GrowthWatch, 'note'> | undefined
+  readonly quotas?: { alarms(): Promise<RaisedAlarm[]> }
   readonly events?: Pick<EventLink, 'backlogs'>
 }
 
@@ -183,9 +184,10 @@ export class AlarmWatch {
   }
 
   async #judge(queue: QueueFigures | undefined, buckets: readonly BucketFacts[]): Promise<WatchedCondition> {
+    const quotaAlarms = (await this.#context.quotas?.alarms()) ?? []
     const facts = { ...(await this.#collect(queue)), buckets }
     const { work, alarms: workAlarms } = this.#work.note(facts)
-    workAlarms.push(...(this.#context.growth?.note(facts) ?? []))
+    workAlarms.push(...(this.#context.growth?.note(facts) ?? []), ...quotaAlarms)
     const { alarms: own, copies, ...rest } = judgeCluster({ ...facts, workAlarms })
     this.#own = this.#dated(own, facts.atMs)
     this.#failures.noteAlarms(own)

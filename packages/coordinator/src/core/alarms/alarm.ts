@@ -252,7 +252,8 @@ export const alarmKinds = {
     severity: 'warning',
   },
   ROOM_LOW: {
-    meaning: 'The writable shards have less than 5 % of their capacity left',
+    meaning:
+      'The writable shards have less than 5 % of their capacity left, or a bucket with a quota has used 90 % of it or has an unknown size',
     severity: 'warning',
   },
   FULL_SOON: {

@@ -25,6 +25,14 @@ export function unlessOfRecord(remedy: Remedy): Remedy {
   }
 }
 
+export function unlessOfQuota(remedy: Remedy): Remedy {
+  return (situation) => {
+    const { alarm, command } = situation
+    if (alarm.bucket === undefined) return textOf(remedy, situation)
+    return `Delete photos, or raise the quota with ${command(`bucket quota ${alarm.bucket} SIZE`)}. If the size is unknown, check that the stores of the bucket run, and have this version.`
+  }
+}
+
 /** For an alarm that a server also has merely because it is not running. */
 export function unlessStopped(remedy: Remedy): Remedy {
   return (situation) =>

@@ -15,6 +15,7 @@ import {
   restoreDamaged,
   undoDeletion,
   unlessAtCapacity,
+  unlessOfQuota,
   unlessOfRecord,
   unlessStopped,
   whileCurrent,
@@ -271,7 +272,11 @@ const remedies: Record<AlarmCode, Record<Setup, Remedy>> = {
     ({ command }) =>
       `Check the clock, and synchronise it with NTP. If it is right, the alarm ends at that time. Until then, take the times for a rewind from ${command('trash list BUCKET')}.`,
   ),
-  ROOM_LOW: addRoom,
+  ROOM_LOW: {
+    server: unlessOfQuota(addRoom.server),
+    member: unlessOfQuota(addRoom.member),
+    daemons: unlessOfQuota(addRoom.daemons),
+  },
   FULL_SOON: addRoom,
   OPEN_FILES_LOW: everywhere(
     'Raise the limit, and restart the program. Set `LimitNOFILE` in its systemd unit, `nofile` in its Compose file, or `ulimit -n` in its shell. `backpack doctor` says how many files full disks need.',

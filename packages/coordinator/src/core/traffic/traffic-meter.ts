@@ -45,7 +45,7 @@ export interface TrafficIncrease {
 export const noBucket: TrafficSubject = { bucket: '' }
 /** For a request whose client has left before the response, as in nginx. */
 export const abandonedStatus = 499
-export const waitBoundsMs = [1, 2.5, 5, 10, 25, 50, 100, 250, 500, 1_000, 2_500, 10_000]
+export const waitBoundsMs = [0.25, 0.5, 1, 2.5, 5, 10, 25, 50, 100, 250, 500, 1_000, 2_500, 10_000]
 const waitKinds = ['read', 'variant', 'write'] as const
 
 export class TrafficMeter {

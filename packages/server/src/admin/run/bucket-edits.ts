@@ -151,7 +151,7 @@ export async function runBucketCors(given: unknown, signal: AbortSignal): Promis
   return runEdits(args, signal, [(tree, options) => setBucketSettings(tree, { name, settings }, options)])
 }
 
-const gatedSchema = bucketSchema.extend({ clusterSecretFile: pathArgument.optional() })
+export const gatedSchema = bucketSchema.extend({ clusterSecretFile: pathArgument.optional() })
 
 export async function runBucketObjectAcls(given: unknown, signal: AbortSignal): Promise<void> {
   const schema = gatedSchema.extend({
@@ -251,7 +251,7 @@ export async function runBucketVariants(given: unknown, signal: AbortSignal): Pr
 }
 
 /** For settings that the feature gate guards: it queries the features of the stores first. */
-function gatedEdit<Request>(
+export function gatedEdit<Request>(
   edit: (tree: ClusterTree, request: Request, options: EditOptions) => Promise<EditReport>,
   request: NoInfer<Request>,
   clusterSecret: Secret | undefined,

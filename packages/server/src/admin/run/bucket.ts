@@ -33,6 +33,7 @@ import {
   keysOf,
   userRows,
 } from '@backpack/coordinator/internal'
+import { describeSize, querySizes, sizeOptions } from '../bucket-sizes.js'
 import { clusterSecretOf, clusterShape } from '../cluster-options.js'
 import { renderLifecycle } from '../render-lifecycle.js'
 import { placeOfFault, repeatedKeys } from '../json-problems.js'
@@ -91,6 +92,7 @@ export async function runBucketShow(given: unknown): Promise<number | void> {
     ...renderNamed(named),
     ...renderOrigins(named),
     ...renderAccepted(named),
+    ...renderLimits(named),
     ...renderLifecycle(named),
     ...renderEvents(named),
     ...renderBuckets(shards, snapshot),
@@ -140,6 +142,16 @@ function renderOrigins(buckets: readonly NamedBucket[]): string[] {
     origin === undefined ? [] : [[name, showName(origin.source)]],
   )
   return rows.length === 0 ? [] : [...formatTable(['bucket', 'origin'], rows), '']
+}
+
+function renderLimits(buckets: readonly NamedBucket[]): string[] {
+  const lines = buckets.flatMap(({ name, quotaBytes, limitedKeys }) => [
+    ...(quotaBytes === undefined ? [] : [`Bucket ${name} has a quota of ${formatBytes(quotaBytes)}.`]),
+    ...(limitedKeys === undefined
+      ? []
+      : [showName(`Bucket ${name} also has keys with limits: ${[...limitedKeys.keys()].join(', ')}.`)]),
+  ])
+  return lines.length === 0 ? [] : [...lines, '']
 }
 
 function renderAccepted(buckets: readonly NamedBucket[]): string[] {
@@ -224,20 +236,28 @@ function renderBuckets(shards: readonly Shard[], { adminAccess, buckets }: Clust
 const listSchema = z.object({ json: z.boolean(), ...clusterShape })
 
 export async function runBucketList(given: unknown): Promise<void> {
-  const { json, ...args } = parseArguments(listSchema, given)
-  const { buckets, problems, usage } = await withServer(args, async ({ tree }) => {
-    const snapshot = await readCluster(tree)
-    return { ...snapshot, usage: usageOf(snapshot.buckets.values(), await requestCounts(tree)) }
-  })
+  const schema = listSchema.extend({ clusterSecretFile: pathArgument.optional() })
+  const { json, ...args } = parseArguments(schema, given)
+  const { buckets, problems, usage, sizes } = await withServer(
+    args,
+    async (server) => {
+      const snapshot = await readCluster(server.tree)
+      const counts = await requestCounts(server.tree)
+      const sizes = await querySizes(server, [...snapshot.buckets.keys()])
+      return { ...snapshot, usage: usageOf(snapshot.buckets.values(), counts), sizes }
+    },
+    sizeOptions,
+  )
   for (const problem of problems) printNote(`Warning: ${showName(problem)}.`)
   const all = [...buckets.values()]
     .map((bucket) => ({
       name: bucket.name,
       access: exposureOf(bucket),
-      keys: keysOf(bucket.access).map(({ user }) => user),
+      keys: [...keysOf(bucket.access).map(({ user }) => user), ...(bucket.limitedKeys?.keys() ?? [])],
       shards: bucket.shards.map(({ id }) => id),
       createdAtMs: bucket.createdAtMs,
       ...(usage.get(bucket.name) ?? { objects: null, bytes: null, countedAtMs: null }),
+      estimate: sizes.get(bucket.name) ?? null,
       ...settingsOf(bucket),
     }))
     .sort((one, other) => (one.name < other.name ? -1 : 1))
@@ -259,6 +279,14 @@ export async function runBucketList(given: unknown): Promise<void> {
   const headings = ['bucket', 'access', '>objects', '>size', 'counted', 'shards', 'created', 'keys']
   for (const line of formatTable(headings, rows)) printLine(line)
   printLine(countOf(all.length, 'bucket'))
+  for (const { name, estimate, quotaBytes, objects, bytes } of all) {
+    const hasChanged =
+      estimate !== null &&
+      (estimate.objects !== objects || formatBytes(estimate.bytes) !== formatBytes(bytes ?? 0))
+    if (quotaBytes === undefined && !hasChanged) continue
+    const quota = quotaBytes === undefined ? '' : `, with a quota of ${formatBytes(quotaBytes)}`
+    printLine(`Now in bucket ${name}${quota}: ${describeSize(estimate ?? undefined)}.`)
+  }
   if (usage.size < all.length)
     printNote(
       'Some buckets are not counted yet. Counting needs a running server or coordinator, and takes a while for large buckets.',

@@ -1,5 +1,13 @@
-import { createKey, generateToken, processActor, revokeKey } from '@backpack/cluster-model'
 import {
+  createKey,
+  describeKeyLimits,
+  generateToken,
+  hasKeyExpired,
+  processActor,
+  revokeKey,
+} from '@backpack/cluster-model'
+import {
+  durationArgument,
   formatTable,
   parseArguments,
   printJson,
@@ -8,7 +16,7 @@ import {
   showName,
   usageError,
 } from '@backpack/command-line'
-import { describeKeys, type Grant } from '@backpack/coordinator/internal'
+import { describeKeys, type Grant, type KeyLimits } from '@backpack/coordinator/internal'
 import { countOf } from '@backpack/system'
 import * as z from 'zod'
 import { clusterShape } from '../cluster-options.js'
@@ -20,15 +28,26 @@ const createSchema = nameSchema.extend({
   bucket: z.preprocess((given) => [given ?? []].flat(), z.array(z.string().min(1, 'needs a value'))),
   readOnly: z.boolean(),
   admin: z.boolean(),
+  prefix: z.string().optional(),
+  delete: z.boolean().default(true),
+  expires: durationArgument.refine((ms) => ms > 0, 'must be more than 0').optional(),
+  metrics: z.boolean().default(false),
 })
 
 export async function runKeyCreate(given: unknown, signal: AbortSignal): Promise<void> {
-  const { name: accessKey, bucket: buckets, readOnly, admin, ...args } = parseArguments(createSchema, given)
-  if (buckets.length === 0 && !admin) throw usageError('A key needs --bucket NAME, --admin, or both.')
+  const { name: accessKey, bucket: buckets, expires, ...args } = parseArguments(createSchema, given)
+  const { readOnly, admin, prefix, metrics } = args
+  if (buckets.length === 0 && !admin && !metrics)
+    throw usageError('A key needs --bucket NAME, --admin, or both. For Prometheus, use --metrics.')
+  const limits = { prefix, noDelete: !args.delete, metrics, expiresAtMs: expires && Date.now() + expires }
   const secretKey = generateToken()
   const options = { dryRun: args.dryRun, signal, actor: processActor('command') }
   await withServer(args, async ({ tree }) => {
-    const created = await createKey(tree, { accessKey, secretKey, buckets, readOnly, admin }, options)
+    const created = await createKey(
+      tree,
+      { accessKey, secretKey, buckets, readOnly, admin, ...limits },
+      options,
+    )
     const report = await withConfirmation(tree, created, options)
     if (args.json)
       return printJson({
@@ -58,14 +77,23 @@ export async function runKeyList(given: unknown): Promise<void> {
   for (const problem of snapshot.problems) printNote(`Warning: ${showName(problem)}.`)
   const keys = describeKeys(snapshot)
   if (json) return printJson(keys)
-  const rows = keys.map(({ accessKey, admin, buckets, shards }) => [
+  const rows = keys.map(({ accessKey, admin, buckets, shards, limits }) => [
     showName(accessKey),
     admin ? 'yes' : 'no',
     showGrants(buckets),
     showGrants(shards),
+    showLimits(limits),
   ])
-  for (const line of formatTable(['key', 'admin', 'buckets', 'shards'], rows)) printLine(line)
+  for (const line of formatTable(['key', 'admin', 'buckets', 'shards', 'limits'], rows)) printLine(line)
   printLine(countOf(keys.length, 'key'))
+}
+
+function showLimits(limits: KeyLimits | undefined): string {
+  if (limits === undefined) return 'none'
+  const expiry = hasKeyExpired(limits, Date.now()) ? ['expired'] : []
+  return showName(
+    [...(limits.metrics ? ['metrics only'] : []), ...describeKeyLimits(limits), ...expiry].join(', '),
+  )
 }
 
 function showGrants(grants: readonly Grant[]): string {

@@ -8,6 +8,7 @@ import {
   type SharedCommand,
   type SharedGroup,
 } from '@backpack/command-line'
+import { quotaCommand } from './bucket-quota.js'
 import { sourceOptions } from '@backpack/transfer'
 
 const name = { type: 'string', describe: 'The name of the bucket' } as const
@@ -44,7 +45,7 @@ const addCommand: SharedCommand = {
 const listCommand: SharedCommand = {
   usage: 'list',
   describe: 'List the buckets with their objects, sizes, access rules and keys',
-  options: jsonOption,
+  options: { ...clusterSecretOption, ...jsonOption },
   examples: [
     ['$0 bucket list', 'Print a table'],
     ['$0 bucket list --json', 'Print a JSON array'],
@@ -468,6 +469,7 @@ export const bucketCommands: SharedGroup = {
     etagsCommand,
     variantsCommand,
     acceptCommand,
+    quotaCommand,
     originCommand,
     notifyCommand,
     orphansCommand,

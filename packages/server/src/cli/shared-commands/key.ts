@@ -18,18 +18,35 @@ const createCommand: SharedCommand = {
       default: false,
       describe: 'Allow the key to create and delete buckets, and to read status and metrics',
     },
+    prefix: {
+      type: 'string',
+      describe: 'Limit the key to the objects whose keys begin with this, such as users/1/',
+    },
+    delete: {
+      type: 'boolean',
+      default: true,
+      describe: 'With --no-delete, the key can add objects, but not delete, overwrite or change them',
+    },
+    expires: { type: 'string', describe: 'How long the key is valid, such as 90d or 12h' },
+    metrics: { type: 'boolean', default: false, describe: 'Allow the key only to read /-/metrics' },
     ...editOptions,
   },
+  optionGroups: { Limits: ['prefix', 'delete', 'expires', 'metrics'] },
   examples: [
     ['$0 key create app --bucket photos', 'Create a key for an application'],
     [
       '$0 key create site --bucket photos --bucket avatars --read-only',
       'Create a read-only key for two buckets',
     ],
+    [
+      '$0 key create uploader --bucket photos --prefix users/1/ --no-delete --expires 90d',
+      'Create a key that can add photos to one folder',
+    ],
+    ['$0 key create prometheus --metrics', 'Create a key for Prometheus'],
     ['$0 key create ops --admin --json', 'Print a JSON object with accessKey and secretKey'],
   ],
   epilogue:
-    'Once a `backpack start` server has its first key, its shard addresses, its status and all new buckets require a key. This is permanent.',
+    'Once a `backpack start` server has its first key, its shard addresses, its status and all new buckets require a key. This is permanent. A key with --prefix, --no-delete or --expires works for S3, variants and scans, but not in the console.',
 }
 
 const listCommand: SharedCommand = {

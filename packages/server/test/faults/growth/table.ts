@@ -66,6 +66,9 @@ export const table: Readonly<Record<string, Entry>> = {
   'backpack bucket accept': nothing(
     edit('backpack bucket accept photos png', 'backpack bucket accept photos --anything'),
   ),
+  'backpack bucket quota': nothing(
+    edit('backpack bucket quota photos 1tb', 'backpack bucket quota photos --off'),
+  ),
   'backpack bucket origin': bytes(),
   'backpack bucket notify': unmeasured('nothing', needs.receiver),
   'backpack bucket orphans': names(),

@@ -65,6 +65,7 @@ export const requests: Record<string, Work> = {
       'list-type=2&max-keys=3',
       'versions&max-keys=3',
       'uploads',
+      'scan&prefix=cat',
       'location',
       'versioning',
       'acl',

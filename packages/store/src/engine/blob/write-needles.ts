@@ -187,6 +187,6 @@ export function noteInIndex(
     if (tombstone && volume.tombstones !== undefined) volume.tombstones++
     const entry = { volumeId: volume.id, offsetBytes, lengthBytes, tombstone }
     offsetBytes += lengthBytes
-    return { name, entry, version, replaces, expirySeconds, replaced: draft.replaced }
+    return { name, entry, version, replaces, dataLength, expirySeconds, replaced: draft.replaced }
   })
 }

@@ -12,13 +12,15 @@ export interface Publication {
   readonly version: bigint
   /** What find() returned for this name, if the needle there really has this name. Undefined if the name was unknown. */
   readonly replaces: NeedleLocation | undefined
-  /** For read leases; key maps need neither. */
+  /** For read leases and the sizes of buckets; key maps need none of these. */
+  readonly dataLength?: number
   readonly expirySeconds?: number
   readonly replaced?: ReplacedNeedle | undefined
 }
 
 export interface ReplacedNeedle {
   readonly rank: NeedleRank
+  readonly dataLength: number
   readonly expirySeconds: number
 }
 

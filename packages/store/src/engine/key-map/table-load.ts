@@ -39,11 +39,15 @@ const leader = {
   details: 5,
   length: 6,
   expiry: 7,
-  words: 8,
+  dataLength: 8,
+  words: 9,
 }
 
 export type LoadedNeedle = Readonly<
-  Pick<IndexCursor, 'volumeId' | 'lengthBytes' | 'tombstone' | 'versionHigh' | 'versionLow' | 'expirySeconds'>
+  Pick<
+    IndexCursor,
+    'volumeId' | 'lengthBytes' | 'dataLength' | 'tombstone' | 'versionHigh' | 'versionLow' | 'expirySeconds'
+  >
 >
 
 /** Wrong numbers cost only time and memory. */
@@ -237,6 +241,7 @@ export class TableLoad {
     ranks[at + leader.details] = cursor.detailsChecksum
     ranks[at + leader.length] = cursor.lengthBytes
     ranks[at + leader.expiry] = cursor.expirySeconds
+    ranks[at + leader.dataLength] = cursor.dataLength
     this.tombstones += Number(cursor.tombstone) - Number(isTombstone(words[slotAt + 1] as number))
     words[slotAt + 1] = toPlace(cursor)
     words[slotAt + 2] = toWhere(cursor)
@@ -283,6 +288,7 @@ function leaderAt(ranks: Uint32Array, at: number, { volumeId, offsetBytes, tombs
     dataChecksum: ranks[at + leader.data] as number,
     detailsChecksum: ranks[at + leader.details] as number,
     lengthBytes: ranks[at + leader.length] as number,
+    dataLength: ranks[at + leader.dataLength] as number,
     expirySeconds: ranks[at + leader.expiry] as number,
   }
 }

@@ -1,4 +1,6 @@
-// GET /-/names lists names in order, a page at a time. Whoever may not read the digests may not read this either; see request-access.ts.
+// GET /-/names lists names in order, a page at a time, and GET /-/bucket-sizes sums them. Whoever may not read the digests may not read
+// these either; see request-access.ts.
+import { bucketSizesTarget } from '@backpack/protocol'
 import type { FastifyInstance } from 'fastify'
 import * as z from 'zod'
 import { StoreError } from '../../errors.js'
@@ -38,6 +40,7 @@ export function registerNamesRoute(app: FastifyInstance, { store }: { store: Sto
     const body = await namesBody(store, request.query as object)
     return reply.header('Content-Type', namesType).send(Buffer.from(body))
   })
+  app.get(bucketSizesTarget, () => ({ buckets: store.bucketSizes?.report() }))
 }
 
 /** For a request that admitRequest() has not rejected. Throws INVALID_OPTIONS, STORE_IN_DOUBT and the errors of the name index. */

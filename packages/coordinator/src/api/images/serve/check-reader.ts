@@ -10,6 +10,7 @@ import type { Signature } from '../../auth/signature.js'
 import { isLinkV2, linkParametersV2, readLinkV2 } from '../../auth/sigv2.js'
 import { readClaim, SignatureV4 } from '../../auth/sigv4.js'
 import { isPublic, may, verifiedAnywhere, verifiedIn } from '../../auth/bucket-rights.js'
+import { limitedKeyAllows, limitedKeyOf, refusalOf } from '../../auth/key-limits.js'
 import { publicVariantsOf } from '../../auth/public-reading.js'
 import type { ApiRequest } from '../../common/messages.js'
 import { bucketOfHost, type Target } from '../../common/target.js'
@@ -105,19 +106,22 @@ export function checkReader(core: Core, config: ImageConfig, request: ImageReque
     request.s3Target !== undefined || bucketOfHost(core, request.headers.get('host')) === undefined
   const readSignatureOver = (query: Query) =>
     isSameObject && isGetObject(target) ? signatureOver?.(query) : undefined
+  const bucket = shardId === undefined ? core.snapshot().buckets.get(target.bucket) : undefined
+  const isLimitedReader = (signature: Signature | undefined) =>
+    limitedKeyAllows(bucket, signature, 'read', target.key)
   const isS3Signed = (query: Query) => {
     const signature = readSignatureOver(query)
-    return signature !== undefined && may(access, signature, 'read')
+    return signature !== undefined && (may(access, signature, 'read') || isLimitedReader(signature))
   }
   const requesterOf = (query: Query) =>
     ({ credentials: credentialsOver(query, request, target), right: 'read' }) as const
   const isAllowed = (query: Query) => mayAccess(access, requesterOf(query))
 
   function isSignedByKey(): boolean {
-    const keys =
-      shardId === undefined ? (core.snapshot().buckets.get(target.bucket)?.access ?? 'closed') : access
+    const keys = shardId === undefined ? (bucket?.access ?? 'closed') : access
     return [asSent, bare].some((query) => {
-      if (verifiedIn(keys, readSignatureOver(query)) !== undefined) return true
+      const signature = readSignatureOver(query)
+      if (verifiedIn(keys, signature) !== undefined || isLimitedReader(signature)) return true
       const { credentials } = requesterOf(query)
       const entry = typeof keys === 'string' ? undefined : keys.users.get(credentials.user)
       return entry !== undefined && entry.user !== anybody && credentials.isSignedWith(entry.token)
@@ -182,6 +186,9 @@ export function checkReader(core: Core, config: ImageConfig, request: ImageReque
   } catch (error) {
     if (codeOf(error) !== 'ACCESS_DENIED') throw error
     const signatures = [asSent, bare].flatMap((query) => signatureOver?.(query) ?? [])
+    const limited = signatures.map((each) => limitedKeyOf(bucket, each)).find(Boolean)
+    const refusal = limited && refusalOf(limited, 'read', target.key)
+    if (refusal !== undefined) throw new ClusterError('ACCESS_DENIED', refusal)
     const isUnverified = signatures.every((each) => verifiedAnywhere(core.snapshot(), each) === undefined)
     const advice = isUnverified ? signatures[0]?.proxyAdvice?.() : undefined
     throw advice === undefined ? error : new ClusterError('ACCESS_DENIED', `${messageOf(error)}. ${advice}`)

@@ -9,6 +9,7 @@ import {
 } from '@backpack/cluster-model'
 import { bucketNameRule, childrenOf, codeOf, isBucketName, type XmlElement } from '@backpack/protocol'
 import { creatorOf, denialOf, isAdmin, may, verifiedAnywhere } from '../../auth/bucket-rights.js'
+import { limitedKeyAllows, limitedKeyOf } from '../../auth/key-limits.js'
 import { clientActor } from '../../auth/client-actor.js'
 import { ApiError } from '../../common/api-error.js'
 import type { ApiResponse } from '../../common/messages.js'
@@ -28,7 +29,8 @@ export function listBuckets({ core, signature, target: { query } }: Call): ApiRe
   const snapshot = core.snapshot()
   const seesAll = isAdmin(snapshot, signature)
   const visible = [...snapshot.buckets.values()].filter(
-    ({ access }) => seesAll || may(access, signature, 'list'),
+    (bucket) =>
+      seesAll || may(bucket.access, signature, 'list') || limitedKeyAllows(bucket, signature, 'visit'),
   )
   // Tools test their keys with this request. An empty list would suggest that a wrong key is valid.
   const isUnknownUser = () =>
@@ -66,7 +68,7 @@ export async function createBucket(call: Call): Promise<ApiResponse> {
   const existing = snapshot.buckets.get(name)
   const creator = creatorOf(snapshot, signature)
   // rclone creates the bucket before it uploads, so its users must be told that it exists even if they may not create buckets.
-  if (existing !== undefined && (creator !== undefined || may(existing.access, signature, 'write')))
+  if (existing !== undefined && (creator !== undefined || uploadsTo(existing, signature)))
     throw alreadyExists(call, existing)
   if (creator === undefined) throw denialOf(snapshot, signature)
   const reserved = whyReserved(name)
@@ -96,8 +98,14 @@ export async function createBucket(call: Call): Promise<ApiResponse> {
   return { status: 200, headers: { Location: `/${name}` } }
 }
 
-function alreadyExists({ signature }: Call, { name, access }: NamedBucket): ApiError {
-  const code = may(access, signature, 'write') ? 'BucketAlreadyOwnedByYou' : 'BucketAlreadyExists'
+function uploadsTo(bucket: NamedBucket, signature: Call['signature']): boolean {
+  const prefix = limitedKeyOf(bucket, signature)?.prefix
+  return may(bucket.access, signature, 'write') || limitedKeyAllows(bucket, signature, 'create', prefix)
+}
+
+function alreadyExists({ signature }: Call, bucket: NamedBucket): ApiError {
+  const { name } = bucket
+  const code = uploadsTo(bucket, signature) ? 'BucketAlreadyOwnedByYou' : 'BucketAlreadyExists'
   return new ApiError(code, 'A bucket with this name already exists', { BucketName: name })
 }
 

@@ -42,7 +42,7 @@ async function complete(call: Call, parts: readonly NamedPart[]): Promise<ApiRes
     return checked
   }
   const options = {
-    ...writeConditionsOf(headers),
+    ...writeConditionsOf(call),
     partBytesMin: call.core.limits.partBytesMin,
     checksumsOf,
     client: call.request.client,

@@ -1,4 +1,4 @@
-// The conditions of a request. Clients of S3 often leave the quotes of an ETag out. Pure.
+// The conditions of a request. Clients of S3 often leave the quotes of an ETag out.
 import { evaluateConditions, quoteEtag, readConditionsOf } from '@backpack/protocol'
 import {
   type InternalOptions,
@@ -9,18 +9,37 @@ import {
 } from '../../../core/index.js'
 import { ApiError } from '../../common/api-error.js'
 import type { RequestHeaders } from '../../common/messages.js'
+import { type Call, limitsOf } from '../call.js'
 
 function etagsIn(header: string | undefined): string[] | undefined {
   return header?.split(',').map(quoteEtag)
 }
 
 /** A browser adds Cache-Control to a request with a standard condition, and an upload would store it. So pages have other names for them. */
-export function writeConditionsOf(headers: RequestHeaders): WriteConditions & InternalOptions {
-  return {
-    comparesS3Etag: true,
-    ifMatch: etagsIn(headers.get('if-match') ?? headers.get('x-backpack-if-match'))?.join(','),
-    ifNoneMatch: etagsIn(headers.get('if-none-match') ?? headers.get('x-backpack-if-none-match'))?.join(','),
-  }
+export function writeConditionsOf(call: Call): WriteConditions & InternalOptions {
+  const { headers } = call.request
+  const ifMatch = etagsIn(headers.get('if-match') ?? headers.get('x-backpack-if-match'))?.join(',')
+  const ifNoneMatch = etagsIn(headers.get('if-none-match') ?? headers.get('x-backpack-if-none-match'))?.join(
+    ',',
+  )
+  const key = limitsOf(call)
+  if (key?.noDelete !== true) return { comparesS3Etag: true, ifMatch, ifNoneMatch }
+  const overwriteRefusal = `The key ${key.user} may not overwrite objects`
+  if (ifMatch !== undefined) throw new ApiError('AccessDenied', overwriteRefusal)
+  // A client that has set this condition itself expects its usual failure.
+  return ifNoneMatch === '*' ? { ifNoneMatch } : { ifNoneMatch: '*', overwriteRefusal }
+}
+
+/** An expiry deletes the object later, so it needs the right to delete. Throws AccessDenied. */
+export function refuseDeferredDelete(call: Call): void {
+  const key = limitsOf(call)
+  if (key?.noDelete !== true) return
+  const { headers } = call.request
+  if (headers.has('x-backpack-expires-at') || (headers.get('x-backpack-expire-after') ?? 'never') !== 'never')
+    throw new ApiError(
+      'AccessDenied',
+      `The key ${key.user} may not delete objects, so it may not give them an expiry`,
+    )
 }
 
 const readConditions = ['if-none-match', 'if-modified-since', 'if-match', 'if-unmodified-since', 'if-range']

@@ -38,6 +38,7 @@ export async function copyObject(call: Call): Promise<ApiResponse> {
   const copiesTags = directiveIn(call, 'x-amz-tagging-directive') === 'COPY'
   const givenTags = copiesTags ? undefined : tagsInHeader(headers.get(taggingHeader))
   const acl = aclOfUpload(call)
+  const conditions = writeConditionsOf(call)
   const isOntoItself = source.bucket === bucket && source.key === key
   const stated = statedExpiryOf(headers)
   const requested = headers.get(algorithmHeader)?.toUpperCase()
@@ -59,13 +60,13 @@ export async function copyObject(call: Call): Promise<ApiResponse> {
     // A copy has no parts, so a composite checksum is computed anew, over all bytes.
     const isKept = algorithm === own.algorithm && own.type === 'FULL_OBJECT'
     const copy = await hashing(call, { body, sizeBytes }, isKept ? undefined : algorithm)
-    const tags = copiesTags && maySeeTags(call, source.bucket) ? photo.attributes?.tags : givenTags
+    const tags = copiesTags && maySeeTags(call, source) ? photo.attributes?.tags : givenTags
     return bucketOf(call).put(key, copy.body, {
       ...metadata,
       attributes: { checksum: isKept ? photo.attributes?.checksum : undefined, tags, acl },
       checksumsOf: async () => ({ whole: copy.checksum() }),
       expiresAtMs,
-      ...writeConditionsOf(headers),
+      ...conditions,
       sizeBytes,
       client,
       operation: 'Copy',
@@ -149,9 +150,9 @@ async function copyFrom<Stored extends Copy>(
   store: (open: OpenPhoto) => Promise<Stored>,
 ): Promise<Stored> {
   const { core, request, signature } = call
-  const right = readingRight(core.snapshot(), signature, source.bucket)
+  const right = readingRight(core.snapshot(), signature, source)
   const reader = { core, target: source, right }
-  const { cors } = checkRight(core.snapshot(), signature, source.bucket, right, source.key)
+  const { cors } = checkRight(core.snapshot(), signature, source.bucket, right, source.key, 'read')
   // A page must not get at another bucket by copying from it.
   refuseForeignPage(cors, request, 'GET')
   const open = found(await readableObjects(reader).open(source.key, { range }), reader)
@@ -159,11 +160,11 @@ async function copyFrom<Stored extends Copy>(
   open.body.on('error', () => undefined)
   try {
     // The read may have shown that the configuration has changed.
-    if (right === 'getObject' && readingRight(core.snapshot(), signature, source.bucket) !== right) {
+    if (right === 'getObject' && readingRight(core.snapshot(), signature, source) !== right) {
       open.body.destroy()
       return await copyFrom(call, { source, range }, store)
     }
-    checkRight(core.snapshot(), signature, source.bucket, right, source.key)
+    checkRight(core.snapshot(), signature, source.bucket, right, source.key, 'read')
     if (isUnchanged(open.photo, request.headers, `${copySourceHeader}-`)) throw conditionFailed()
     return await store(open)
   } finally {

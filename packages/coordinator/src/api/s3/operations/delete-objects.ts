@@ -6,7 +6,7 @@ import pMap from 'p-map'
 import { apiStatuses, asApiError, ApiError } from '../../common/api-error.js'
 import type { ApiResponse } from '../../common/messages.js'
 import { documentOf } from '../body/payload.js'
-import { bucketOf, type Call } from '../call.js'
+import { allowedBucket, bucketOf, type Call } from '../call.js'
 import { malformedXml, textOf, element, fields, xmlResponse } from '../xml.js'
 import { checkVersionId, writeConditionsOf } from './conditions.js'
 
@@ -19,7 +19,7 @@ type ObjectToDelete = ReturnType<typeof readObject>
 
 export async function deleteObject(call: Call): Promise<ApiResponse> {
   if (call.request.headers.get('x-minio-force-delete') === 'true') await refuseFolder(call)
-  await bucketOf(call).delete(call.target.key, writeConditionsOf(call.request.headers))
+  await bucketOf(call).delete(call.target.key, writeConditionsOf(call))
   return { status: 204, headers: {} }
 }
 
@@ -50,6 +50,7 @@ export async function deleteObjects(call: Call): Promise<ApiResponse> {
   const deleteOne = async ({ key, versionId, ifMatch, hasOtherCondition }: ObjectToDelete) => {
     const named = fields({ Key: key, VersionId: versionId })
     try {
+      allowedBucket({ ...call, target: { ...call.target, key }, use: 'change' })
       checkVersionId(versionId)
       if (hasOtherCondition)
         throw new ApiError('NotImplemented', 'Only the ETag condition is implemented for deletes')

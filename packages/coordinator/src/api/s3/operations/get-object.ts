@@ -23,6 +23,7 @@ import {
   s3ModifiedAtMs,
 } from '../../../core/index.js'
 import { verifiedIn } from '../../auth/bucket-rights.js'
+import { limitedKeyAllows } from '../../auth/key-limits.js'
 import { linkParametersV2 } from '../../auth/sigv2.js'
 import { ApiError } from '../../common/api-error.js'
 import { type ResponseHeaders, type ApiResponse, asHeaderValue } from '../../common/messages.js'
@@ -176,7 +177,9 @@ function overridesOf(call: Call): ResponseHeaders | undefined {
 
 /** A public bucket can be read with a signature that proves nothing. */
 function isSigned(call: Call): boolean {
-  const { access } = allowedBucket(call)
+  const bucket = allowedBucket(call)
+  const { access } = bucket
+  if (limitedKeyAllows(bucket, call.signature, 'read', call.target.key)) return true
   return (access === 'open' ? call.signature : verifiedIn(access, call.signature)) !== undefined
 }
 

@@ -102,6 +102,7 @@ async function uploadOfForm(call: Call, fields: FormFields, bytes: AsyncIterable
     target: { ...target, key, path, rawPath: encodePath(path), parameters: [], query: new Map() },
     signature,
     right: 'write',
+    use: 'create',
   }
   if (call.logged !== undefined) {
     call.logged.target = upload.target

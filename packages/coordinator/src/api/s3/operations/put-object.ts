@@ -17,7 +17,7 @@ const expiresAt = 'x-backpack-expires-at'
 export async function putObject(call: Call): Promise<ApiResponse> {
   const { request, target } = call
   const { contentType, headers, expiresAtMs } = photoOptionsOf(request.headers)
-  const { ifMatch, ifNoneMatch, comparesS3Etag } = writeConditionsOf(request.headers)
+  const { ifMatch, ifNoneMatch, comparesS3Etag, overwriteRefusal } = writeConditionsOf(call)
   const tags = tagsInHeader(request.headers.get(taggingHeader))
   const acl = aclOfUpload(call)
   const { payload, receive } = uploadOf(call)
@@ -30,6 +30,7 @@ export async function putObject(call: Call): Promise<ApiResponse> {
     ifMatch,
     ifNoneMatch,
     comparesS3Etag,
+    overwriteRefusal,
     attributes: (tags ?? acl) === undefined ? undefined : { tags, acl },
     sizeBytes,
     client: request.client,

@@ -11,7 +11,6 @@ import {
 import { logFailure } from '@backpack/system'
 import { Readable } from 'node:stream'
 import { type Core, type Photo, s3EtagOf, s3ModifiedAtMs, type ScanItem } from '../../../core/index.js'
-import { checkedAgain } from '../../auth/authorize-again.js'
 import { ApiError, asApiError } from '../../common/api-error.js'
 import type { ApiResponse } from '../../common/messages.js'
 import { allowedBucket, bucketOf, type Call } from '../call.js'
@@ -105,10 +104,10 @@ class ArchiveWriter {
     items: AsyncIterator<ScanItem, void>,
   ): AsyncGenerator<readonly Buffer[], void, undefined> {
     const { core, target } = this.#call
-    const authorize = checkedAgain(core, () => allowedBucket(this.#call))
     try {
       for (let next = first; next.done !== true; next = await items.next()) {
-        authorize()
+        // The key may have been revoked, or have expired.
+        allowedBucket(this.#call)
         const item = next.value
         if (item.kind === 'object') yield* this.#object(item)
         this.#cursor = item.cursor

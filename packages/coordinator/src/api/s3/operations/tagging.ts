@@ -2,6 +2,7 @@
 import { bucketTagsMax, sortedTags, type Tags } from '@backpack/protocol'
 import type { CoreBucket } from '../../../core/index.js'
 import { may } from '../../auth/bucket-rights.js'
+import { limitedKeyAllows } from '../../auth/key-limits.js'
 import { ApiError, noSuchKey } from '../../common/api-error.js'
 import type { ApiResponse } from '../../common/messages.js'
 import { documentOf } from '../body/payload.js'
@@ -14,9 +15,10 @@ import { element, xmlResponse } from '../xml.js'
 const documentBytesMax = 256 * 1024
 
 /** Those who may list a bucket may see its tags. The readers of a public bucket or folder may not. */
-export function maySeeTags({ core, signature, target }: Call, bucketName = target.bucket): boolean {
-  const bucket = core.snapshot().buckets.get(bucketName)
-  return bucket !== undefined && may(bucket.access, signature, 'list')
+export function maySeeTags({ core, signature, target }: Call, object = target): boolean {
+  const bucket = core.snapshot().buckets.get(object.bucket)
+  if (bucket === undefined) return false
+  return may(bucket.access, signature, 'list') || limitedKeyAllows(bucket, signature, 'read', object.key)
 }
 
 export async function getObjectTagging(call: Call): Promise<ApiResponse> {

@@ -24,6 +24,7 @@ export async function putInParts(
     ifMatch,
     ifNoneMatch,
     comparesS3Etag,
+    overwriteRefusal,
     checksumsOf,
     fetched,
     ...options
@@ -32,21 +33,31 @@ export async function putInParts(
   const { blobBytesMax } = scope.context.limits
   if (sizeBytes > partsMax * blobBytesMax)
     throw new ClusterError('BLOB_TOO_LARGE', `A photo must not exceed ${partsMax * blobBytesMax} bytes`)
+  const bucket = bucketOf(scope)
+  // The parts of an upload that cannot fit would only block other uploads.
+  if (bucket.quotaBytes !== undefined && fetched === undefined)
+    (await scope.context.quotas.claim(bucket, { sizeBytes })).end('failed')
   const upload = await beginUpload(scope, name, options, sizeBytes)
   const chunks = cutAt(body instanceof Uint8Array ? [body] : body, blobBytesMax)
-  const needsMd5 = bucketOf(scope).etags === 'md5' && options.attributes?.etag === undefined
+  const needsMd5 = bucket.etags === 'md5' && options.attributes?.etag === undefined
   const md5 = needsMd5 ? createHash('md5') : undefined
   try {
     const wanted: UploadedPart[] = []
     for (let leftBytes = sizeBytes; leftBytes > 0; leftBytes -= blobBytesMax) {
       const partBytes = Math.min(leftBytes, blobBytesMax)
       const part = { body: take(chunks, partBytes, md5), sizeBytes: partBytes, client, getsEtag: false }
-      wanted.push(await putPart(scope, { ...upload, number: wanted.length + 1 }, part))
+      wanted.push(
+        await putPart(
+          scope,
+          { ...upload, number: wanted.length + 1 },
+          { ...part, isFetched: fetched !== undefined },
+        ),
+      )
     }
     if ((await chunks.next()).done !== true)
       throw new ClusterError('LENGTH_MISMATCH', `${sizeBytes} bytes were declared, but more were received`)
     const attributes = md5 && { etag: md5.digest('hex') }
-    const conditions = { ifMatch, ifNoneMatch, comparesS3Etag }
+    const conditions = { ifMatch, ifNoneMatch, comparesS3Etag, overwriteRefusal }
     return await completeUpload(scope, upload, {
       wanted,
       attributes,

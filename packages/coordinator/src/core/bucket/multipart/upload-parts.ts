@@ -77,7 +77,10 @@ export async function putPart(
     getsEtag = true,
     sizeBytes,
     client,
-  }: Pick<BucketBlob, 'body' | 'getsEtag' | 'attributes' | 'sizeBytes' | 'client'>,
+    isFetched = false,
+  }: Pick<BucketBlob, 'body' | 'getsEtag' | 'attributes' | 'sizeBytes' | 'client'> & {
+    readonly isFetched?: boolean
+  },
 ): Promise<UploadedPart> {
   if (!Number.isInteger(number) || number < 1 || number > partsMax)
     throw new ClusterError('PART_INVALID', `A part number must be from 1 to ${partsMax}`)
@@ -89,7 +92,16 @@ export async function putPart(
   const checkSize = await sizeCheckOf(scope, { ...upload, number }, { body, sizeBytes })
   const receipt = await uploadToBucket(
     scope,
-    { name, body, attributes, getsEtag, sizeBytes, client, checkSize },
+    {
+      name,
+      body,
+      attributes,
+      getsEtag,
+      sizeBytes,
+      client,
+      checkSize,
+      replacedBytes: isFetched ? undefined : 0,
+    },
     { kind: 'internal', preferredShardId },
   )
   return uploadedPartOf({ ...listedPhotoOf(id, receipt.shardId, receipt), number })

@@ -13,7 +13,7 @@ export type BucketReadContext = ConsistencyContext &
 
 export type BucketWriteContext = BucketReadContext &
   UploadContext &
-  Pick<CoreContext, 'releaseParts' | 'events'>
+  Pick<CoreContext, 'releaseParts' | 'events' | 'quotas'>
 
 export interface BucketScope extends ConsistencyScope {
   readonly context: BucketReadContext

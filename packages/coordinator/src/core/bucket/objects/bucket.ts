@@ -72,6 +72,8 @@ export interface BodyOptions {
 export interface InternalOptions {
   /** Those of complete() are added to those of begin(). What a `receive` function supplies takes precedence. */
   readonly attributes?: ObjectAttributes | undefined
+  /** If `ifNoneMatch` does not hold, the call throws ACCESS_DENIED with this message. */
+  readonly overwriteRefusal?: string | undefined
   /** Whether the conditions refer to s3EtagOf() instead of `etag`. */
   readonly comparesS3Etag?: boolean | undefined
   /** For complete(), and for a put() that needs several parts. It is called before the photo is written, and may throw to prevent that. */

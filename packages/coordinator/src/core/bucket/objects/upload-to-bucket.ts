@@ -35,6 +35,8 @@ export interface BucketBlob extends BodyOptions {
   readonly needsAdmission?: boolean | undefined
   /** Gets the number of bytes that have arrived so far, and throws to end the upload. */
   readonly checkSize?: UploadSender['checkSize']
+  /** Set if the quota of the bucket applies: the size of what the upload replaces. */
+  readonly replacedBytes?: number | undefined
 }
 
 export interface BucketReceipt extends PutReceipt {
@@ -48,7 +50,31 @@ export interface BucketReceipt extends PutReceipt {
 const noMd5 = '0'.repeat(32)
 
 /** Has the guarantees and errors of handlePut(). The caller confirms a conditional write, and releases its lock whatever happens. */
-export async function uploadToBucket(
+export function uploadToBucket(
+  scope: BucketWriteScope,
+  blob: BucketBlob,
+  write: BucketWrite,
+): Promise<BucketReceipt> {
+  const bucket = bucketOf(scope)
+  const { body, replacedBytes } = blob
+  if (bucket.quotaBytes === undefined || replacedBytes === undefined)
+    return uploadAdmitted(scope, blob, write)
+  const sizeBytes = body instanceof Uint8Array ? body.length : blob.sizeBytes
+  return scope.context.quotas.claim(bucket, { sizeBytes, replacedBytes }).then(async (claim) => {
+    const checkSize = (bytes: number) => {
+      blob.checkSize?.(bytes)
+      claim.checkSize(bytes)
+    }
+    let receipt: BucketReceipt | undefined
+    try {
+      return (receipt = await uploadAdmitted(scope, { ...blob, checkSize }, write))
+    } finally {
+      claim.end(receipt === undefined ? 'failed' : 'stored')
+    }
+  })
+}
+
+async function uploadAdmitted(
   scope: BucketWriteScope,
   blob: BucketBlob,
   write: BucketWrite,
@@ -104,7 +130,11 @@ function receive(
 ): Promise<ReceivedBody> {
   const { body } = blob
   const isInspected = mustBeImage(scope, blob)
-  const checkSize = isInspected ? (sizeBytes: number) => checkAnnounced(scope, { sizeBytes }) : blob.checkSize
+  const checkImageSize = (sizeBytes: number) => {
+    checkAnnounced(scope, { sizeBytes })
+    blob.checkSize?.(sizeBytes)
+  }
+  const checkSize = isInspected ? checkImageSize : blob.checkSize
   if (typeof body !== 'function')
     return scope.context.receiver.receiveFrom(body, blob.sizeBytes, needsMd5, checkSize)
   // No store gets an image before it is admitted.

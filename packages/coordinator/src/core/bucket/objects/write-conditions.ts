@@ -17,7 +17,7 @@ export function hasConditions({ ifMatch, ifNoneMatch }: WriteConditions): boolea
 /** Throws PRECONDITION_FAILED (details.exists) and NODES_AWAY. */
 export function checkConditions(
   lookup: NameLookup,
-  { ifMatch, ifNoneMatch, comparesS3Etag }: WriteConditions & InternalOptions,
+  { ifMatch, ifNoneMatch, comparesS3Etag, overwriteRefusal }: WriteConditions & InternalOptions,
 ): void {
   const live = existingIn(lookup)
   // The node that has responded for this shard may have missed a change.
@@ -34,8 +34,9 @@ export function checkConditions(
   const hasLostVersion = isLost(live) && ifMatch?.includes(`"${live?.version}-`) === true
   if (ifMatch !== undefined && !isAmong(etag, ifMatch) && !hasLostVersion)
     throw new ClusterError('PRECONDITION_FAILED', 'The photo does not match the precondition', { exists })
-  if (ifNoneMatch !== undefined && isAmong(etag, ifNoneMatch))
-    throw new ClusterError('PRECONDITION_FAILED', 'A photo with this name already exists', { exists })
+  if (ifNoneMatch === undefined || !isAmong(etag, ifNoneMatch)) return
+  if (overwriteRefusal !== undefined) throw new ClusterError('ACCESS_DENIED', overwriteRefusal)
+  throw new ClusterError('PRECONDITION_FAILED', 'A photo with this name already exists', { exists })
 }
 
 /** Clients of S3 send ETags with and without their quotes. */

@@ -65,6 +65,8 @@ export async function writeObject(
     client,
     getsEtag: !isMultipart,
     needsAdmission: !isMultipart,
+    // The parts of a multipart object have passed the quota already.
+    replacedBytes: isMultipart ? undefined : sizeOf(before),
   }
   const receipt = await (isConditional
     ? writeConditionally(scope, { object, blob, before }, (lookup) => checkConditions(lookup, conditions))
@@ -81,6 +83,11 @@ export async function writeObject(
     await reportCreation(scope, `ObjectCreated:${kind}`, object.name, receipt)
   }
   return receipt.image === undefined ? stored : { ...stored, image: receipt.image }
+}
+
+function sizeOf({ newest }: NameLookup): number {
+  const blob = newest?.blob
+  return blob === undefined ? 0 : (pointerIn(blob)?.sizeBytes ?? blob.sizeBytes)
 }
 
 async function writeUnconditionally(
