@@ -2,7 +2,7 @@
 import { registerDaemon } from '@backpack/cluster-model'
 import type { ListenHandler } from '@backpack/http-server'
 import { ClusterError } from '@backpack/protocol'
-import { lazily } from '@backpack/system'
+import { lazily, ThreadSlices } from '@backpack/system'
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import { type Core, kindOfMethod, noBucket } from '../../core/index.js'
 import { packageVersion } from '../../package-version.js'
@@ -32,7 +32,12 @@ export async function startPlain(
   let isDraining = false
   let status: StatusRoutes | undefined
   const openStatus = lazily(async () => {
+    // The first command of the owner gets here while visitors read. In one piece, this would block them for 50 ms.
+    const slices = new ThreadSlices()
+    await import('prom-client')
+    await slices.next()
     const { openStatusRoutes } = await import('../status/status-routes.js')
+    await slices.next()
     return (status = await openStatusRoutes(core, { draining: () => isDraining }))
   })
   // Uptime and process metrics count from here. The admin listener may never be used, so it waits for a request.
