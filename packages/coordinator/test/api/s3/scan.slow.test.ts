@@ -1,5 +1,5 @@
 // The scan of a bucket through real stores, with the client, GNU tar and raw requests.
-import { revokeKey } from '@backpack/cluster-model'
+import { revokeKey, treePaths, writeNode } from '@backpack/cluster-model'
 import { TcpProxy } from '@backpack/test-cluster/tcp-proxy'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { spawnSync } from 'node:child_process'
@@ -105,17 +105,30 @@ test('shards can be scanned separately, and every cursor continues with the rest
 })
 
 test('the lookup decides, and not the scanned copy', async () => {
-  const { put, scan, node, stored, coordinator } = await start({ nodesPerShard: [2, 1] })
-  await Promise.all(Array.from({ length: 20 }, (_, at) => put(`photo-${at}`, 100)))
-  const [deleted, replaced] = await scan({ shard: '1' })
+  const { scan, node, stored, coordinator } = await start({ nodesPerShard: [2, 1] })
+  const [deleted, replaced] = ['deleted', 'replaced']
   const nameOf = (key: string) => `-/b/${coordinator.snapshot.buckets.get('photos')!.namespace}/${key}`
+  // An upload could go to either shard.
+  const first = { version: BigInt(Date.now()) << 16n }
+  for (const key of [deleted, replaced])
+    for (const id of ['11', '12']) await node(id).store.put(nameOf(key), Buffer.from('older'), first)
   const version = BigInt(Date.now() + 1_000) << 16n
-  await node('21').store.put(nameOf(deleted!), Buffer.from('moved'), { version })
-  await node('21').store.delete(nameOf(deleted!), { version: version + 2n })
-  stored.set(replaced!, Buffer.from('newer'))
-  await node('12').store.put(nameOf(replaced!), Buffer.from('newer'), { version })
+  await node('21').store.put(nameOf(deleted), Buffer.from('moved'), { version })
+  await node('21').store.delete(nameOf(deleted), { version: version + 2n })
+  stored.set(replaced, Buffer.from('newer'))
+  await node('12').store.put(nameOf(replaced), Buffer.from('newer'), { version })
   const keys = await scan()
-  expect([keys.includes(deleted!), keys.includes(replaced!)]).toEqual([false, true])
+  expect([keys.includes(deleted), keys.includes(replaced)]).toEqual([false, true])
+})
+
+test('an empty disk is not chosen, even before a replicator has recorded it', async () => {
+  const { put, scan, node, tree } = await start()
+  await put('cat', 10)
+  const record = { run: '0123456789abcdef', changedAtMs: 0 }
+  await writeNode(tree, `${treePaths.lineage}/11`, Buffer.from(JSON.stringify(record)))
+  await node('11').restartEmpty()
+  await node('12').stop()
+  await expect(scan()).rejects.toThrow(/cannot be scanned/)
 })
 
 test('a copy that waits for a write is not chosen', async () => {

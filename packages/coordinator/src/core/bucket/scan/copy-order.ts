@@ -14,9 +14,10 @@ import {
 import { linesIn } from '@backpack/store-client'
 import { parseJson } from '@backpack/system'
 import * as z from 'zod'
-import { requireCaughtUp } from '../../consistency/completeness.js'
+import { queryDataLoss, requireCaughtUp } from '../../consistency/completeness.js'
 import { noCurrentCopy } from '../../consistency/plan-outage.js'
 import { figuresOf } from '../../nodes/node-figures.js'
+import { readEpochRecord } from '../../nodes/store-uuids.js'
 import type { BucketScope } from '../objects/bucket-scope.js'
 import type { CopyPosition } from './scan-cursor.js'
 
@@ -60,7 +61,7 @@ export async function beginOrder(
       // The check comes first. The copy then has all that it had to have when it fixes the latest version of the scan.
       const isCurrent = await currentCopies.suffice(shard, [node], before)
       if (isCurrent === false) throw noCurrentCopy(shard, currentCopies.of(shard))
-      if (isCurrent === undefined) await requireCaughtUp(scope, [node], [shard])
+      if (isCurrent === undefined) await requireFilled(scope, shard, node)
       return await openOrder(scope, node, request)
     } catch (error) {
       if (codeOf(error) === undefined) throw error
@@ -71,6 +72,16 @@ export async function beginOrder(
   throw new ClusterError('NODES_AWAY', `Shard ${shard.id} of the bucket cannot be scanned. ${reason}`, {
     cause,
   })
+}
+
+/** For a shard without a record of current copies. A new disk is empty for a while before a replicator records that. */
+async function requireFilled(scope: BucketScope, shard: Shard, node: ServerNode): Promise<void> {
+  if (shard.nodes.length === 1) return
+  const { context } = scope
+  const { hasLostData } = await queryDataLoss(context, node, await readEpochRecord(context.tree, node))
+  if (hasLostData)
+    throw new ClusterError('NODES_AWAY', `Node ${node.id} is incomplete until it has been repaired`)
+  await requireCaughtUp(scope, [node], [shard])
 }
 
 function explain(cause: unknown): string {
