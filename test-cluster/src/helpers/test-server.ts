@@ -18,6 +18,8 @@ export interface TestServerOptions {
   readonly build?: string
   readonly directory?: string
   readonly disks?: readonly string[]
+  /** Default: another free one at each start. */
+  readonly port?: number
   /** Further options of `backpack start`. */
   readonly args?: readonly string[]
   /** The environment of the server and the commands. */
@@ -31,7 +33,7 @@ export interface TestServerOptions {
 export class TestServer {
   readonly directory: string
   readonly transcript: string[]
-  /** Changes with each start. */
+  /** Changes with each start, unless the port is given. */
   url = ''
   /** Set it before a start to upgrade or roll back. */
   build: string
@@ -54,8 +56,8 @@ export class TestServer {
 
   /** Resolves after the start message, which waits a few seconds for readiness. Rejects with the output of a refused start. */
   async start(...further: string[]): Promise<this> {
-    const { disks = [], args = [], env, preload } = this.#options
-    const words = ['start', this.directory, '--port=0', ...disks.map((disk) => `--disk=${disk}`)]
+    const { disks = [], args = [], env, port = 0, preload } = this.#options
+    const words = ['start', this.directory, `--port=${port}`, ...disks.map((disk) => `--disk=${disk}`)]
     words.push(...args, ...further, ...this.#clusterArgs)
     this.transcript.push(`backpack ${words.join(' ')} &`)
     const flags = preload && {

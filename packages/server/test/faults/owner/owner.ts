@@ -1,5 +1,7 @@
 // The steps of a sequence. Each does what an owner or an accident would do, and tells the reference.
+import { codeOf, messageOf } from '@backpack/protocol'
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
+import { scanBucket } from '../../../../coordinator/src/client.js'
 import { Application } from './application.js'
 import { contentOf, versionsIn } from './disk-contents.js'
 import { Move } from './move.js'
@@ -120,6 +122,28 @@ export class Owner implements Record<StepName, (choice: number) => Promise<Permi
       const file = existsSync(`${folder}/${key}`) ? readFileSync(`${folder}/${key}`, 'utf8') : undefined
       if (typeof current === 'number' && file !== contentOf(current))
         throw new Violation(`Export: it has succeeded without version ${current} of ${key}`)
+    }
+  }
+
+  /** A scan may be refused. One that ends must have each object that a read returns, in that version. */
+  async checkScan(): Promise<void> {
+    const { site, reference } = this
+    if (site.url === undefined) return
+    const scanned = new Map<string, string>()
+    try {
+      for await (const entry of scanBucket({ endpoint: site.url, bucket: 'photos', retryForMs: 0 }))
+        if (entry.type === 'object') scanned.set(entry.key, String(await entry.bytes()))
+    } catch (error) {
+      if (codeOf(error) === undefined) throw error
+      return site.note(`# A scan fails: ${messageOf(error)}`)
+    }
+    for (const key of new Set(reference.keyOf.filter((each) => !reference.uncertain.has(each)))) {
+      const current = await this.read(key)
+      const wanted = typeof current === 'number' ? contentOf(current) : undefined
+      if ((wanted !== undefined || current === 'status 404') && scanned.get(key) !== wanted)
+        throw new Violation(
+          `Scan: it has ${scanned.get(key) ?? 'nothing'} for ${key}, but a read gets ${current}`,
+        )
     }
   }
 

@@ -47,8 +47,10 @@ export async function play(build: Build, sequence: Sequence): Promise<Failure | 
       if (name !== 'status') continue
       await checkWarnings(owner)
       await checkRequests(site)
+      await owner.checkScan()
     }
     await checkRecovery(owner)
+    await owner.checkScan()
     await checkEvents(owner)
     // The next check allows two seconds for erasing what was deleted long before, so an alert about lateness is then true.
     if (isHealthy) monitor.requireNoAlert()
