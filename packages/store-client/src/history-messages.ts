@@ -13,6 +13,11 @@ export interface HistorySelection {
   readonly latest?: number | undefined
   /** The overwrites and deletes after this time do not count towards `latest`. */
   readonly beforeMs?: number | undefined
+  /**
+   * Only the current versions of the names that were written last, and only this many. It is for a whole bucket, and excludes the other
+   * fields. No store ignores it: one of 1.6.0 or earlier refuses it.
+   */
+  readonly newest?: number | undefined
 }
 
 export interface HistoryQuery extends HistorySelection {
@@ -62,7 +67,7 @@ export interface HistoryEnd {
   readonly next?: string | undefined
   /** How many blobs with the prefix exist and have a version up to `sinceMs`, in all pages together. */
   readonly older?: number | undefined
-  /** Set if `latest` has left out the changes up to this time. */
+  /** Set if `latest` or `newest` has left out the changes up to this time. */
   readonly omittedUntilMs?: number | undefined
   readonly keepDeletedMs?: number | undefined
   /** The store retains what was replaced after this time. Missing without a trash, and up to 1.3.0. */

@@ -86,8 +86,8 @@ export class StoreHistoryClient {
 
   /** The page is read at once, so that a slow caller holds nothing in the store. */
   async page(node: StoreNode, query: HistoryQuery, signal?: AbortSignal): Promise<HistoryPage> {
-    const { prefix, after, sinceMs: since, bytesMax: bytes, countsOlder } = query
-    const parameters = { prefix, after, since, bytes, count: countsOlder === true ? 1 : undefined }
+    const { prefix, after, sinceMs: since, bytesMax: bytes, countsOlder, newest } = query
+    const parameters = { prefix, after, since, bytes, newest, count: countsOlder === true ? 1 : undefined }
     const { limit, sample, latest, untilMs: until, beforeMs: before, isTrashOnly } = query
     const selection = { limit, sample, latest, until, before, trash: isTrashOnly === true ? 1 : undefined }
     const post = (more = {}) =>

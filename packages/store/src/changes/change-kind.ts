@@ -17,6 +17,7 @@ import { checkChanges } from './check-changes.js'
 import { expiredKeys, findChanges } from './find-changes.js'
 import type { KnownNeedle } from './known-needle.js'
 import type { ChangedName, Changes } from './name-records.js'
+import { findNewest } from './newest-blobs.js'
 
 const writeBufferBytesMax = 16 * 1024 * 1024
 /** A query gives up before its process counts as stuck. The store then scans its index logs. */
@@ -86,7 +87,10 @@ async function read(
   try {
     if (query.kind === 'needles') return await readNeedles(reader, query.names)
     if (query.kind === 'replaced') return await readReplaced(reader, query.nowMs, query.from)
-    const changes = await findChanges(reader, query.query, query.nowMs)
+    const { newest } = query.query
+    const changes = await (newest === undefined
+      ? findChanges(reader, query.query, query.nowMs)
+      : findNewest(reader, { ...query.query, newest }, query.nowMs))
     return {
       ...changes,
       visitedKeys: reader.visitedKeys,

@@ -198,7 +198,7 @@ export function expiredKeys(nowMs: number): KeyRange {
   return keysFrom(keySpaces.expiring, keySpaces.expiring + formatTime(nowMs))
 }
 
-function periodIn(
+export function periodIn(
   space: string,
   { prefix, sinceMs, untilMs = undatedMs }: Pick<HistoryQuery, 'prefix' | 'sinceMs' | 'untilMs'>,
 ): KeyRange {
@@ -206,6 +206,6 @@ function periodIn(
   return keysFrom(start + formatTime(sinceMs + 1), start + formatTime(untilMs))
 }
 
-function nameAfterTime(key: string, scope: string): string {
+export function nameAfterTime(key: string, scope: string): string {
   return scope + key.slice(1 + scope.length + timeDigits)
 }

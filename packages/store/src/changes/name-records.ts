@@ -20,7 +20,7 @@ export interface Changes {
   readonly next: string | undefined
   /** See HistoryEnd. */
   readonly older: number | undefined
-  /** The time of the query, unless its `latest` has raised that. */
+  /** The time of the query, unless its `latest` or `newest` has raised that. */
   readonly sinceMs: number
 }
 

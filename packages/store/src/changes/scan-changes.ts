@@ -93,7 +93,7 @@ function millisecondFilter({ volumes }: LogScanContext): (cursor: IndexCursor, t
 }
 
 /** Compares from the end, because the names of a bucket have a long beginning in common. */
-function startsWith({ bytes, nameStart, nameEnd }: IndexCursor, prefix: Buffer): boolean {
+export function startsWith({ bytes, nameStart, nameEnd }: IndexCursor, prefix: Buffer): boolean {
   if (nameEnd - nameStart < prefix.length) return false
   for (let at = prefix.length - 1; at >= 0; at--) if (bytes[nameStart + at] !== prefix[at]) return false
   return true
@@ -103,6 +103,6 @@ function nameOf({ bytes, nameStart, nameEnd }: IndexCursor): string {
   return bytes.toString('latin1', nameStart, nameEnd)
 }
 
-function nameBytesOf({ bytes, nameStart, nameEnd }: IndexCursor): Buffer {
+export function nameBytesOf({ bytes, nameStart, nameEnd }: IndexCursor): Buffer {
   return bytes.subarray(nameStart, nameEnd)
 }

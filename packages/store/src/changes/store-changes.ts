@@ -10,6 +10,7 @@ import type { ChangeQuery, ChangeResult, ChangeResults, SentName } from './chang
 import type { KnownNeedle } from './known-needle.js'
 import type { ChangedName, Changes } from './name-records.js'
 import { NeedleScan } from './needle-scan.js'
+import { scanNewest } from './newest-blobs.js'
 import { scanChanges } from './scan-changes.js'
 
 /** In one query of the index. */
@@ -59,6 +60,9 @@ export class StoreChanges {
   /** The names for one page of the history. Throws what `throwIfStopped` throws. */
   async page(query: HistoryQuery, throwIfStopped: () => void): Promise<Changes> {
     const found = await this.ask({ kind: 'changes', query, nowMs: Date.now() })
+    const { newest } = query
+    if (found === undefined && newest !== undefined)
+      return this.#track(scanNewest(this.#context, { ...query, newest }, throwIfStopped))
     if (found === undefined) return this.#track(scanChanges(this.#context, query, throwIfStopped))
     const names: ChangedName[] = []
     for await (const some of decodeInSlices(found.names)) names.push(...some)

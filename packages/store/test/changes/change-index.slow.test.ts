@@ -91,6 +91,29 @@ test('the searches by name and by time find the same pages among many names', as
   }
 })
 
+test('the index and the scan find the same newest blobs, and no deleted, expired or foreign one', async () => {
+  const store = await openIndexed()
+  const put = (key: string, ms: number, more = {}) =>
+    store.put(scope + key, photo, { version: versionAt(ms), ...more })
+  await Promise.all(Array.from({ length: 3_000 }, (_, at) => put(`moved/${1_000 + at}`, 100)))
+  await put('moved/1000', 200)
+  await put('deleted', 300)
+  await store.delete(`${scope}deleted`, { version: versionAt(301) })
+  await put('expired', 400, { expiresAtMs: Date.now() - 1_000 })
+  await put('ä', 500)
+  await store.put('-/b/photos2/other', photo, { version: versionAt(600) })
+  for (const [query, keys, omittedUntilMs] of [
+    [{ newest: 1 }, ['ä'], 499],
+    [{ newest: 4 }, ['moved/1000', 'moved/3998', 'moved/3999', 'ä'], 99],
+    [{ newest: 4, bytesMax: 1 }, ['moved/1000', 'moved/3998', 'moved/3999', 'ä'], 99],
+    [{ newest: 2, sinceMs: 100 }, ['moved/1000', 'ä'], undefined],
+  ] as const) {
+    const found = await byIndex(() => historyOf(store, query))
+    expect([keysIn(found), found.omittedUntilMs]).toEqual([keys, omittedUntilMs])
+    expect(await byScan(() => historyOf(store, query))).toEqual(found)
+  }
+})
+
 test('a store whose index cannot be built still lists its whole trash', async () => {
   const path = await withTrash()
   rmSync(join(path, 'changes'), { recursive: true })

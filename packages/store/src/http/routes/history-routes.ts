@@ -7,6 +7,7 @@ import * as z from 'zod'
 import { checkRange } from '../../engine/blob/blob-handle.js'
 import { parseVersion } from '../../engine/volume/blob-version.js'
 import { parseHint } from '../../maintenance/history/location-hint.js'
+import { scopeOf } from '../../changes/change-entry.js'
 import type { Store } from '../../store.js'
 import type { RequestAccess } from '../auth/request-access.js'
 import { defaultContentType } from '../response-head.js'
@@ -18,6 +19,7 @@ import { sendLines, withHeartbeat } from './send-lines.js'
 
 /** Most of them wait for their turn, and hold no memory. */
 const pagesMax = 64
+const newestMax = 10_000
 
 const wholeNumber = z
   .string()
@@ -25,20 +27,26 @@ const wholeNumber = z
   .transform(Number)
 const positive = wholeNumber.pipe(z.int().min(1))
 
-const pageQuery = z.strictObject({
-  prefix: z.string().default(''),
-  after: z.string().optional(),
-  /** ms since 1970 */
-  since: wholeNumber,
-  bytes: wholeNumber.pipe(z.int().min(1).max(historyPageBytesMax)).default(historyPageBytesMax),
-  count: z.literal('1').optional(),
-  trash: z.literal('1').optional(),
-  until: wholeNumber.optional(),
-  sample: positive.optional(),
-  limit: positive.optional(),
-  latest: positive.optional(),
-  before: wholeNumber.optional(),
-})
+const pageQuery = z
+  .strictObject({
+    prefix: z.string().default(''),
+    after: z.string().optional(),
+    /** ms since 1970 */
+    since: wholeNumber,
+    bytes: wholeNumber.pipe(z.int().min(1).max(historyPageBytesMax)).default(historyPageBytesMax),
+    count: z.literal('1').optional(),
+    trash: z.literal('1').optional(),
+    until: wholeNumber.optional(),
+    sample: positive.optional(),
+    limit: positive.optional(),
+    latest: positive.optional(),
+    before: wholeNumber.optional(),
+    newest: positive.pipe(z.int().max(newestMax)).optional(),
+  })
+  .refine(({ newest, prefix }) => newest === undefined || (prefix !== '' && prefix === scopeOf(prefix)), {
+    path: ['newest'],
+    error: 'needs the prefix of a whole bucket',
+  })
 
 const findQuery = z.strictObject({
   name: z.string(),

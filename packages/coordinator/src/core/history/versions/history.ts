@@ -30,7 +30,7 @@ export interface History extends AsyncIterable<ObjectHistory> {
   readonly completeSinceMs: number
   /** How many objects exist and have not changed, or 0 without `countsUnchanged`. Final after the iteration. */
   readonly unchanged: number
-  /** `latest` has left out changes up to this time, or 0 if none. Final after the iteration. */
+  /** `latest` or `newest` has left out changes up to this time, or 0 if none. Final after the iteration. */
   readonly omittedUntilMs: number
   /** Whether the nodes have already sent all their changes. */
   readonly isShort: boolean
