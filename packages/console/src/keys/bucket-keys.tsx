@@ -29,8 +29,8 @@ export function BucketKeys({ bucket: { name } }: { bucket: BucketView }): VNode 
           <select name="accessKey" required>
             <option value="">Select a key</option>
             {keys.value?.map((key) => (
-              <option key={key.accessKey} value={key.accessKey}>
-                {key.accessKey} ({accessOf(key)})
+              <option key={key.accessKey} value={key.accessKey} disabled={key.limits !== undefined}>
+                {key.accessKey} ({key.limits ? 'limited, so it cannot be changed' : accessOf(key)})
               </option>
             ))}
           </select>

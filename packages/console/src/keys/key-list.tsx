@@ -1,5 +1,5 @@
 import type { VNode } from 'preact'
-import { useEffect } from 'preact/hooks'
+import { useEffect, useState } from 'preact/hooks'
 import { CopyField } from '../components/copy-field.js'
 import { ask, Dialog, openDialog } from '../components/dialog.js'
 import { Choices, Field, optionsOf, ReportLines, textIn } from '../components/form.js'
@@ -91,7 +91,9 @@ function askForKey(onCreated: () => void): void {
     })
     if (!hasKeys) setCredentials({ accessKey: key.accessKey, secretKey: key.secretKey })
     // After the form has closed, so that the focus returns to the button that opened it.
-    setTimeout(() => openDialog((close) => <NewKey created={key} onDone={close} />))
+    setTimeout(() =>
+      openDialog((close) => <NewKey created={key} isForMetrics={limits.metrics} onDone={close} />),
+    )
     onCreated()
     void refreshSession()
   }
@@ -100,32 +102,47 @@ function askForKey(onCreated: () => void): void {
   const fields = (
     <>
       <Field label="Name" name="accessKey" hint="It is also the S3 access key." required />
-      {hasKeys && <Choices label="Permissions" name="role" chosen="write" options={roles} />}
+      {hasKeys && <Permissions buckets={usable} />}
       {!hasKeys && <SetupCodeField />}
       {!hasKeys && <p class="message info">{first}</p>}
-      {usable.length > 0 && (
-        <Choices label="Buckets" name="buckets" chosen={hasKeys ? [] : usable} options={optionsOf(usable)} />
-      )}
-      {hasKeys && (
-        <>
-          <Field
-            label="Prefix"
-            name="prefix"
-            hint="Optional. The key works only below it, such as users/1/"
-          />
-          <Field
-            label="Days until it expires"
-            name="days"
-            type="number"
-            min={1}
-            max={36_500}
-            hint="Optional. A key with any limit cannot sign in to the console."
-          />
-        </>
+      {!hasKeys && usable.length > 0 && (
+        <Choices label="Buckets" name="buckets" chosen={usable} options={optionsOf(usable)} />
       )}
     </>
   )
   ask('Create key', { action: 'Create', onSubmit }, fields)
+}
+
+/** Shows only the fields that the chosen role can have. */
+function Permissions({ buckets }: { buckets: readonly string[] }): VNode {
+  const [role, setRole] = useState('write')
+  return (
+    <>
+      <div onChange={({ target }) => setRole((target as HTMLInputElement).value)}>
+        <Choices label="Permissions" name="role" chosen="write" options={roles} />
+      </div>
+      {role !== 'metrics' && buckets.length > 0 && (
+        <Choices label="Buckets" name="buckets" chosen={[]} options={optionsOf(buckets)} />
+      )}
+      {role !== 'metrics' && role !== 'admin' && (
+        <Field
+          label="Prefix"
+          name="prefix"
+          hint="Optional, such as users/1/. The key works only for objects that begin with it."
+        />
+      )}
+      {role !== 'admin' && (
+        <Field
+          label="Days until it expires"
+          name="days"
+          type="number"
+          min={1}
+          max={36_500}
+          hint="Optional. A key with any limit cannot sign in to the console."
+        />
+      )}
+    </>
+  )
 }
 
 function askToRevoke(accessKey: string, onRevoked: () => void): void {
@@ -144,11 +161,13 @@ function hasExpired({ expiresAtMs = Number.POSITIVE_INFINITY }: Limits): boolean
   return expiresAtMs <= Date.now()
 }
 
-function describeLimits({ prefix, noDelete, expiresAtMs }: Limits): string {
+function describeLimits(limits: Limits): string {
+  const { prefix, noDelete, expiresAtMs } = limits
   return [
-    prefix !== '' && `Only below ${formatName(prefix)}`,
+    prefix !== '' && `Only the prefix ${formatName(prefix)}`,
     noDelete && 'Never deletes or overwrites',
-    expiresAtMs !== undefined && `Valid until ${formatTime(expiresAtMs)}`,
+    expiresAtMs !== undefined &&
+      `${hasExpired(limits) ? 'Expired on' : 'Valid until'} ${formatTime(expiresAtMs)}`,
   ]
     .filter(Boolean)
     .join(' · ')
@@ -167,7 +186,8 @@ function describeGrants({ buckets, shards }: Pick<Key, 'buckets' | 'shards'>): V
 }
 
 /** Only its button closes it, because the secret cannot be shown again. */
-function NewKey({ created, onDone }: { created: CreatedKey; onDone: () => void }): VNode {
+function NewKey(props: { created: CreatedKey; isForMetrics: boolean; onDone: () => void }): VNode {
+  const { created, isForMetrics, onDone } = props
   const { accessKey, secretKey } = created
   const warnings = ['Save the secret key now. It is not shown again', ...created.warnings]
   useEvent(window, 'beforeunload', (event) => event.preventDefault())
@@ -184,10 +204,19 @@ function NewKey({ created, onDone }: { created: CreatedKey; onDone: () => void }
       <div class="stack">
         <ReportLines report={{ done: [], warnings }} />
         <CopyField label="Secret key" text={secretKey} />
-        <CopyField label="Environment variables" text={variables.join('\n')}>
-          <small>The AWS CLI and the SDKs read these.</small>
-        </CopyField>
-        <CopyField label="Node.js client" text={program} />
+        {isForMetrics ? (
+          <p>
+            Give the name and the secret key to Prometheus, as the user and the password for{' '}
+            <code>/-/metrics</code>.
+          </p>
+        ) : (
+          <>
+            <CopyField label="Environment variables" text={variables.join('\n')}>
+              <small>The AWS CLI and the SDKs read these.</small>
+            </CopyField>
+            <CopyField label="Node.js client" text={program} />
+          </>
+        )}
         <div class="row actions">
           <Button kind="primary" label="Done" onClick={onDone} />
         </div>
