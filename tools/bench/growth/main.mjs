@@ -29,6 +29,34 @@ const tasks = {
       )
     },
   },
+  latest: {
+    work: 'the 500 latest uploads',
+    measure(site, runs) {
+      const list = () => site.request('/-/ui/latest?bucket=photos', { method: 'POST', body: '{}' })
+      return repeat(runs, () => site.measure(async () => assert.equal(JSON.parse(await list()).length, 500)))
+    },
+  },
+  search: {
+    work: 'searches for ten keys, deleted keys, folders and unknown keys, and one large folder',
+    measure(site, runs) {
+      const keys = site.fixture.keysOf(site.shape, 'plain', 10)
+      const deleted = site.fixture.keysOf(site.shape, 'deleted', 10)
+      const others = [...keys.flatMap((key) => [dirname(key), `${key}.unknown`]), 'albums/']
+      /** @param {string} prefix */
+      const inTrash = (prefix) =>
+        site.request('/-/ui/trash?bucket=photos', { method: 'POST', body: JSON.stringify({ prefix }) })
+      // These are the requests of the console's search field, except each HEAD that finds nothing.
+      async function search() {
+        for (const key of keys) await site.request(`/photos/${key}`, { method: 'HEAD' })
+        for (const key of deleted) assert.equal(JSON.parse(await inTrash(key)).entries.length, 1)
+        for (const prefix of others) {
+          await inTrash(prefix)
+          await site.request(`/photos?list-type=2&max-keys=500&delimiter=/&prefix=${prefix}`)
+        }
+      }
+      return repeat(runs, () => site.measure(search))
+    },
+  },
   recent: {
     work: 'the trash of the last hour, with ten entries',
     async measure(site, runs) {

@@ -4,6 +4,7 @@ import { Field, textIn } from '../components/form.js'
 import { Badge, Button, Empty, Failure, Heading, Icon } from '../components/layout.js'
 import { countOf, formatBytes, formatTime } from '../format.js'
 import { useLoad } from '../hooks.js'
+import { Search } from '../search/search.js'
 import { hrefOf, navigate } from '../route.js'
 import { getJson, send } from '../server/requests.js'
 import type { BucketView, Usage } from '../server/responses.js'
@@ -40,6 +41,11 @@ export function BucketList(): VNode {
             ? 'Create a bucket, then drop photos into it.'
             : 'Sign in with a key that has access to a bucket.'}
         </Empty>
+      )}
+      {buckets.some(({ mayList }) => mayList) && (
+        <div class="row toolbar">
+          <Search route={{}} />
+        </div>
       )}
       <ul class="cards">
         {buckets.map((bucket) => (
@@ -91,7 +97,13 @@ function Size({ usage, quotaBytes }: { usage: Usage | undefined; quotaBytes: num
     <>
       <p class="soft" title={title}>
         {countOf(objects, 'object')} · {formatBytes(bytes)}
-        {quotaBytes !== undefined && ` of ${formatBytes(quotaBytes)}`}
+        {quotaBytes !== undefined && ` of ${formatBytes(quotaBytes)}`}{' '}
+        {quotaBytes !== undefined && bytes >= 0.9 * quotaBytes && (
+          <Badge
+            kind={bytes < quotaBytes ? 'warning' : 'critical'}
+            label={bytes < quotaBytes ? 'Nearly full' : 'Full'}
+          />
+        )}
       </p>
       {unfinishedUploads > 0 && (
         <p class="soft">

@@ -4,7 +4,6 @@ import { ask } from '../components/dialog.js'
 import { Choices, Field, Form, listIn, optionsOf, textIn } from '../components/form.js'
 import { Button, Empty, Heading, Link } from '../components/layout.js'
 import { notify } from '../components/notices.js'
-import { BucketEvents } from '../health/events-card.js'
 import { BucketKeys } from '../keys/bucket-keys.js'
 import { SetupCodeField } from '../keys/setup-code-field.js'
 import { navigate } from '../route.js'
@@ -13,6 +12,7 @@ import type { BucketView, Report } from '../server/responses.js'
 import { currentSession, refreshSession } from '../session.js'
 import { Exposure } from './bucket-list.js'
 import { PublicAccess } from './public-access.js'
+import { RuleCards } from './rule-cards.js'
 
 interface Setting {
   readonly command: string
@@ -51,7 +51,7 @@ export function BucketSettings({ bucket }: { bucket: BucketView }): VNode {
 }
 
 function Forms({ bucket }: { bucket: BucketView }): VNode {
-  const { mayManageKeys, maySeeHealth, hasKeys } = currentSession()
+  const { mayManageKeys, hasKeys } = currentSession()
   function formOf(describe: (bucket: BucketView) => Setting): VNode {
     const { command, title, fields, read } = describe(bucket)
     const query = { bucket: bucket.name, name: command }
@@ -79,7 +79,7 @@ function Forms({ bucket }: { bucket: BucketView }): VNode {
       )}
       {!bucket.isOpen && <PublicAccess key={bucket.name} bucket={bucket} />}
       {mayManageKeys && hasKeys && <BucketKeys bucket={bucket} />}
-      {maySeeHealth && <BucketEvents bucket={bucket.name} />}
+      <RuleCards bucket={bucket.name} />
       {formOf(crossOrigin)}
       {mayManageKeys && [acceptedFiles, quota, etagForm].map(formOf)}
       {mayManageKeys && Boolean(bucket.shards?.unused.length) && formOf(moreShards)}

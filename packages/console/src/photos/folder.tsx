@@ -1,17 +1,17 @@
 // A folder of a bucket: its path, its search, its grid, and what can be done in it.
 import type { VNode } from 'preact'
-import { useEffect, useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks'
+import { useEffect, useLayoutEffect, useMemo, useRef } from 'preact/hooks'
 import { Exposure } from '../buckets/bucket-list.js'
 import { Button, Empty, Failure, focusHeading, Heading, Link } from '../components/layout.js'
 import { notify } from '../components/notices.js'
-import { formatName, formatNumber } from '../format.js'
+import { countOf, formatName, formatNumber } from '../format.js'
 import { useChanges, useEvent } from '../hooks.js'
 import { currentRoute, navigate, type Route } from '../route.js'
 import { downloadAll } from '../selection/operations.js'
 import { Selected } from '../selection/selected.js'
 import { SelectionBar } from '../selection/selection-bar.js'
 import { askToDelete, askToMake, askToMove, askToRename } from '../selection/selection-dialogs.js'
-import { listPage } from '../server/objects.js'
+import { listLatest, listPage } from '../server/objects.js'
 import type { BucketView } from '../server/responses.js'
 import { currentSession, refreshSession } from '../session.js'
 import { Trash } from './trash.js'
@@ -22,6 +22,7 @@ import { askToGenerate } from './generate-dialog.js'
 import { Grid } from './grid.js'
 import { Listing } from './listing.js'
 import { objectChanges } from '../server/object-changes.js'
+import { Search } from '../search/search.js'
 import { Viewer } from './viewer.js'
 
 interface Props {
@@ -29,7 +30,6 @@ interface Props {
   readonly route: Route
 }
 
-const searchAfterMs = 200
 const retryEveryMs = 5_000
 const partialRefusal =
   'This would miss the objects that are not copied yet. Select single objects, or wait until the bucket has moved in.'
@@ -38,7 +38,10 @@ export function Folder({ bucket, route }: Props): VNode {
   const { name, mayList, mayWrite, mayManage } = bucket
   const { folder = '' } = route
   const isTrash = route.view === 'trash' && mayWrite
-  const parts = [...folder.split('/').slice(0, -1), ...(isTrash ? ['Trash'] : [])]
+  const parts = [
+    ...folder.split('/').slice(0, -1),
+    ...(isTrash ? ['Trash'] : route.view === 'latest' ? ['Latest uploads'] : []),
+  ]
   const title = formatName(parts.at(-1) ?? name)
   const parents = [name, ...parts].slice(0, -1).map((part, depth) => {
     const to = {
@@ -56,7 +59,7 @@ export function Folder({ bucket, route }: Props): VNode {
         {currentSession().maySeeTraffic && (
           <Link to={{ view: 'usage', bucket: name }} label="Usage" kind="button" />
         )}
-        {mayManage && currentSession().maySeeHealth && !isTrash && (
+        {mayManage && currentSession().maySeeHealth && route.view === undefined && (
           <Button label="Thumbnails" onClick={() => void askToGenerate(name, folder)} />
         )}
         {mayManage && <Link to={{ view: 'settings', bucket: name }} label="Settings" kind="button" />}
@@ -76,10 +79,15 @@ export function Folder({ bucket, route }: Props): VNode {
 }
 
 function Contents({ bucket, route }: Props): VNode {
-  const { name, mayWrite, isMoving } = bucket
+  const { name, mayWrite, maySearch, isMoving } = bucket
   const { folder = '', search = '', order = '', object } = route
+  const isLatest = route.view === 'latest'
+  const latest = { view: 'latest', bucket: name, layout: route.layout }
   const query = useMemo(() => new FolderQuery(folder, (prefix, token) => listPage(name, prefix, token)), [])
-  const listing = useMemo(() => new Listing((token) => query.page({ search, order }, token)), [search, order])
+  const listing = useMemo(
+    () => new Listing((token) => (isLatest ? listLatest(name) : query.page({ search, order }, token))),
+    [search, order],
+  )
   // What a new search hides must not stay selected.
   const selected = useMemo(() => new Selected(), [search])
   useChanges(listing)
@@ -119,9 +127,11 @@ function Contents({ bucket, route }: Props): VNode {
   return (
     <>
       <div class="row toolbar">
-        <Search search={search} />
+        <Search route={route} narrows={!isLatest} />
         <Arrangement route={route} />
-        {mayWrite && <FolderActions bucket={name} folder={folder} />}
+        {isLatest && <Button label="Refresh" onClick={reload} />}
+        {!isLatest && maySearch && <Link to={latest} label="Latest uploads" kind="button" />}
+        {!isLatest && mayWrite && <FolderActions bucket={name} folder={folder} />}
       </div>
       {isMoving && (
         <p class="message info" role="status">
@@ -133,6 +143,9 @@ function Contents({ bucket, route }: Props): VNode {
         <p class="message info" role="status">
           This folder has more than {formatNumber(wholeFolderMax)} entries. It is sorted by name, and the
           search goes by prefix only: it matches the start of names, and is case-sensitive.
+          {order === 'newest' && maySearch && (
+            <Link to={latest} label="Show the latest uploads of the bucket" />
+          )}
         </p>
       )}
       <Actions bucket={bucket} route={route} listing={listing} selected={selected} />
@@ -141,20 +154,25 @@ function Contents({ bucket, route }: Props): VNode {
       )}
       {isEmpty && search !== '' && (
         <Empty icon="photo" title={`No name ${query.isTooLarge ? 'begins with' : 'contains'} “${search}”`}>
-          The search looks only at this folder.
+          That is only this folder. Press Enter to look for the whole key, also in the trash.
         </Empty>
       )}
       {isEmpty && search === '' && (
         <Empty icon="photo" title={isMoving ? 'Nothing has been copied here yet' : 'No photos yet'}>
-          {mayWrite && 'Drop photos or folders here, or choose Upload.'}
+          {mayWrite && !isLatest && 'Drop photos or folders here, or choose Upload.'}
         </Empty>
+      )}
+      {isLatest && listing.entries.length > 0 && (
+        <p class="soft toolbar">
+          The last {countOf(listing.entries.length, 'upload')} in all folders, the newest first
+        </p>
       )}
       <Grid key={`${order} ${search}`} listing={listing} route={route} selected={selected} />
       <div class="at-bottom">
         <Failure message={listing.error} onRetry={reload} />
       </div>
       {listing.error === undefined && listing.hasLater && <p class="soft centred">Loading …</p>}
-      {mayWrite && <DropTarget bucket={name} folder={folder} />}
+      {mayWrite && !isLatest && <DropTarget bucket={name} folder={folder} />}
       {object !== undefined && (
         <Viewer bucket={bucket} objectKey={object} entries={listing.entries} onClose={closeDetails} />
       )}
@@ -178,11 +196,16 @@ function Actions({
   const start = (action: typeof askToDelete) => () =>
     isPartial ? notify(partialRefusal, { isError: true }) : action(target, clear)
   const remove = bucket.mayWrite ? start(askToDelete) : undefined
+  const isLatest = route.view === 'latest'
+  // A move starts from one folder.
+  const mayMove = bucket.mayWrite && !isLatest
+  // Even while the latest uploads are loading, all of them must not mean the whole bucket.
+  const selectable = isLatest ? { entries: listing.entries, hasEarlier: false, hasLater: false } : listing
   return (
-    <SelectionBar selected={selected} listing={listing} onDelete={remove}>
+    <SelectionBar selected={selected} listing={selectable} onDelete={remove}>
       <Button label="Download" onClick={start(downloadAll)} />
-      {remove && selected.entries.size === 1 && <Button label="Rename" onClick={start(askToRename)} />}
-      {remove && <Button label="Move" onClick={start(askToMove)} />}
+      {mayMove && selected.entries.size === 1 && <Button label="Rename" onClick={start(askToRename)} />}
+      {mayMove && <Button label="Move" onClick={start(askToMove)} />}
       {remove &&
         bucket.hasObjectAcls &&
         (['public', 'private'] as const).map((access) => (
@@ -198,15 +221,17 @@ function Arrangement({ route }: { route: Route }): VNode {
   const other = route.layout === 'list' ? 'grid' : 'list'
   return (
     <>
-      <select
-        aria-label="Order"
-        value={route.order ?? ''}
-        onChange={(event) => change({ order: event.currentTarget.value })}
-      >
-        {Object.entries(orders).map(([value, label]) => (
-          <option value={value}>{label}</option>
-        ))}
-      </select>
+      {route.view !== 'latest' && (
+        <select
+          aria-label="Order"
+          value={route.order ?? ''}
+          onChange={(event) => change({ order: event.currentTarget.value })}
+        >
+          {Object.entries(orders).map(([value, label]) => (
+            <option value={value}>{label}</option>
+          ))}
+        </select>
+      )}
       <Button
         kind="plain"
         icon={other}
@@ -215,20 +240,4 @@ function Arrangement({ route }: { route: Route }): VNode {
       />
     </>
   )
-}
-
-function Search({ search }: { search: string }): VNode {
-  const [text, setText] = useState(search)
-  const sent = useRef(search)
-  // The user may have typed on since this field changed the URL. Any other change replaces the text.
-  useLayoutEffect(() => void (search !== sent.current && setText((sent.current = search))), [search])
-  useLayoutEffect(() => {
-    const send = () => navigate({ ...currentRoute(), search: (sent.current = text) }, { replace: true })
-    const timer = text === sent.current ? undefined : setTimeout(send, searchAfterMs)
-    return () => clearTimeout(timer)
-  }, [text])
-  const label = 'Search'
-  const onInput = ({ currentTarget }: { currentTarget: HTMLInputElement }) => setText(currentTarget.value)
-  const names = { 'aria-label': label, placeholder: label }
-  return <input class="grow" type="search" autocapitalize="none" value={text} onInput={onInput} {...names} />
 }

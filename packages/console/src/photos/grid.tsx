@@ -68,10 +68,15 @@ export function Grid({ listing, route, selected }: Props): VNode {
 
   // The grid follows the details. When they close, or the focused object is deleted, the tile in its place gets the focus.
   const opened = useRef<number | undefined>(undefined)
+  /** The tile that a key has reached, until it is rendered. */
+  const reached = useRef<number | undefined>(undefined)
+  const tileAt = (position: number) =>
+    list.current?.querySelector<HTMLElement>(`[data-position="${position}"] a`)
   const focusedBefore = document.activeElement?.closest<HTMLElement>('[data-position]')?.dataset['position']
   function focus(position: number): void {
     const nearest = Math.min(position, offset + entries.length - 1)
-    const tile = list.current?.querySelector<HTMLElement>(`[data-position="${nearest}"] a`)
+    // If that tile has been scrolled away, the first one that is wholly on screen takes over.
+    const tile = tileAt(nearest) ?? tileAt(Math.min(topPosition + columns, offset + entries.length - 1))
     if (tile) tile.focus({ preventScroll: true })
     else focusHeading()
   }
@@ -84,8 +89,13 @@ export function Grid({ listing, route, selected }: Props): VNode {
     } else if (route.object === undefined && opened.current !== undefined) {
       focus(opened.current)
       opened.current = undefined
-    } else if (focusedBefore && document.activeElement === document.body) focus(Number(focusedBefore))
+    }
   }, [route.object, entries])
+  useLayoutEffect(() => {
+    if (reached.current !== undefined) focus(reached.current)
+    else if (focusedBefore && document.activeElement === document.body) focus(Number(focusedBefore))
+    reached.current = undefined
+  }, [entries, start, end])
 
   useEffect(() => {
     if (listing.error !== undefined) return
@@ -101,14 +111,35 @@ export function Grid({ listing, route, selected }: Props): VNode {
       event.preventDefault()
       selected[event.shiftKey ? 'extend' : 'toggle'](entry, entries)
     }
-    const step = { ArrowLeft: -1, ArrowRight: 1, ArrowUp: -columns, ArrowDown: columns }[event.key]
-    if (step === undefined || event.altKey || event.metaKey) return
+    const page = Math.max(1, Math.floor(innerHeight / rowHeight) - 1) * columns
+    const [toFirst, toLast] = [offset - position, offset + entries.length - 1 - position]
+    const jump = {
+      PageUp: Math.max(-page, toFirst),
+      PageDown: Math.min(page, toLast),
+      Home: toFirst,
+      End: toLast,
+    }[event.key]
+    const step = jump ?? { ArrowLeft: -1, ArrowRight: 1, ArrowUp: -columns, ArrowDown: columns }[event.key]
+    if (
+      step === undefined ||
+      event.altKey ||
+      event.metaKey ||
+      (event.ctrlKey && event.key.startsWith('Page'))
+    )
+      return
     event.preventDefault()
-    list.current?.querySelector<HTMLElement>(`[data-position="${position + step}"] a`)?.focus()
-    const reached = entries[position + step - offset]
-    if (!event.shiftKey || reached === undefined) return
+    const target = entries[position + step - offset]
+    if (target === undefined) return
+    // A jump puts its tile in the middle of the screen.
+    const top = topEdge() + (Math.floor((position + step) / columns) - firstRow) * rowHeight
+    if (jump !== undefined) scrollBy(0, top - (innerHeight - rowHeight) / 2)
+    const tile = tileAt(position + step)
+    if (tile) tile.focus()
+    else reached.current = position + step
+    measure()
+    if (!event.shiftKey) return
     if (!selected.has(entry)) selected.toggle(entry, entries)
-    selected.extend(reached, entries)
+    selected.extend(target, entries)
   }
 
   const style = {

@@ -30,6 +30,7 @@ export function Tile({ entry, route, selected, loaded }: Props): VNode {
     isFolderMarker(entry) && key === folder
       ? '(folder marker)'
       : formatName(key.slice(folder.length, object ? undefined : -1))
+  const isDated = deleted !== undefined || route.view === 'latest'
   const href = hrefOf(
     deleted ? route : object ? { ...route, object: key } : { bucket, folder: key, order, layout },
   )
@@ -57,9 +58,9 @@ export function Tile({ entry, route, selected, loaded }: Props): VNode {
       />
       <a class="tile" href={href} title={name} draggable={false} onClick={onClick}>
         <span class={object ? 'frame' : 'frame folder'}>{picture ?? <Icon name="folder" />}</span>
-        <span class="name">{name}</span>{' '}
-        {!deleted && <small>{object ? formatBytes(object.sizeBytes) : 'Folder'}</small>}
-        {(deleted || layout === 'list') && (
+        <span class={isDated ? 'name path' : 'name'}>{isDated ? <bdi>{name}</bdi> : name}</span>{' '}
+        {!isDated && <small>{object ? formatBytes(object.sizeBytes) : 'Folder'}</small>}
+        {(isDated || layout === 'list') && (
           <small class="date">{object && formatTime(deleted?.replacedAtMs ?? object.modifiedAtMs)}</small>
         )}
         {selected.has(entry) && <span class="unseen">, selected</span>}

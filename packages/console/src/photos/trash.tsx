@@ -1,11 +1,12 @@
 // What was deleted in a folder and below it, the latest first.
 import type { VNode } from 'preact'
-import { useMemo, useState } from 'preact/hooks'
+import { useMemo, useRef, useState } from 'preact/hooks'
 import { Button, Empty, Failure } from '../components/layout.js'
 import { countOf } from '../format.js'
 import { useChanges, useEvent } from '../hooks.js'
 import { Grid } from './grid.js'
 import { Listing } from './listing.js'
+import { Search } from '../search/search.js'
 import { objectChanges } from '../server/object-changes.js'
 import { askToRewind } from '../rewind/rewind-dialog.js'
 import type { Route } from '../route.js'
@@ -17,7 +18,10 @@ import { postSearch } from '../server/requests.js'
 import type { EarlierVersion, TrashPage } from '../server/responses.js'
 
 export function Trash({ bucket, route }: { bucket: string; route: Route }): VNode {
-  const { folder = '' } = route
+  const { folder = '', search = '' } = route
+  const prefix = folder + search
+  const shown = useRef(prefix)
+  shown.current = prefix
   const [count, setCount] = useState<number>()
   const [isPartial, setPartial] = useState(false)
   async function fetchPage(token: string | undefined): Promise<Page> {
@@ -28,23 +32,26 @@ export function Trash({ bucket, route }: { bucket: string; route: Route }): VNod
       isTotalPartial = false,
       hasMore,
     } = await postSearch<TrashPage>('trash', bucket, {
-      prefix: folder,
+      prefix,
       after,
     })
-    setCount(total)
-    setPartial(isTotalPartial)
+    // The answer for an earlier search may come last.
+    if (shown.current === prefix) {
+      setCount(total)
+      setPartial(isTotalPartial)
+    }
     const { name, replacedAtMs } = entries.at(-1) ?? {}
     return {
       entries: entries.map(entryOf),
       next: hasMore ? JSON.stringify({ name, replacedAtMs }) : undefined,
     }
   }
-  const [listing, selected] = useMemo(() => [new Listing(fetchPage), new Selected()] as const, [])
+  const [listing, selected] = useMemo(() => [new Listing(fetchPage), new Selected()] as const, [prefix])
   useChanges(listing)
   const reload = () => void listing.reload('from the start')
   useEvent(objectChanges, 'change', reload)
   function restore(): void {
-    const entries = selected.isAll ? [{ key: folder }] : [...selected.entries.values()]
+    const entries = selected.isAll ? [{ key: prefix }] : [...selected.entries.values()]
     const timesMs = entries.map(({ deleted }: Entry) => deleted?.replacedAtMs ?? 0)
     restoreAll({ bucket, folder, entries }, { fromMs: Math.min(...timesMs) })
     selected.clear()
@@ -52,21 +59,27 @@ export function Trash({ bucket, route }: { bucket: string; route: Route }): VNod
   return (
     <>
       <div class="row toolbar">
-        <p class="grow soft">
-          {isPartial && 'At least '}
-          {count !== undefined && `${countOf(count, 'deleted object')} here and in the folders below`}
-        </p>
+        <Search route={route} narrows />
         <Button label="Rewind this folder" onClick={() => void askToRewind(bucket, folder)} />
       </div>
+      <p class="soft toolbar">
+        {isPartial && 'At least '}
+        {count !== undefined &&
+          `${countOf(count, 'deleted object')} ${search === '' ? 'here and in the folders below' : `with the prefix “${prefix}”`}`}
+      </p>
       <SelectionBar selected={selected} listing={listing}>
         <Button kind="primary" label="Restore" onClick={restore} />
       </SelectionBar>
       {count === 0 && (
-        <Empty icon="trash" title="The trash is empty">
+        <Empty
+          icon="trash"
+          title={search === '' ? 'The trash is empty' : 'No deleted object has this prefix'}
+        >
+          {search !== '' && 'The trash is searched by the exact start of the key. '}
           An object that was overwritten has its earlier versions in its details.
         </Empty>
       )}
-      <Grid listing={listing} route={route} selected={selected} />
+      <Grid key={prefix} listing={listing} route={route} selected={selected} />
       <div class="at-bottom">
         <Failure message={listing.error} onRetry={reload} />
       </div>

@@ -1,5 +1,6 @@
 // The S3 requests for objects, and the addresses of their images.
-import { linkTo, RequestError, send } from './requests.js'
+import { linkTo, postSearch, RequestError, send } from './requests.js'
+import type { LatestUpload } from './responses.js'
 import type { Entry, Page } from './page.js'
 import { pathOf } from './signing.js'
 
@@ -44,6 +45,14 @@ export async function listPage(
   // A marker is shown only when it is alone, so that the empty folder can be deleted.
   const entries = isDeep || all.length === 1 ? all : all.filter((entry) => !isFolderMarker(entry))
   return { entries, next: textOf(xml, 'NextContinuationToken') || undefined }
+}
+
+/** The date of an entry is that of its upload, even if an import or a move has kept an earlier one. */
+export async function listLatest(bucket: string): Promise<Page> {
+  const entries = (await postSearch<LatestUpload[]>('latest', bucket, {})).map(
+    ({ key, writtenAtMs, ...object }) => ({ key, object: { ...object, modifiedAtMs: writtenAtMs } }),
+  )
+  return { entries: entries.filter((entry) => !isFolderMarker(entry)), next: undefined }
 }
 
 /** Some clients mark a folder with an empty object. */

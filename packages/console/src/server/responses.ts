@@ -1,4 +1,5 @@
 // The JSON of the routes below /-/ui/. The console and the coordinator are built together, so these are not a public API.
+export type { BucketRules, LatestUpload, RuleView, Usage } from './bucket-responses.js'
 
 /** What the sender may see and do. The permissions only select what the console offers: every request is checked. */
 export interface Session {
@@ -28,6 +29,8 @@ export interface BucketView {
   readonly isMoving: boolean
   readonly mayList: boolean
   readonly mayWrite: boolean
+  /** The latest uploads, and with `mayWrite` the trash. */
+  readonly maySearch: boolean
   readonly mayManage: boolean
   readonly hasObjectAcls: boolean
   /** Whether objects from before its ACLs have stayed public. */
@@ -54,24 +57,6 @@ export interface BucketView {
   readonly etags: 'md5' | 'opaque'
   /** Only for those who may see the cluster's health. */
   readonly shards?: { readonly used: readonly string[]; readonly unused: readonly string[] } | undefined
-}
-
-export interface Usage {
-  readonly bucket: string
-  /** These three are missing until the bucket has been counted. */
-  readonly objects?: number
-  readonly bytes?: number
-  readonly countedAtMs?: number
-  /** At most a minute old. Its bytes include the unfinished uploads. */
-  readonly estimate?:
-    | {
-        readonly objects: number
-        readonly bytes: number
-        readonly unfinishedUploads: number
-        readonly unfinishedBytes: number | null
-        readonly estimatedAtMs: number
-      }
-    | undefined
 }
 
 export interface Key {

@@ -28,6 +28,7 @@ import {
   requireOwner,
 } from './call.js'
 import { confirmed } from './confirmed.js'
+import { isStranger } from './history.js'
 import { chooseGrants, chooseObjectAcls, chooseVariants } from './public-access.js'
 import { maySeeTraffic } from './traffic.js'
 
@@ -93,6 +94,7 @@ function viewOf(call: ConsoleCall, bucket: NamedBucket, mayCreateBuckets: boolea
     isMoving: isMoving(bucket),
     mayList: may(access, call.signature, 'list'),
     mayWrite,
+    maySearch: !isStranger(call, access),
     mayManage: mayCreateBuckets && (mayWrite || isAdmin(snapshot, call.signature)),
     hasObjectAcls: bucket.objectAcls !== undefined,
     keepsPublic: bucket.keptPublic !== undefined,

@@ -1,7 +1,7 @@
 // The access to a bucket's history, and its rewind. A removed bucket is unknown here, even to admins: only the command brings one back.
 import { parseArguments } from '@backpack/command-line'
 import type { LeftPrivate, RewindProposal, RewindView } from '@backpack/console'
-import { massDeletionCodec, readIfValid, treePaths } from '@backpack/cluster-model'
+import { massDeletionCodec, type NamedBucket, readIfValid, treePaths } from '@backpack/cluster-model'
 import { ProgressDeadline } from '@backpack/system'
 import * as z from 'zod'
 import { verifiedIn } from '../api/auth/bucket-rights.js'
@@ -80,15 +80,23 @@ export function collectLeftPrivate(): Pick<RewindOptions, 'onLeftPrivate'> & { l
   }
 }
 
+/** Where anybody may list or upload, strangers must not see or bring back what the owner has deleted, or make the stores search. */
+export function isStranger({ signature }: ConsoleCall, access: NamedBucket['access']): boolean {
+  return access !== 'open' && verifiedIn(access, signature) === undefined
+}
+
 /** Checks the access and the body. */
 export function allowedHistory<Options>(
   call: ConsoleCall,
   schema: z.ZodType<Options>,
+  right: 'list' | 'write' = 'write',
 ): { bucket: CoreBucket; options: Options } {
-  const { name, access } = allowedBucket(call, 'write')
-  // Where anybody may upload, strangers must not see or bring back what the owner has deleted.
-  if (access !== 'open' && verifiedIn(access, call.signature) === undefined)
-    throw new ApiError('AccessDenied', `This requires a key that may write to bucket ${name}`)
+  const { name, access } = allowedBucket(call, right)
+  if (isStranger(call, access))
+    throw new ApiError(
+      'AccessDenied',
+      `This requires a key that may ${right === 'list' ? 'read' : 'write to'} bucket ${name}`,
+    )
   return { bucket: call.core.bucket(name), options: parseArguments(schema, call.body) }
 }
 
@@ -97,9 +105,10 @@ export async function withHistory<Options extends object, Result>(
   call: ConsoleCall,
   schema: z.ZodType<Options>,
   work: (bucket: CoreBucket, options: Options & { signal: AbortSignal }) => Promise<Result>,
-  kind: 'searches' | 'previews' = 'searches',
+  kind: 'searches' | 'previews' | 'uploads' = 'searches',
 ): Promise<Result> {
-  const { bucket, options } = allowedHistory(call, schema)
+  // The latest uploads are current objects, which a listing shows too.
+  const { bucket, options } = allowedHistory(call, schema, kind === 'uploads' ? 'list' : 'write')
   const name = `${kind} ${bucket.name}`
   const running = runningCalls.get(call.core) ?? new Set()
   if (running.has(name) || running.size >= callsAtOnceMax)

@@ -25,8 +25,10 @@ import { allowedBucket, type ConsoleCall, maySeeHealth, requireAdmin } from './c
 import { cancel, generate, planGeneration, showGeneration } from './generation.js'
 import { planRewind, proposeRewind, rewind } from './history.js'
 import { addKey, grantAccess, listKeys, removeKey } from './keys.js'
+import { listLatest } from './latest.js'
 import { previewMark } from './marks.js'
 import { describeImage, findCopies } from './objects.js'
+import { describeRules } from './rules.js'
 import { describeTraffic } from './traffic.js'
 import { listTrash, listVersions, previewVersion, restoreDeleted, restoreVersion } from './trash.js'
 
@@ -51,6 +53,8 @@ export const routes = new Map<string, (call: ConsoleCall) => unknown>([
   ['POST move', moveBatch],
   ['POST acl', setAcls],
   ['POST archive', sendArchive],
+  ['GET rules', describeRules],
+  ['POST latest', listLatest],
   ['POST trash', listTrash],
   ['POST versions', listVersions],
   ['POST preview', previewVersion],

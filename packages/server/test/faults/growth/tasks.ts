@@ -188,6 +188,28 @@ export const firstTrashPage: Task = {
   prepare: (site) => async () => expect((await site.call<TrashPage>('POST trash')).hasMore).toBe(true),
 }
 
+export const latestUploads: Task = {
+  prepare: (site) => async () => expect(await site.call('POST latest')).toHaveLength(500),
+}
+
+/** The requests of the search field for a key, a deleted key, a folder and a key that has never existed. */
+export const consoleSearch: Task = {
+  name: 'the search for a key',
+  async prepare(site) {
+    const [deleted] = await site.delete(1)
+    const key = site.take()
+    return async () => {
+      await site.request('HEAD', `/photos/${key}`)
+      for (const prefix of [deleted, dirname(key), 'albums/none.png']) {
+        const { entries } = await site.call<TrashPage>('POST trash', { prefix })
+        if (prefix === deleted) expect(entries).toMatchObject([{ name: deleted }])
+        const query = new URLSearchParams({ prefix, delimiter: '/', 'list-type': '2', 'max-keys': '500' })
+        await site.request('GET', `/photos?${query.toString()}`)
+      }
+    }
+  },
+}
+
 export const restoreDeleted = afterDelete(async (site, key) => {
   const selection = { folder: '', keys: [key], prefixes: [] }
   expect(await site.call('POST restore', { selection, fromMs: 0 })).toMatchObject({ count: 1 })

@@ -167,6 +167,7 @@ export const history: Work = async (site, id) => {
   await site.request(`PUT /photos/${name}`, { ...photo, headers: { 'If-None-Match': '*' } })
   await site.call('POST move', { moves: [{ key: name, to: `${prefix}b.png` }] })
   await site.call('POST trash', { prefix })
+  await site.call('POST latest', {})
   const { current, earlier } = await site.call<Versions>('POST versions', { name })
   const { version, replacedAtMs } = earlier[0]!
   await site.call('POST preview', { name, version, replacedAtMs })
