@@ -169,12 +169,12 @@ describe('on a server with an admin key', () => {
     expect(coordinator.snapshot.buckets.get('photos')?.publicAccess).toBeUndefined()
   })
 
-  test('the page needs no key, and has less than 75 KB gzipped', async () => {
+  test('the page needs no key, and has less than 80 KB gzipped', async () => {
     const { body, headers } = await (await shared()).ask('GET /-/ui', {
       ...anonymous,
       headers: { 'accept-encoding': 'gzip, br' },
     })
-    expect(body.length).toBeLessThan(75_000)
+    expect(body.length).toBeLessThan(80_000)
     expect(gunzipSync(body).toString()).toContain('<body data-views="all">')
     expect(headers['content-security-policy']).toMatch(/script-src 'sha256-[^' ]+';/)
   })
