@@ -429,6 +429,14 @@ groups:
         annotations:
           summary: "A restart without an earlier option has ended the nightly backup, the alerts, the heartbeat or the image settings"
           description: *remedy
+      - alert: BackpackKeyExpiring
+        expr: max(backpack_coordinator_alarms{code="KEY_EXPIRING"}) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "A key that is in use expires within two weeks, or has expired"
+          description: *remedy
       - alert: BackpackMarkMissing
         expr: max(backpack_coordinator_alarms{code="MARK_MISSING"}) > 0
         for: 5m

@@ -102,7 +102,8 @@ async function isObsolete(tree: ClusterTree, path: string): Promise<boolean> {
   }
   if (path.startsWith(`${treePaths.massDeletions}/`)) {
     const record = await readIfValid(tree, path, massDeletionCodec)
-    if (record === undefined || record.found !== undefined || record.isIgnored === true) return false
+    if (record === undefined || (record.found ?? record.threshold) !== undefined || record.isIgnored === true)
+      return false
     return Date.now() - (record.settledUntilMs ?? 0) > dismissalNeededMs
   }
   return (

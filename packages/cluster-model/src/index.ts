@@ -224,7 +224,8 @@ export {
   withFallback,
 } from './znode-codec.js'
 export { type NamedStores, nameOfStore } from './name-of-store.js'
-export type { MassDeletion } from './schema/mass-deletion-schema.js'
+export { type KeyActivity, keyActivityCodec, keyIdOf, readKeyActivity } from './key-activity.js'
+export { type MassDeletion, withThreshold } from './schema/mass-deletion-schema.js'
 export {
   clusterIdOf,
   describeShortfall,

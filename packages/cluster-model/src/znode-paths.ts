@@ -30,6 +30,8 @@ export const treePaths = {
   pendingEvents: '/pending-events',
   /** The targets that have used the queue of events. */
   eventTargets: '/event-targets',
+  /** When each key was last used, and which keys have deleted objects in the last day. */
+  keyActivity: '/key-activity',
   /** The objects and bytes of each bucket, as last counted. */
   bucketUsage: '/bucket-usage',
   /** Exists while somebody waits for the leading coordinator to update those counts. */

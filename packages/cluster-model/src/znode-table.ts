@@ -273,6 +273,13 @@ export const znodeTable = {
     ifUnreadable: 'repeat',
     unknownEnds: '`backpack generate BUCKET --yes`, which skips what exists',
   },
+  keyActivity: {
+    kind: 'working',
+    ...survives.migration,
+    ifAbsent: 'No use of a key is known',
+    ifUnreadable: 'repeat',
+    unknownEnds: 'The next use of each key',
+  },
   bucketUsage: {
     kind: 'working',
     ...survives.restart,

@@ -45,7 +45,7 @@ export function App(): VNode {
       </aside>
       <main>
         {!session && <Failure message={error} onRetry={() => void refreshSession()} />}
-        {session?.maySeeHealth === true && route.view !== 'health' && <AlarmBanners bucket={route.bucket} />}
+        {session?.maySeeHealth === true && route.view !== 'health' && <AlarmBanners {...route} />}
         {session && (isSigningIn ? <SignIn /> : <View route={route} />)}
       </main>
       <Dialogs />

@@ -4,13 +4,20 @@ import * as z from 'zod'
 const timeMs = z.int().min(0).max(8.64e15)
 
 export const massDeletionSchema = z.object({
-  format: z.literal(1),
+  /** 2 if it has a threshold, which version 1.6.0 would ignore. */
+  format: z.literal([1, 2]),
   /** The name of the bucket, which may have been removed. */
   bucket: z.string(),
   /** Changes until this time were dismissed or undone. */
   settledUntilMs: timeMs.optional(),
   /** The owner has turned the alarm off for this bucket. */
   isIgnored: z.boolean().optional(),
+  /** The alarm begins at a greater loss. */
+  threshold: z
+    .union([z.strictObject({ ratio: z.number().gt(0).lt(1) }), z.strictObject({ objects: z.int().min(1) })])
+    .optional(),
+  /** Changes at the end of each rewind, so that the bucket is judged again at once. */
+  rewoundAtMs: timeMs.optional(),
   /** Set while the alarm lasts. */
   found: z
     .object({
@@ -22,8 +29,18 @@ export const massDeletionSchema = z.object({
       lost: z.int().min(0),
       /** Set if both figures come from a sample of the names. */
       isEstimate: z.boolean().optional(),
+      /** The keys that have deleted or overwritten most. Null stands for requests without a key. */
+      keys: z.array(z.object({ key: z.string().nullable(), objects: z.int().min(0) })).optional(),
     })
     .optional(),
 })
 
 export type MassDeletion = z.output<typeof massDeletionSchema>
+
+/** Also sets the format. */
+export function withThreshold(
+  record: Omit<MassDeletion, 'format'>,
+  threshold: MassDeletion['threshold'],
+): MassDeletion {
+  return { ...record, format: threshold === undefined ? 1 : 2, threshold }
+}

@@ -1,20 +1,28 @@
 // Shows the critical alarms above every other view, because nobody opens the health view before they know of a problem.
-// The pages of a bucket also show its mass deletion.
+// The first page also shows the warnings, and the pages of a bucket show its mass deletion.
 import type { VNode } from 'preact'
 import { Link } from '../components/layout.js'
 import { withLocalTimes } from '../format.js'
 import { useLoad } from '../hooks.js'
 import { getJson } from '../server/requests.js'
 import type { Health } from '../server/responses.js'
+import type { Route } from '../route.js'
 import { RewindButton } from '../rewind/rewind-button.js'
 
 const everyMs = 15_000
 const timeoutMs = 5_000
+const warningsMax = 3
 
-export function AlarmBanners({ bucket }: { bucket: string | undefined }): VNode {
+export function AlarmBanners({ view, bucket }: Route): VNode {
   const { value } = useLoad((signal) => getJson<Health>('health', { signal, timeoutMs }), everyMs)
   const [first, ...others] = value?.alarms.filter(({ severity }) => severity === 'critical') ?? []
-  const deletion = value?.alarms.find((alarm) => alarm.rewindToMs !== undefined && alarm.bucket === bucket)
+  const isFirstPage = (view ?? bucket) === undefined
+  const warnings = (value?.alarms ?? []).filter((alarm) =>
+    isFirstPage ? alarm.severity === 'warning' : alarm.rewindToMs !== undefined && alarm.bucket === bucket,
+  )
+  // Only a mass deletion cannot wait, because the trash expires.
+  warnings.sort((one, other) => Number(other.rewindToMs !== undefined) - Number(one.rewindToMs !== undefined))
+  const hidden = warnings.length - warningsMax
   return (
     <>
       {first && (
@@ -25,12 +33,19 @@ export function AlarmBanners({ bucket }: { bucket: string | undefined }): VNode 
           <Link to={{ view: 'health' }} label="Show remedy" />
         </p>
       )}
-      {deletion && (
-        <p class="message warning" role="status">
-          <span>{withLocalTimes(deletion.message)}</span>
-          <RewindButton alarm={deletion} />
+      {warnings.slice(0, warningsMax).map((alarm, at) => (
+        <p key={at} class="message warning" role="status">
+          <span class="grow">
+            {withLocalTimes(alarm.message) +
+              (at === warningsMax - 1 && hidden > 0 ? ` (and ${hidden} more)` : '')}
+          </span>
+          {isFirstPage ? (
+            <Link to={{ view: 'health' }} label="Show remedy" />
+          ) : (
+            <RewindButton alarm={alarm} />
+          )}
         </p>
-      )}
+      ))}
     </>
   )
 }

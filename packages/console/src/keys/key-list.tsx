@@ -38,7 +38,7 @@ export function KeyList(): VNode {
         </Empty>
       )}
       <ul class="cards">
-        {keys.value?.map(({ accessKey, admin, limits, ...grants }) => (
+        {keys.value?.map(({ accessKey, admin, limits, lastUsed, ...grants }) => (
           <li key={`${accessKey} ${limits === undefined}`} class="card">
             <div class="row">
               <h2>{accessKey}</h2>
@@ -60,6 +60,7 @@ export function KeyList(): VNode {
             </div>
             <div class="soft">{limits?.metrics ? 'Metrics only' : describeGrants(grants)}</div>
             {limits && <div class="soft">{describeLimits(limits)}</div>}
+            <div class="soft">{lastUsed === null ? 'No use recorded' : `Last used on ${lastUsed}`}</div>
           </li>
         ))}
       </ul>

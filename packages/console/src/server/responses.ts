@@ -64,6 +64,8 @@ export interface Key {
   readonly admin: boolean
   readonly buckets: readonly { readonly name: string; readonly write: boolean }[]
   readonly shards: readonly { readonly name: string; readonly write: boolean }[]
+  /** A day in UTC. Null if no use is recorded. */
+  readonly lastUsed: string | null
   readonly limits?: {
     readonly prefix: string
     readonly noDelete: boolean

@@ -161,7 +161,10 @@ async function respond(
     passedChecks: new Map<string, () => unknown>(),
   }
   const authorize = checkedAgain(context.core, () => [...call.passedChecks.values()].map((check) => check()))
-  if (request.requester !== undefined) request.requester.authorize = authorize
+  if (request.requester !== undefined) {
+    request.requester.authorize = authorize
+    request.requester.keyOf = () => senderOf(context.core.snapshot(), signature).key
+  }
   // Only those who may use the bucket can make the server hold a large body.
   if (listRoutes.has(name)) allowedBucket(call, 'list')
   let body: unknown

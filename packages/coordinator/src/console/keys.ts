@@ -5,6 +5,7 @@ import {
   createKey,
   denyUser,
   generateToken,
+  readKeyActivity,
   revokeKey,
   programFor,
 } from '@backpack/cluster-model'
@@ -39,9 +40,11 @@ const createSchema = keySchema.extend({
 })
 const grantSchema = keySchema.extend({ access: z.enum(['none', 'read', 'write']) })
 
-export function listKeys(call: ConsoleCall): Key[] {
+export async function listKeys(call: ConsoleCall): Promise<Key[]> {
   requireAdmin(!hasKeys(call.core.snapshot()) || isVerifiedAdmin(call))
-  return describeKeys(call.core.snapshot())
+  // The list must also work while the tree is unreachable.
+  const activity = await readKeyActivity(call.core.tree).catch(() => undefined)
+  return describeKeys(call.core.snapshot(), activity)
 }
 
 export async function addKey(call: ConsoleCall): Promise<CreatedKey> {

@@ -124,6 +124,8 @@ export {
 } from './generation-record.js'
 export { describeGeneration, describePlan, type GenerationReport } from './status/describe-generation.js'
 
+export { allKeysOf, type KeyCounts, noteVerdict } from './key-activity/key-meter.js'
+
 // The traffic of the buckets
 export { dayOf, daysUpTo } from './traffic/day-figures.js'
 export {

@@ -50,6 +50,8 @@ import { StatsdReporter } from './status/statsd.js'
 import { DailyTraffic } from './traffic/daily-traffic.js'
 import { TrafficMeter } from './traffic/traffic-meter.js'
 import { TrafficHistory } from './traffic-history.js'
+import { KeyMeter } from './key-activity/key-meter.js'
+import { KeyRecorder } from './key-activity/key-recorder.js'
 import { MassDeletionJob } from './mass-deletion/mass-deletion-job.js'
 import { copiesOf } from './nodes/node-disks.js'
 import { OriginJob } from './bucket/origin/origin-job.js'
@@ -135,7 +137,14 @@ export async function openCore(options: ResolvedOptions, closers: Closer[]): Pro
     readSizes: (how) => usage.readCheaply(how),
   })
   closers.push(() => dailyTraffic.close())
-  const counters = { watch, uploads: new UploadCounters(limits), served: new ServedCounts(meter) }
+  const counters = {
+    watch,
+    uploads: new UploadCounters(limits),
+    served: new ServedCounts(meter, new KeyMeter(watch)),
+  }
+  const keyRecorder =
+    options.isWorker || options.isCommand ? undefined : new KeyRecorder({ ...counters, tree, jobs })
+  closers.push(async () => keyRecorder?.close())
   const history = new TrafficHistory(counters)
   const retention = new RetentionDelivery({
     log,
@@ -154,6 +163,7 @@ export async function openCore(options: ResolvedOptions, closers: Closer[]): Pro
     maintenance.noteRound()
     history.note()
     dailyTraffic.update()
+    keyRecorder?.noteRound()
     alarms.evaluateSoon()
   }
   const clock = new ClusterClock({ watch, limits, poll: (): Promise<void> => nodeStats.pollNow() })
@@ -266,7 +276,7 @@ export async function openCore(options: ResolvedOptions, closers: Closer[]): Pro
   const lifecycle = new LifecycleJob(context)
   const originJob = new OriginJob(context, origins)
   const usage = new UsageJob(context)
-  const massDeletions = options.mayLead ? new MassDeletionJob(context) : undefined
+  const massDeletions = options.mayLead ? new MassDeletionJob(context, keyRecorder) : undefined
   const sender = options.mayLead && !options.isCommand ? new EventSender(context) : undefined
   closers.push(
     () => nodes.close(),

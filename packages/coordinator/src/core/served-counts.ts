@@ -2,6 +2,7 @@
 import { ResponseCounts } from '@backpack/http-server'
 import type { JobStatus } from '@backpack/system'
 import { ImageProblems } from './image-problems.js'
+import type { KeyMeter } from './key-activity/key-meter.js'
 import { RequestOutcomes } from './request-outcomes.js'
 import type { TrafficMeter } from './traffic/traffic-meter.js'
 
@@ -43,6 +44,7 @@ export class ServedCounts {
   /** Photos, ranges and variants that were sent since the start. */
   filesRead = 0
   readonly traffic: TrafficMeter
+  readonly keys: KeyMeter
   /** Whether a listener has been opened that serves image variants. */
   servesVariants = false
   /** Whether the image configuration has an allow-list. */
@@ -50,7 +52,8 @@ export class ServedCounts {
   /** The names of the watermarks in the image configuration. */
   marks: readonly string[] = []
 
-  constructor(traffic: TrafficMeter) {
+  constructor(traffic: TrafficMeter, keys: KeyMeter) {
+    this.keys = keys
     this.traffic = traffic
   }
 

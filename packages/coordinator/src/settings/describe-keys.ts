@@ -1,5 +1,12 @@
 // Collects the permissions of each key from all access lists. It never includes a secret.
-import { aclFlags, type ClusterSnapshot, type LimitedKey } from '@backpack/cluster-model'
+import {
+  aclFlags,
+  type ClusterSnapshot,
+  type KeyActivity,
+  keyIdOf,
+  type LimitedKey,
+} from '@backpack/cluster-model'
+import { allKeysOf } from '../core/index.js'
 import { keysOf } from './describe-access.js'
 
 export interface Grant {
@@ -21,12 +28,23 @@ export interface KeyLimits extends Pick<LimitedKey, 'prefix' | 'noDelete' | 'exp
   readonly metrics: boolean
 }
 
-export function describeKeys({
-  adminAccess,
-  metricsKeys,
-  buckets,
-  shards,
-}: ClusterSnapshot): KeyDescription[] {
+/** `lastUsed` is a day in UTC, such as 2027-01-04. Null if no use is recorded. */
+export function describeKeys(
+  snapshot: ClusterSnapshot,
+  activity?: KeyActivity,
+): (KeyDescription & { lastUsed: string | null })[] {
+  const lastUsedMs = new Map<string, number>()
+  for (const key of allKeysOf(snapshot)) {
+    const usedMs = activity?.lastUsedMs[keyIdOf(key)] ?? 0
+    if (usedMs > (lastUsedMs.get(key.user) ?? 0)) lastUsedMs.set(key.user, usedMs)
+  }
+  return collectKeys(snapshot).map((key) => {
+    const usedMs = lastUsedMs.get(key.accessKey)
+    return { ...key, lastUsed: usedMs === undefined ? null : new Date(usedMs).toISOString().slice(0, 10) }
+  })
+}
+
+function collectKeys({ adminAccess, metricsKeys, buckets, shards }: ClusterSnapshot): KeyDescription[] {
   const keys = new Map<string, KeyDescription>()
   const keyOf = (accessKey: string) => {
     const key = keys.get(accessKey) ?? { accessKey, admin: false, buckets: [], shards: [] }

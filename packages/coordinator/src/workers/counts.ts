@@ -3,7 +3,7 @@
 import type { ResponseCounts } from '@backpack/http-server'
 import type { JobStatus } from '@backpack/system'
 import type { ImageContext, ImageService } from '../api/images/index.js'
-import type { Core, ImageProblemCounts, OutcomeCounts, TrafficIncrease } from '../core/index.js'
+import type { Core, ImageProblemCounts, KeyCounts, OutcomeCounts, TrafficIncrease } from '../core/index.js'
 
 const servedCounters = ['connectionsRefused', 'fastPathRequests', 'filesRead'] as const
 const uploadCounters = [
@@ -25,6 +25,7 @@ export interface WorkerCounts {
   readonly outcomes: OutcomeCounts
   readonly imageProblems: ImageProblemCounts
   readonly traffic: TrafficIncrease
+  readonly keys: KeyCounts
   readonly failingJobs: readonly JobStatus[]
   readonly lostLines: number
   readonly images:
@@ -44,6 +45,7 @@ export function takeCounts(core: Core, images: ImageService | undefined): Worker
     outcomes: served.outcomes.take(),
     imageProblems: served.imageProblems.take(),
     traffic: served.traffic.take(),
+    keys: served.keys.take(),
     failingJobs: core.status.jobs.status().filter(({ failing }) => failing),
     lostLines: requestLog?.takeLostLines() ?? 0,
     images:
@@ -65,6 +67,7 @@ export async function addCounts(
   core.served.outcomes.add(counts.outcomes)
   core.served.imageProblems.add(counts.imageProblems)
   core.served.traffic.add(counts.traffic)
+  core.served.keys.add(counts.keys)
   core.served.lostLinesOfWorkers += counts.lostLines
   if (counts.images === undefined) return
   const images = await openImages()

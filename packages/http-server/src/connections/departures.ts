@@ -98,6 +98,8 @@ export class Requester {
   #receivedAtMs: number
   /** Throws unless the client still has the right to its request. The adapter that has first checked that sets it. */
   authorize: (() => void) | undefined
+  /** Returns the name of the key that has signed the request, or null. The same adapter sets it. */
+  keyOf: (() => string | null) | undefined
 
   constructor(departures: Departures, socket: Socket, begunAtMs: number) {
     this.#departures = departures

@@ -11,6 +11,7 @@ export const serverWork = {
   migrate: async () => (await import('../migrate/run-migrate.js')).runMigrate,
   status: async () => (await import('../admin/run/status.js')).runStatus,
   'alarm test': async () => (await import('../admin/run/alarm.js')).runAlarmTest,
+  'alarm threshold': async () => (await import('../admin/run/alarm-threshold.js')).runAlarmThreshold,
   'alarm dismiss': async () => (await import('../admin/run/alarm.js')).runAlarmDismiss,
   retention: async () => (await import('../admin/run/retention.js')).runRetention,
   audit: async () => (await import('../admin/run/audit.js')).runAudit,

@@ -6,6 +6,7 @@ import { plainCredentials, plainRights } from './plain-access.js'
 import { codeOf, uncached } from '@backpack/protocol'
 import { hash, timingSafeEqual } from 'node:crypto'
 import type { IncomingMessage, ServerResponse } from 'node:http'
+import { noteVerdict } from '../../core/index.js'
 import { sendCode } from '../common/responses.js'
 import { readClaim, SignatureV4 } from './sigv4.js'
 import type { Signature } from './signature.js'
@@ -104,7 +105,7 @@ function basicOf({ headers }: IncomingMessage): string | undefined {
 
 function isPassword(encoded: string, { user, token }: Pick<AclEntry, 'user' | 'token'>): boolean {
   const given = hash('sha256', Buffer.from(encoded, 'base64'), 'buffer')
-  return timingSafeEqual(given, hash('sha256', `${user}:${token.reveal()}`, 'buffer'))
+  return noteVerdict(token, timingSafeEqual(given, hash('sha256', `${user}:${token.reveal()}`, 'buffer')))
 }
 
 function hasAdminSigV4(core: HostRules, request: IncomingMessage): boolean {

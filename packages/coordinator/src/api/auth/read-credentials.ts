@@ -1,5 +1,6 @@
 // Finds out who sent a request, from its Authorization header or from the parameters of a signed link.
 import type { IncomingMessage } from 'node:http'
+import { noteVerdict } from '../../core/index.js'
 import { anybody, type Credentials, isTargetSigned } from './check-access.js'
 import { isForeignAuthorization } from './signature.js'
 
@@ -43,7 +44,8 @@ export function readCredentials(
       const isSigned =
         verified.get(token.reveal()) ?? (unambiguous && isTargetSigned(covered, signature, token))
       verified.set(token.reveal(), isSigned)
-      return isSigned
+      // Commands borrow a key to sign their requests to these routes.
+      return covered.path.startsWith('/-/') ? isSigned : noteVerdict(token, isSigned)
     },
   }
 }

@@ -1,5 +1,6 @@
-// What access control needs of an S3 signature, be it that of a request, a link or a form, in version 4 or 2. Pure.
+// What access control needs of an S3 signature, be it that of a request, a link or a form, in version 4 or 2.
 import type { Secret } from '@backpack/protocol'
+import { noteVerdict } from '../../core/index.js'
 import { ApiError } from '../common/api-error.js'
 import { clientOrigin } from '../common/forwarded.js'
 import type { ApiRequest } from '../common/messages.js'
@@ -18,7 +19,7 @@ export function oncePerToken(verify: (token: Secret) => boolean): Signature['isM
   return (token) => {
     const verdict = verdicts.get(token.reveal()) ?? verify(token)
     verdicts.set(token.reveal(), verdict)
-    return verdict
+    return noteVerdict(token, verdict)
   }
 }
 

@@ -25,6 +25,7 @@ import { type ResponseHeaders, type ApiResponse, type ApiRequest, asHeaderValue 
 import { bucketOfHost, invalidUri, parseTarget, type Target } from '../common/target.js'
 import { crc32Header } from './body/checksums.js'
 import { hasBody, refuseBody, checkBucketConfiguration, pathStyleRequired } from './body/unexpected-body.js'
+import { senderOf } from '../auth/client-actor.js'
 import { allowedBucket, type Call } from './call.js'
 import { createBucket } from './operations/buckets.js'
 import { checkVersionId, refuseDeferredDelete } from './operations/conditions.js'
@@ -197,7 +198,11 @@ async function perform(
       throw error
     }
   }
-  if (right === 'write' && request.requester !== undefined) request.requester.authorize = authorize
+  if (right === 'write' && request.requester !== undefined) {
+    request.requester.authorize = authorize
+    request.requester.keyOf = () =>
+      senderOf(core.snapshot(), call.signature, core.snapshot().buckets.get(target.bucket)?.access).key
+  }
   return await operation(call, perform)
 }
 

@@ -7,12 +7,14 @@ import {
   type ClusterTree,
   type DiskRecords,
   type DroppedOption,
+  type KeyActivity,
   type MassDeletion,
   massDeletionCodec,
   type QueueFigures,
   readBackupRecords,
   readDiskRecords,
   readDroppedOptions,
+  readKeyActivity,
   type RepairState,
   repairStateCodec,
   treePaths,
@@ -26,6 +28,7 @@ import type { NodeStats } from '../nodes/node-stats.js'
 import type { QueueLink } from '../queue/queue-link.js'
 import { type Alarm, type AlarmCode, keyOf, type RaisedAlarm, sortAlarms } from './alarm.js'
 import { AlarmChanges, type AlarmNews } from './alarm-changes.js'
+import { expiringKeysOf } from './key-alarms.js'
 import { ClockBlame } from './clock-blame.js'
 import { type FailureContext, FailureWatch } from './failure-watch.js'
 import type { GrowthWatch } from './growth-watch.js'
@@ -84,6 +87,7 @@ export class AlarmWatch {
   #backups: readonly BackupRecord[] = []
   #droppedOptions: readonly DroppedOption[] = []
   #diskRecords: DiskRecords = {}
+  #keyActivity: KeyActivity | undefined
   #parkedAtMs = Number.NEGATIVE_INFINITY
   readonly #job: PeriodicJob
 
@@ -223,6 +227,7 @@ export class AlarmWatch {
       marks: this.#context.served.servesVariants ? this.#context.served.marks : undefined,
       events: await this.#context.events?.backlogs(),
       massDeletions: [...(await this.#massDeletions.read()).values()],
+      keyActivity: await this.#readKeyActivity(),
       unreadableRecords: await this.#unreadable.read(),
       atMs: Date.now(),
       model: watch.snapshot,
@@ -242,6 +247,14 @@ export class AlarmWatch {
       photosBefore: this.#photos,
       clockDifferenceMsMax: limits.clockDifferenceMsMax,
     }
+  }
+
+  /** Only the expiry of a key needs it. */
+  async #readKeyActivity(): Promise<KeyActivity | undefined> {
+    const { tree, watch } = this.#context
+    if (expiringKeysOf(watch.snapshot, Date.now()).length > 0)
+      this.#keyActivity = await readKeyActivity(tree).catch(() => this.#keyActivity)
+    return this.#keyActivity
   }
 
   /** There can be very many parked tasks, so they are listed seldom, and not all of them. */

@@ -9,7 +9,7 @@ export interface Alarm {
   readonly node?: string | undefined
   /** The name of the bucket, if it is about one. */
   readonly bucket?: string | undefined
-  /** The target of a backup, or the path of an unreadable record. */
+  /** The target of a backup, the path of an unreadable record, or the name of a key. */
   readonly target?: string | undefined
   /** The name of the machine of a cluster, if only that one has the trouble. */
   readonly machine?: string | undefined
@@ -154,6 +154,10 @@ export const alarmKinds = {
   OPTIONS_DROPPED: {
     meaning:
       'A restart without an earlier option has ended the nightly backup, the alerts, the heartbeat or the image settings',
+    severity: 'warning',
+  },
+  KEY_EXPIRING: {
+    meaning: 'A key that is in use expires within two weeks, or has expired',
     severity: 'warning',
   },
   MARK_MISSING: {

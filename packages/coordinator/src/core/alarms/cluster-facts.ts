@@ -7,6 +7,7 @@ import type {
   DiskRecords,
   DroppedOption,
   EpochRecord,
+  KeyActivity,
   MachineRecord,
   MassDeletion,
   ParkedTask,
@@ -67,7 +68,7 @@ export interface ClusterFacts {
     ClusterSnapshot,
     'setup' | 'servers' | 'dataDirectory' | 'shards' | 'daemons' | 'problems'
   > &
-    Partial<Pick<ClusterSnapshot, 'buckets' | 'retention' | 'requiresKeys'>>
+    Partial<Pick<ClusterSnapshot, 'buckets' | 'retention' | 'requiresKeys' | 'metricsKeys'>>
   readonly isTreeUnreachable: boolean
   /** Undefined if no server of the queue responds. */
   readonly queue: QueueFigures | undefined
@@ -98,6 +99,7 @@ export interface ClusterFacts {
   readonly marks?: readonly string[] | undefined
   readonly unreadableRecords?: readonly UnreadableRecord[] | undefined
   readonly massDeletions?: readonly MassDeletion[] | undefined
+  readonly keyActivity?: KeyActivity | undefined
   /** Set if a command judges a server that is not running. */
   readonly isStopped?: boolean | undefined
   /** Of this coordinator. */

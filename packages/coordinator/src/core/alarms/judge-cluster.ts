@@ -24,6 +24,7 @@ import { alarmsOfNode } from './node-alarms.js'
 import { alarmsOfProcesses } from './process-alarms.js'
 import { alarmsOfStart } from './start-alarms.js'
 import { withRemedy } from './remedies.js'
+import { alarmsOfKeys } from './key-alarms.js'
 import { alarmsOfMassDeletions } from './mass-deletion-alarms.js'
 import { alarmsOfMembers } from './member-alarms.js'
 import { alarmsOfFailures } from './failure-alarms.js'
@@ -87,6 +88,7 @@ export function judgeCluster(facts: ClusterFacts): ClusterCondition {
     ...alarmsOfStart(facts),
     ...alarmsOfVanished(facts),
     ...alarmsOfMassDeletions(facts),
+    ...alarmsOfKeys(facts),
     ...alarmsOfErasure(facts),
     ...alarmsOfTimes(facts),
     ...alarmsOfMoves(facts),

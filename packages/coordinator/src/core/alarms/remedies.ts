@@ -150,6 +150,10 @@ const remedies: Record<AlarmCode, Record<Setup, Remedy>> = {
     ({ command, setup }) =>
       `Restart the server with these options. If the change is intended, run ${command('alarm dismiss OPTIONS_DROPPED')}${setup === 'member' ? ' on that machine' : ''}.`,
   ),
+  KEY_EXPIRING: everywhere(
+    ({ alarm, command }) =>
+      `Create a new key, and switch the application to it. Then run ${command(`key revoke ${alarm.target ?? 'KEY'}`)}.`,
+  ),
   MARK_MISSING: everywhere(
     'Restart the server with an image configuration that has it under `marks`. Or publish the variants of the bucket again, without the watermark.',
   ),

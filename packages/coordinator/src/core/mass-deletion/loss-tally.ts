@@ -1,9 +1,26 @@
 // Works out from the history of a bucket whether a rewind would bring back a large part of it, and to which time. Pure.
+import type { MassDeletion } from '@backpack/cluster-model'
 import { trashOf } from '../history/trash/list-trash.js'
 import type { ObjectHistory, ObjectVersion } from '../history/versions/history.js'
 
-/** A loss counts if it is more than `ratio` of at least `objects` objects, within `windowMs`. */
+/** By default, a loss counts if it is more than `ratio` of at least `objects` objects, within `windowMs`. */
 export const massDeletionRule = { ratio: 0.2, objects: 500, windowMs: 86_400_000 } as const
+/** A sample can judge a bucket if the allowed loss has so many of its names. */
+export const resolvingNames = massDeletionRule.ratio * massDeletionRule.objects
+
+export interface LossRule {
+  /** Smaller buckets raise no alarm. */
+  readonly objectsMin: number
+  /** How many objects a bucket of this size may lose. */
+  readonly allowedOf: (objects: number) => number
+}
+
+export function ruleOf(threshold: MassDeletion['threshold'] = { ratio: massDeletionRule.ratio }): LossRule {
+  const objectsMin = massDeletionRule.objects
+  return 'ratio' in threshold
+    ? { objectsMin, allowedOf: (objects) => threshold.ratio * Math.max(objects, objectsMin) }
+    : { objectsMin: Math.min(objectsMin, threshold.objects + 1), allowedOf: () => threshold.objects }
+}
 
 /** A count from a sample is taken to be too low by this many standard deviations, so that no mass deletion is missed. */
 const deviations = 4
@@ -41,6 +58,7 @@ interface Step {
 export class LossTally {
   readonly #sinceMs: number
   readonly #nowMs: number
+  readonly #rule: LossRule
   /** Each added object stands for this many. */
   readonly sample: number
   /** How many objects have changed in the period. */
@@ -50,7 +68,15 @@ export class LossTally {
   #lostSinceStart = 0
   #changedSinceStart = 0
 
-  constructor({ sinceMs, nowMs }: { readonly sinceMs: number; readonly nowMs: number }, sample = 1) {
+  constructor(
+    {
+      sinceMs,
+      nowMs,
+      rule = ruleOf(),
+    }: { readonly sinceMs: number; readonly nowMs: number; readonly rule?: LossRule },
+    sample = 1,
+  ) {
+    this.#rule = rule
     this.sample = sample
     this.#sinceMs = sinceMs
     this.#nowMs = nowMs
@@ -103,8 +129,7 @@ export class LossTally {
 
   /** `unchanged` counts the objects without a history in the period. */
   judge(unchanged: number): LossVerdict {
-    const { ratio, objects: objectsMin } = massDeletionRule
-    const allowedOf = (objects: number) => ratio * Math.max(objects, objectsMin)
+    const { objectsMin, allowedOf } = this.#rule
     const states = this.#states(unchanged)
     let headroom = allowedOf(states.at(-1)?.objects ?? unchanged)
     let pastHeadroom = unchanged < objectsMin ? Number.POSITIVE_INFINITY : allowedOf(unchanged)
@@ -116,7 +141,7 @@ export class LossTally {
       headroom = Math.min(headroom, left)
       if (state.objects < objectsMin) continue
       // The sample has few names from a time when the bucket was small. A loss of that time counts only if it is certain.
-      const isResolved = state.objects >= objectsMin * this.sample
+      const isResolved = this.sample === 1 || allowedOf(state.objects) >= resolvingNames * this.sample
       const error = this.atMost(state.lost) - state.lost
       if (isResolved) pastHeadroom = Math.min(pastHeadroom, left)
       if (left + (isResolved ? 0 : 2 * error) < 0 && Number.isFinite(state.atMs)) candidates.push(state)
@@ -148,7 +173,7 @@ export class LossTally {
 
   #bestOf(candidates: Loss[]): Loss | undefined {
     const scoreOf = ({ atMs, objects, lost }: Loss) =>
-      lost - ordinaryLossesPerMs(objects) * (this.#nowMs - atMs)
+      lost - ordinaryLossesPerMs(this.#rule, objects) * (this.#nowMs - atMs)
     return candidates.sort((one, other) => scoreOf(other) - scoreOf(one))[0]
   }
 
@@ -178,8 +203,8 @@ export class LossTally {
  * A rewind to an earlier time always brings back more, but also undoes the ordinary deletions of the day. So the time goes back only as
  * far as objects were lost faster than this, which is half the rate that raises the alarm.
  */
-export function ordinaryLossesPerMs(objects: number): number {
-  return ((massDeletionRule.ratio / 2) * objects) / massDeletionRule.windowMs
+export function ordinaryLossesPerMs({ allowedOf }: LossRule, objects: number): number {
+  return allowedOf(objects) / 2 / massDeletionRule.windowMs
 }
 
 function secondOf(timeMs: number): number {

@@ -12,16 +12,19 @@ import {
   WatchedFolder,
 } from '@backpack/cluster-model'
 import { codeOf } from '@backpack/protocol'
-import type { PeriodicJob } from '@backpack/system'
+import { type PeriodicJob, sleep } from '@backpack/system'
 import type { BucketWriteScope } from '../bucket/objects/bucket-scope.js'
 import type { CoreContext } from '../core-context.js'
-import { massDeletionRule } from './loss-tally.js'
+import type { KeyRecorder } from '../key-activity/key-recorder.js'
+import { massDeletionRule, ruleOf } from './loss-tally.js'
 import { judgeLosses, type Period, readLosses } from './read-losses.js'
 
 /** Retention can end without any change in the stores, so a recorded mass deletion is checked this often. */
 const recheckMs = 600_000
-/** The alarm ends when a rewind would bring back no more than this fraction of the objects. */
-const remainingRatio = 0.05
+/** The alarm ends when a rewind would bring back no more than this fraction of the threshold. */
+const remainingRatio = 0.25
+/** Within so many rounds, the other coordinators and their workers have recorded who has deleted. */
+const recordingRounds = 3
 /** The longest rest of a bucket that may have had a mass deletion. */
 const restMsMax = 30_000
 /** A write may reach its stores this long after the time of its version. */
@@ -35,6 +38,8 @@ interface Verdict {
   readonly past?: { readonly untilMs: number; readonly headroom: number }
   /** Set if only the changes since the previous reading were read. */
   readonly isPartial?: boolean
+  /** The part of its time that has cost no work. */
+  readonly waitedMs?: number
 }
 
 /** The last reading of a bucket's history. Times are on the clock of performance.now(). */
@@ -42,6 +47,8 @@ interface Reading extends Verdict {
   /** See #counters(). */
   readonly counters: ReadonlyMap<string, number>
   readonly retentionRevision: number | undefined
+  /** See occasionOf(). */
+  readonly occasion: string
   readonly endedAtMs: number
   readonly restMs: number
   /** Until this time, the whole day is read only if the later changes may have made a mass deletion. */
@@ -55,9 +62,11 @@ export class MassDeletionJob {
   readonly #readings = new Map<string, Reading>()
   /** By namespace: since when a reading is needed, on the clock of performance.now(). It looks back a day from then. */
   readonly #dueSinceMs = new Map<string, number>()
+  readonly #keys: KeyRecorder | undefined
   readonly #job: PeriodicJob
 
-  constructor(context: CoreContext) {
+  constructor(context: CoreContext, keys: KeyRecorder | undefined) {
+    this.#keys = keys
     this.#context = context
     this.#records = new WatchedFolder(context.tree, treePaths.massDeletions, massDeletionCodec)
     this.#job = context.jobs.start({
@@ -102,11 +111,12 @@ export class MassDeletionJob {
     for (const bucket of buckets.values()) {
       const { namespace } = bucket
       const record = records.get(namespace)
+      if (this.#readings.get(namespace)?.occasion !== occasionOf(record)) this.#readings.delete(namespace)
       if (record?.isIgnored === true) this.#dueSinceMs.delete(namespace)
       else if (!this.#dueSinceMs.has(namespace) && this.#isDue(bucket, record))
         this.#dueSinceMs.set(namespace, performance.now())
       if (!this.#dueSinceMs.has(namespace) || !this.#mayRead(bucket, record)) continue
-      await this.#check(bucket, signal).catch((error: unknown) => {
+      await this.#check(bucket, occasionOf(record), signal).catch((error: unknown) => {
         signal.throwIfAborted()
         // The bucket was removed meanwhile. The next run sees that.
         if (codeOf(error) === 'BUCKET_UNKNOWN') return
@@ -117,10 +127,10 @@ export class MassDeletionJob {
   }
 
   /** False if the shards have too few names for a large bucket. */
-  #mayHaveLoss({ shards, origin }: Pick<NamedBucket, 'shards' | 'origin'>): boolean {
-    const { ratio, objects } = massDeletionRule
+  #mayHaveLoss({ shards, origin }: Pick<NamedBucket, 'shards' | 'origin'>, record?: MassDeletion): boolean {
+    const { objectsMin, allowedOf } = ruleOf(record?.threshold)
     // The loss of an object that is only in the origin adds a name, and replaces nothing.
-    return origin === undefined ? this.#namesIn(shards) >= objects : this.#namesIn(shards) > ratio * objects
+    return origin === undefined ? this.#namesIn(shards) >= objectsMin : this.#namesIn(shards) > allowedOf(0)
   }
 
   #namesIn(shards: NamedBucket['shards']): number {
@@ -134,7 +144,7 @@ export class MassDeletionJob {
 
   #isDue(bucket: NamedBucket, record: MassDeletion | undefined): boolean {
     const isFound = record?.found !== undefined
-    if (!isFound && !this.#mayHaveLoss(bucket)) return false
+    if (!isFound && !this.#mayHaveLoss(bucket, record)) return false
     const last = this.#readings.get(bucket.namespace)
     if (last === undefined) return true
     // A partial reading misses changes that have arrived late, for example by a repair.
@@ -181,7 +191,7 @@ export class MassDeletionJob {
     )
   }
 
-  async #check(bucket: NamedBucket, signal: AbortSignal): Promise<void> {
+  async #check(bucket: NamedBucket, occasion: string, signal: AbortSignal): Promise<void> {
     const { tree, watch, limits } = this.#context
     const last = this.#readings.get(bucket.namespace)
     const startedAtMs = performance.now()
@@ -194,15 +204,15 @@ export class MassDeletionJob {
       await changeNode(tree, path, massDeletionCodec, async (record) => {
         judged = await this.#judge(bucket, record, signal)
         if (record === undefined && judged.change.found === undefined) return undefined
-        return { ...record, format: 1 as const, bucket: bucket.name, ...judged.change }
+        return { format: 1 as const, ...record, bucket: bucket.name, ...judged.change }
       })
       verdict = judged
       this.#dueSinceMs.delete(bucket.namespace)
     } finally {
       const endedAtMs = performance.now()
-      const restMs = limits.massDeletionRestFactor * (endedAtMs - startedAtMs)
+      const restMs = limits.massDeletionRestFactor * (endedAtMs - startedAtMs - (verdict.waitedMs ?? 0))
       const wholeAtMs = verdict.isPartial === true && last !== undefined ? last.wholeAtMs : endedAtMs + restMs
-      this.#readings.set(bucket.namespace, { ...before, ...verdict, endedAtMs, restMs, wholeAtMs })
+      this.#readings.set(bucket.namespace, { ...before, ...verdict, occasion, endedAtMs, restMs, wholeAtMs })
     }
   }
 
@@ -221,18 +231,24 @@ export class MassDeletionJob {
     const { name: bucketName, namespace } = bucket
     const isRemoved = context.watch.snapshot.buckets.get(bucketName)?.namespace !== namespace
     const scope = isRemoved ? { context, bucketName, removed: bucket } : { context, bucketName, namespace }
-    const period = { sinceMs, nowMs, names: this.#namesIn(bucket.shards), signal }
+    const rule = ruleOf(record?.threshold)
+    const period = { sinceMs, nowMs, rule, names: this.#namesIn(bucket.shards), signal }
     if (found !== undefined) {
-      const { tally, unchanged, isComplete } = await readLosses(scope, period, found.objects)
+      const { tally, unchanged, isComplete } = await readLosses(scope, period, found)
       const lost = tally.lostSinceStart
       // A reading counts an object twice if that changes meanwhile, so the next one corrects the total.
       const objects = isComplete ? unchanged + tally.changedSinceStart : found.objects
       // The rewind that has undone it must not count as the next one.
-      const change =
-        lost > remainingRatio * found.objects
-          ? { found: { ...found, objects, lost, isEstimate: tally.sample > 1 || undefined } }
-          : { found: undefined, settledUntilMs: clockMs }
-      return { change, headroom: 0 }
+      const allowed = Math.min(rule.allowedOf(found.objects), massDeletionRule.ratio * found.objects)
+      if (lost <= remainingRatio * allowed)
+        return { change: { found: undefined, settledUntilMs: clockMs }, headroom: 0 }
+      // The counts of the keys expire after a day.
+      const isRecent = clockMs - found.toMs < massDeletionRule.windowMs
+      const keys = (isRecent ? await this.#keys?.deletersOf(namespace, found.toMs) : undefined) ?? found.keys
+      return {
+        change: { found: { ...found, objects, lost, keys, isEstimate: tally.sample > 1 || undefined } },
+        headroom: 0,
+      }
     }
     const partial = await judgeLaterChanges(scope, period, this.#readings.get(namespace))
     if (partial !== undefined) return partial
@@ -241,11 +257,24 @@ export class MassDeletionJob {
     const { atMs, objects, lost } = loss
     // A time of the clock stands for a time of versions that may be a little later, so this takes the one before.
     const toMs = times.clockMsOf(atMs + 1) - 1
+    // The first alert must name the keys.
+    const isAlone = context.watch.snapshot.daemons.filter(({ kind }) => kind === 'coordinator').length <= 1
+    const waitedMs = isAlone ? 0 : recordingRounds * context.limits.sizesEveryMs
+    await sleep(waitedMs, { signal })
+    const keys = await this.#keys?.deletersOf(namespace, toMs)
     return {
-      change: { found: { toMs, versionMs: atMs, objects, lost, isEstimate: tally.sample > 1 || undefined } },
+      change: {
+        found: { toMs, versionMs: atMs, objects, lost, keys, isEstimate: tally.sample > 1 || undefined },
+      },
       headroom: 0,
+      waitedMs,
     }
   }
+}
+
+/** If this changes, the bucket is judged anew, without a rest. */
+function occasionOf(record: MassDeletion | undefined): string {
+  return JSON.stringify([record?.threshold, record?.rewoundAtMs])
 }
 
 /**

@@ -11,10 +11,13 @@ import { readHistory } from '../history/versions/read-history.js'
 import { isUnfetchedErased, mayReplaceUnfetched, originLookupsAtOnce } from '../history/versions/unfetched.js'
 import { fetchedVersionOf, isMoving } from '../origin-reader.js'
 import {
+  type Loss,
+  type LossRule,
   LossTally,
   type LossVerdict,
   massDeletionRule,
   ordinaryLossesPerMs,
+  resolvingNames,
   type Unfetched,
 } from './loss-tally.js'
 
@@ -35,6 +38,7 @@ export interface Period {
   readonly nowMs: number
   /** The number of names in the bucket's shards, including deleted ones. Infinity if it is unknown. */
   readonly names: number
+  readonly rule: LossRule
   readonly signal: AbortSignal
 }
 
@@ -67,9 +71,18 @@ export async function judgeLosses(scope: BucketWriteScope, period: Period): Prom
 }
 
 /** For a known loss among `objects`, which may be few of those that the bucket has by now. Throws ORIGIN_AWAY, and like readHistory(). */
-export function readLosses(scope: BucketWriteScope, period: Period, objects: number): Promise<Losses> {
-  const sample = Math.max(1, Math.floor(objects / sampleSizes.known))
+export function readLosses(
+  scope: BucketWriteScope,
+  period: Period,
+  { objects, lost }: Pick<Loss, 'objects' | 'lost'>,
+): Promise<Losses> {
+  const sample = Math.max(1, Math.floor(scaleOf(period.rule, objects, lost) / sampleSizes.known))
   return readSample(scope, period, { sample, isTrashOnly: sample === 1 && !hasOrigin(scope) }, askOrigin)
+}
+
+/** The number of objects for which a sample is sized. A low threshold needs as fine a sample as a smaller bucket, unless the loss is large. */
+function scaleOf({ allowedOf }: LossRule, objects: number, lost = 0): number {
+  return Math.min(objects, Math.max(allowedOf(objects), lost) / massDeletionRule.ratio)
 }
 
 /** Each sample shows how large the next one must be. */
@@ -81,9 +94,9 @@ async function readSamples(scope: BucketWriteScope, period: Period, find: FindUn
     const { tally, objectsMax } = losses
     const finer = Math.min(
       tally.atMost(tally.changed) / sampleSizes.changed,
-      tally.atMost(objectsMax) / sampleSizes.objects,
+      scaleOf(period.rule, tally.atMost(objectsMax), losses.loss?.lost) / sampleSizes.objects,
     )
-    const isRuledOut = objectsMax >= 2 * massDeletionRule.objects * sample && losses.headroom > 0
+    const isRuledOut = period.rule.allowedOf(objectsMax) >= 2 * resolvingNames * sample && losses.headroom > 0
     if (sample === 1 || (finer >= 2 && (isRuledOut || finer > sample / 2))) return losses
     sample = Math.max(1, Math.floor(finer))
   }
@@ -98,7 +111,9 @@ async function withStart(
 ): Promise<Losses> {
   const { loss, tally } = losses
   if (loss === undefined || tally.sample === 1) return losses
-  const marginMs = Math.ceil((missedSamplesMax * tally.sample) / ordinaryLossesPerMs(loss.objects))
+  const marginMs = Math.ceil(
+    (missedSamplesMax * tally.sample) / ordinaryLossesPerMs(period.rule, loss.objects),
+  )
   const before = { ...period, sinceMs: Math.max(period.sinceMs, loss.atMs - marginMs) }
   const isTrashOnly = !hasOrigin(scope)
   const exact = await readSample(scope, before, { untilMs: loss.atMs, isTrashOnly }, find)
@@ -112,14 +127,14 @@ function hasOrigin(scope: BucketWriteScope): boolean {
 
 async function readSample(
   scope: BucketWriteScope,
-  { sinceMs, nowMs, signal }: Period,
+  { sinceMs, nowMs, rule, signal }: Period,
   selection: HistorySelection,
   find: FindUnfetched,
 ): Promise<Losses> {
   const countsUnchanged = selection.untilMs === undefined
   const history = await readHistory(scope, { ...selection, sinceMs, countsUnchanged, signal })
   const bucket = bucketOf(scope)
-  const tally = new LossTally({ sinceMs, nowMs }, selection.sample)
+  const tally = new LossTally({ sinceMs, nowMs, rule }, selection.sample)
   let onlyInOrigin = 0
   if (bucket.origin === undefined) for await (const object of history) tally.add(object)
   else {

@@ -271,6 +271,7 @@ test('every alarm has a case here, or a test of its own', () => {
     'MEMORY_LOW',
     'RESTART_NEEDED',
     'OPTIONS_DROPPED',
+    'KEY_EXPIRING',
     'MARK_MISSING',
     'MACHINE_STOPPING',
     'REQUESTS_FAILING',

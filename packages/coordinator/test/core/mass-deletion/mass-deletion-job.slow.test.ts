@@ -1,4 +1,4 @@
-import { addBucket, massDeletionCodec, readIfValid, treePaths } from '@backpack/cluster-model'
+import { addBucket, massDeletionCodec, readIfValid, treePaths, writeNode } from '@backpack/cluster-model'
 import { isInSample } from '@backpack/protocol'
 import { patientLimits, smallCluster } from '@backpack/test-cluster/small-cluster'
 import { expect, onTestFinished, test, vi } from 'vitest'
@@ -37,7 +37,13 @@ async function withPhotos(count: number) {
   }
   const found = async () =>
     (await readIfValid(tree, `${treePaths.massDeletions}/${namespace}`, massDeletionCodec))?.found
-  return { store, names, start, found, tallies: () => judged.mock.contexts as LossTally[] }
+  const setThreshold = (objects: number) =>
+    writeNode(
+      tree,
+      `${treePaths.massDeletions}/${namespace}`,
+      massDeletionCodec.encode({ format: 2, bucket: 'photos', threshold: { objects } }),
+    )
+  return { store, names, start, found, setThreshold, tallies: () => judged.mock.contexts as LossTally[] }
 }
 
 test('the rest after a reading hides no wipe, even if the wipe comes in parts', async () => {
@@ -64,4 +70,17 @@ test('after a start, a large wipe is judged by a sample, and the time for its re
   await expect.poll(found, { timeout: 120_000 }).toMatchObject({ versionMs: firstMs - 1, isEstimate: true })
   expect(((await found())?.lost ?? 0) / 20_000).toBeCloseTo(1, 1)
   expect(Math.max(...tallies().map(({ changed, sample }) => changed / sample))).toBeLessThan(11_000)
+})
+
+test('a low threshold is judged exactly among many harmless changes, and a new threshold applies at once', async () => {
+  const { store, names, start, found, setThreshold, tallies } = await withPhotos(20_000)
+  const hourAgo = dated(Date.now() - dayMs / 24)
+  await Promise.all(names.slice(100).map((name) => store.put(name, photo, hourAgo)))
+  await Promise.all(names.slice(0, 100).map((name) => store.delete(name)))
+  await setThreshold(100)
+  await start()
+  await expect.poll(() => tallies().at(-1)?.sample, { timeout: 120_000 }).toBe(1)
+  expect(await found()).toBeUndefined()
+  await setThreshold(99)
+  await expect.poll(found, { timeout: 20_000 }).toMatchObject({ objects: 20_000, lost: 100 })
 })

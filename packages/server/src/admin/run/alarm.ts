@@ -12,6 +12,7 @@ import {
   readIfValid,
   treePaths,
   withAudit,
+  withThreshold,
   writeNode,
 } from '@backpack/cluster-model'
 import { CliError, parseArguments, printJson, printLine, printNote, showName } from '@backpack/command-line'
@@ -99,14 +100,11 @@ export function runAlarmDismiss(given: unknown): Promise<void> {
     const dismissed = [...records.values()].some((record) => record?.found !== undefined)
     const event = { action: 'alarm-dismissed', bucket, details: { always } }
     await withAudit(tree, { actor: processActor('command'), events: [event], onWarning }, async () => {
-      const data = massDeletionCodec.encode({
-        format: 1,
-        bucket,
-        settledUntilMs: Date.now(),
-        isIgnored: always,
-      })
-      for (const namespace of records.keys())
+      const settled = { bucket, settledUntilMs: Date.now(), isIgnored: always }
+      for (const [namespace, record] of records) {
+        const data = massDeletionCodec.encode(withThreshold(settled, record?.threshold))
         await writeNode(tree, `${treePaths.massDeletions}/${namespace}`, data)
+      }
     })
     if (json) return printJson({ bucket, dismissed, always })
     printLine(

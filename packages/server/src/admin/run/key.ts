@@ -4,6 +4,8 @@ import {
   generateToken,
   hasKeyExpired,
   processActor,
+  readCluster,
+  readKeyActivity,
   revokeKey,
 } from '@backpack/cluster-model'
 import {
@@ -21,7 +23,7 @@ import { countOf } from '@backpack/system'
 import * as z from 'zod'
 import { clusterShape } from '../cluster-options.js'
 import { editShape, printReport, runEdits, withConfirmation } from '../run-edit.js'
-import { readConfiguration, withServer } from '../with-server.js'
+import { withServer } from '../with-server.js'
 
 const nameSchema = z.object({ name: z.string(), ...editShape })
 const createSchema = nameSchema.extend({
@@ -73,18 +75,22 @@ const listSchema = z.object({ json: z.boolean(), ...clusterShape })
 
 export async function runKeyList(given: unknown): Promise<void> {
   const { json, ...args } = parseArguments(listSchema, given)
-  const snapshot = await readConfiguration(args)
+  const [snapshot, activity] = await withServer(args, ({ tree }) =>
+    Promise.all([readCluster(tree), readKeyActivity(tree)]),
+  )
   for (const problem of snapshot.problems) printNote(`Warning: ${showName(problem)}.`)
-  const keys = describeKeys(snapshot)
+  const keys = describeKeys(snapshot, activity)
   if (json) return printJson(keys)
-  const rows = keys.map(({ accessKey, admin, buckets, shards, limits }) => [
+  const rows = keys.map(({ accessKey, admin, buckets, shards, limits, lastUsed }) => [
     showName(accessKey),
     admin ? 'yes' : 'no',
     showGrants(buckets),
     showGrants(shards),
     showLimits(limits),
+    lastUsed ?? 'not recorded',
   ])
-  for (const line of formatTable(['key', 'admin', 'buckets', 'shards', 'limits'], rows)) printLine(line)
+  for (const line of formatTable(['key', 'admin', 'buckets', 'shards', 'limits', 'last used'], rows))
+    printLine(line)
   printLine(countOf(keys.length, 'key'))
 }
 

@@ -8,6 +8,7 @@ import {
   massDeletionCodec,
   type QueueFigures,
   readCopyRecord,
+  readKeyActivity,
   readDiskRecords,
   readIncomplete,
   repairStateCodec,
@@ -80,6 +81,7 @@ async function readNotes(tree: ClusterTree) {
       diskRecords: await readDiskRecords(tree).catch(() => undefined),
       incompleteShards,
       unreadableRecords: await findUnreadableRecords(tree).catch(() => undefined),
+      keyActivity: await readKeyActivity(tree).catch(() => undefined),
       massDeletions: [...(await deletionFolder.read()).values()],
     }
   } finally {

@@ -39,9 +39,26 @@ const dismissCommand: SharedCommand = {
   epilogue: 'The trash stays as it is, so the bucket can still be rewound.',
 }
 
+const thresholdCommand: SharedCommand = {
+  usage: 'threshold <bucket> [threshold]',
+  describe: 'Show or set how many objects a bucket must lose within a day to raise an alarm',
+  positionals: {
+    bucket: { type: 'string', describe: 'The name of the bucket' },
+    threshold: { type: 'string', describe: 'A share such as 5%, a number of objects, or `default` for 20%' },
+  },
+  options: jsonOption,
+  examples: [
+    ['$0 alarm threshold photos 1000', 'Warn when more than 1,000 objects are deleted or overwritten'],
+    ['$0 alarm threshold photos 2%', 'Warn at a share of the bucket'],
+    ['$0 alarm threshold photos default', 'Return to a fifth of the bucket'],
+  ],
+  epilogue:
+    'The deletions of the last 24 hours count at once. Setting a threshold cancels `alarm dismiss --always`.',
+}
+
 export const alarmCommands: SharedGroup = {
   usage: 'alarm',
-  describe: 'Send a test alert, or dismiss an alarm',
-  commands: [testCommand, dismissCommand],
+  describe: 'Test alerts, dismiss an alarm, or set its threshold',
+  commands: [testCommand, dismissCommand, thresholdCommand],
   examples: [['$0 alarm test', 'Check that alerts reach you']],
 }

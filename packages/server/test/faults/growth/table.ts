@@ -115,6 +115,9 @@ export const table: Readonly<Record<string, Entry>> = {
   'backpack shard max-age': nothing(edit('backpack shard max-age 1 1d')),
   'backpack alarm test': unmeasured('nothing', needs.receiver),
   'backpack alarm dismiss': nothing(edit('backpack alarm dismiss BUCKET --always')),
+  'backpack alarm threshold': nothing(
+    edit('backpack alarm threshold BUCKET 5%', 'backpack alarm threshold BUCKET default'),
+  ),
   'backpack audit': nothing(command('backpack audit')),
   'backpack lost': changes(command('backpack lost')),
   'backpack repair': names(),
@@ -275,6 +278,7 @@ export const table: Readonly<Record<string, Entry>> = {
   'job circuit-breakers': nothing(job('circuit-breakers')),
   'job clock-check': nothing(job('clock-check')),
   'job daily-traffic': nothing(job('daily-traffic')),
+  'job key-activity': nothing(job('key-activity')),
   'job current-copies': nothing(job('current-copies')),
   'job growth-samples': nothing(job('growth-samples')),
   'job incomplete-shards': nothing(job('incomplete-shards')),

@@ -13,7 +13,7 @@ export type BucketReadContext = ConsistencyContext &
 
 export type BucketWriteContext = BucketReadContext &
   UploadContext &
-  Pick<CoreContext, 'releaseParts' | 'events' | 'quotas'>
+  Pick<CoreContext, 'releaseParts' | 'events' | 'quotas' | 'served'>
 
 export interface BucketScope extends ConsistencyScope {
   readonly context: BucketReadContext
@@ -27,6 +27,13 @@ export interface BucketScope extends ConsistencyScope {
 export interface BucketWriteScope extends BucketScope {
   readonly context: BucketWriteContext
   readonly requester?: Requester | undefined
+}
+
+/** Counts a deleted or overwritten object for the key of the request. Commands and jobs have none. */
+export function countDeletion({ context, requester, bucketName }: BucketWriteScope): void {
+  const namespace = context.watch.snapshot.buckets.get(bucketName)?.namespace
+  if (requester?.keyOf !== undefined && namespace !== undefined)
+    context.served.keys.countDeletion(namespace, requester.keyOf())
 }
 
 /** The prefix of the bucket's names of this kind in the stores. Throws like bucketOf(). */

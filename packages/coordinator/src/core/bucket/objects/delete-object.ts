@@ -14,7 +14,7 @@ import { findName, existingIn, type NameLookup, type Needle } from '../../consis
 import { UnconditionalWrite } from '../../consistency/unconditional-write.js'
 import { type BeforeSend, WriteDeadline } from '../../consistency/write-deadline.js'
 import { writeTombstones } from '../../delete/handle-delete.js'
-import { type BucketWriteScope, storedNameOf } from './bucket-scope.js'
+import { type BucketWriteScope, countDeletion, storedNameOf } from './bucket-scope.js'
 import type { InternalOptions, WriteConditions } from './bucket.js'
 import { releaseReplacedParts, removeOlderCopies } from './remove-replaced.js'
 import { checkConditions, hasConditions } from './write-conditions.js'
@@ -52,6 +52,7 @@ export async function deleteObject(
   const { existed, version } = await (hasConditions(conditions)
     ? deleteConditionally(scope, request, conditions)
     : deleteUnconditionally(scope, request))
+  if (existed) countDeletion(scope)
   if (version !== undefined) await reportRemoval(scope, { name: objectName, version })
   return existed
 }

@@ -1,11 +1,12 @@
 // The write of an object: look its name up → upload it (upload-to-bucket.ts) → confirm → remove what it has replaced → queue its event.
+import { checksumOfEtag } from '@backpack/store-client'
 import { type ConditionalOptions, ConditionalWrite } from '../../consistency/conditional-write.js'
 import { findName, type NameLookup } from '../../consistency/find-name.js'
 import { UnconditionalWrite } from '../../consistency/unconditional-write.js'
 import { writeConflict } from '../../consistency/write-conflict.js'
 import { aclToStore, withStoredAcl } from '../../object-attributes.js'
 import { type Admission, checkAnnounced, requireAdmitted } from './admit-image.js'
-import { type BucketWriteScope, storedNameOf } from './bucket-scope.js'
+import { type BucketWriteScope, countDeletion, storedNameOf } from './bucket-scope.js'
 import type { InternalOptions, ListedPhoto, WriteConditions } from './bucket.js'
 import { listedPhotoOf, pointerIn } from './photo-of.js'
 import { releaseReplacedParts, removeOlderCopies } from './remove-replaced.js'
@@ -77,6 +78,9 @@ export async function writeObject(
     aclToStore(bucketOf(scope), object.attributes?.acl) !== attributes?.acl
   )
     throw writeConflict({ mayBeStored: true })
+  const replaced = before.newest?.blob
+  if (replaced !== undefined && checksumOfEtag(replaced.etag) !== checksumOfEtag(receipt.etag))
+    countDeletion(scope)
   const stored = listedPhotoOf(object.name, receipt.shardId, receipt)
   if (hasEvents(scope)) {
     const kind = isMultipart ? 'CompleteMultipartUpload' : (conditions.operation ?? 'Put')

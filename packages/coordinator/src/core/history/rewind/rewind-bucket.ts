@@ -1,5 +1,5 @@
 // A rewind reads the changes twice, so that its memory is bounded: once for the plan, and once to write. See docs/design/rewind.md.
-import { formatSize } from '@backpack/cluster-model'
+import { changeNode, formatSize, massDeletionCodec, treePaths } from '@backpack/cluster-model'
 import { ClusterError, msOfVersion } from '@backpack/protocol'
 import { anySignal, parseOptions, sleep } from '@backpack/system'
 import { setMaxListeners } from 'node:events'
@@ -82,10 +82,19 @@ export async function rewindBucket(
     const changes = await readChanges(scope, rewind)
     const tally = new RewindTally(options)
     await applyChanges(scope, changes, { ...rewind, onProgress: options.onProgress, total, tally, guard })
+    await noteRewind(scope)
     return reportOf(rewind, { changes, tally, space: planned })
   } finally {
     await hold?.release()
   }
+}
+
+/** Makes the leader judge the alarm of a mass deletion again. After a failure, it does so at its next regular check. */
+async function noteRewind(scope: BucketWriteScope): Promise<void> {
+  const path = `${treePaths.massDeletions}/${bucketOf(scope).namespace}`
+  await changeNode(scope.context.tree, path, massDeletionCodec, (record) =>
+    record?.found === undefined ? undefined : { ...record, rewoundAtMs: Date.now() },
+  ).catch(() => undefined)
 }
 
 async function begin(
