@@ -15,7 +15,7 @@ import { sendCode, sendJson, sendThrown, sendWrongMethod } from '../common/respo
 import { headersOf, serveHttp } from '../common/serve-http.js'
 import { bucketOfHost, parseTarget, type Target } from '../common/target.js'
 import { type ImageContext, type ImageService, isImageParameter, openImageService } from '../images/index.js'
-import { endpointOf, handleS3Request, isObjectRead, s3Api, xmlForm } from '../s3/index.js'
+import { endpointOf, endScans, handleS3Request, isObjectRead, s3Api, xmlForm } from '../s3/index.js'
 import type { PagesContext, ServerPages, StatusPath } from './server-pages.js'
 import { StopNotice } from './stop-notice.js'
 
@@ -156,7 +156,10 @@ export async function startCombined(
     rules: { ...xmlForm, judgesWrites: (request) => apiOf(core, headOf(request)) === 's3' },
     fastPath: fastLane ? fastPathWith(core, (fastPath) => new ApiHandler(fastPath, route)) : undefined,
     beforeDrain: (listener) => stopNotice.waitForProxies(listener),
-    whileStopping: () => openedImages()?.releaseWaiting(),
+    whileStopping() {
+      openedImages()?.releaseWaiting()
+      endScans(core)
+    },
     onDrain: () => s3Endpoints.delete(endpoint),
   })
   endpoint = endpointOf(host, listening)

@@ -348,6 +348,8 @@ export class ApiHandler implements FastPathHandler {
     if (isChunked) response.headers['Transfer-Encoding'] = 'chunked'
     this.#fastPath.send(connection, response)
     const sent = isChunked ? Readable.from(framed(body, exchange), { objectMode: false }) : body
+    // While the client reads nothing, nobody would see the error.
+    if (isChunked) body.once('error', (error) => sent.destroy(error))
     try {
       await forwardBody(
         sent,

@@ -5,9 +5,11 @@ import { type Api, ApiHandler, fastPathWith } from '../common/fast-path.js'
 import { type Listening, type ListenOptions, openPort } from '../common/open-port.js'
 import { serveHttp } from '../common/serve-http.js'
 import { handleS3Request, mayUpload } from './handle-s3-request.js'
+import { endScans } from './operations/scan-bucket.js'
 import { errorDocument, xmlType } from './xml.js'
 
 export { handleS3Request } from './handle-s3-request.js'
+export { endScans } from './operations/scan-bucket.js'
 export { isObjectRead } from './routes.js'
 
 const faultCodes: Readonly<Record<string, string>> = {
@@ -42,6 +44,7 @@ export async function startS3(
     port,
     rules: xmlForm,
     fastPath: fastLane ? fastPathWith(core, (fastPath) => new ApiHandler(fastPath, () => api)) : undefined,
+    whileStopping: () => endScans(core),
     onDrain: () => core.served.s3Endpoints.delete(endpoint),
   })
   endpoint = endpointOf(host, listening)

@@ -232,6 +232,17 @@ test('a scan needs a key, also in a public bucket, and refuses what it does not 
     expect(await outcome(`GET /photos?${query}`)).toMatch(/^400 /)
 })
 
+test.each([true, false])('a stop does not wait for a scan; fast path: %s', async (fastLane) => {
+  const { put, access, s3 } = await start({ fastLane, limits: { drainMs: 3_600_000, stalledMs: 3_600_000 } })
+  for (let at = 0; at < 30; at++) await put(`photo-${at}`, mebibyte)
+  const stalled = scanBucket({ ...access, retryForMs: 0 })
+  await stalled.next()
+  await s3.drain()
+  await expect(async () => {
+    for await (const _ of stalled);
+  }).rejects.toMatchObject({ code: 'GATEWAY_AWAY' })
+})
+
 test('scans are bounded, and the place of a stalled reader becomes free', async () => {
   const { put, access, outcome } = await start({ limits: { scansMax: 1, stalledMs: 1_500 } })
   for (let at = 0; at < 30; at++) await put(`photo-${at}`, mebibyte)

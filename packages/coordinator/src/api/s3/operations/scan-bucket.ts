@@ -61,7 +61,9 @@ export async function scanBucket(call: Call): Promise<ApiResponse> {
   }
   try {
     const entries = new ArchiveWriter(call, ended.signal).entries(await items.next(), items)
+    ended.signal.throwIfAborted()
     const body = Readable.from(unfinished(entries), { objectMode: false }).once('close', end)
+    ended.signal.addEventListener('abort', () => body.destroy(ended.signal.reason as Error))
     // Without this header, nginx would spool the archive to its disk.
     const headers = { 'Content-Type': scanArchiveType, 'X-Accel-Buffering': 'no' }
     return { status: 200, headers, body }
@@ -69,6 +71,12 @@ export async function scanBucket(call: Call): Promise<ApiResponse> {
     end()
     throw error
   }
+}
+
+/** A scan can last for days, and its client resumes it. So a stop does not wait for it. */
+export function endScans(core: Core): void {
+  for (const scan of runningScans.get(core) ?? [])
+    scan.abort(new ApiError('ServiceUnavailable', 'The server is stopping: resume the scan from its cursor'))
 }
 
 /**
