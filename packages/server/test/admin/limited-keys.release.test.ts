@@ -71,7 +71,7 @@ test('1.6.0 serves the bucket of a limited key but not the key, and refuses a bu
   await run('bucket quota photos --off')
   expect(await listTrash()).toMatchObject({ code: 0 })
 
-  const status = async () => (await runCommand(released, ['status', '--file', directory])).stdout
+  const status = async () => (await runCommand(released, ['status', '--json', '--file', directory])).stdout
   await run('alarm threshold photos 5%')
   expect(await status()).toContain('/mass-deletions/')
   await run('alarm threshold photos default')

@@ -110,6 +110,11 @@ const ofObject = routes({
   'DELETE tagging': limited('change', [deleteObjectTagging, 'write']),
 })
 
+/** Such as `object PUT acl`. Tests compare their tables with it. */
+export const routeNames = Object.entries({ service: ofService, bucket: ofBucket, object: ofObject }).flatMap(
+  ([level, table]) => [...table.keys()].map((name) => `${level} ${name}`),
+)
+
 const words = (text: string): ReadonlySet<string> => new Set(text.split(/\s+/))
 /** S3 tells operations apart by a word in the query: the subresource. */
 const objectSubresources = words(

@@ -147,6 +147,6 @@ function operationsOf(setup: Setup): string[] {
     .filter(
       (name) => /^(?:job|console) /.test(name) && (!(name in optionalJobs) || optionalJobs[name]!(setup)),
     )
-    .concat(source.match(/(?<=')[A-Z]+ \w+(?=': \[)/g)!)
+    .concat(source.match(/(?<=')[A-Z]+ \w+(?=': )/g)!)
     .filter((name) => setup.isAdministered === true || name.startsWith('job '))
 }
