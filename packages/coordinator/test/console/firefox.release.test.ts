@@ -1,4 +1,5 @@
 // @module-tag firefox-esr
+// @module-tag python3
 import { openFirefox } from '@backpack/test-cluster/browser'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { writeFileSync } from 'node:fs'

@@ -1,5 +1,6 @@
 // @module-tag chromium
 // @module-tag ffmpeg
+// @module-tag python3
 // What the owner does with many photos, and what the console says about their safety.
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { execFileSync } from 'node:child_process'

@@ -1,3 +1,4 @@
+// @module-tag python3
 // The routes that delete, move, restore and download many objects, and show deleted ones.
 import { aclFlags, recordEmptied } from '@backpack/cluster-model'
 import type { DeletedBatch, MovedBatch, Restored, TrashPage, Versions } from '@backpack/console'

@@ -1,3 +1,4 @@
+// @module-tag python3
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { execFileSync } from 'node:child_process'
 import { closeSync, openSync, writeSync } from 'node:fs'
