@@ -30,10 +30,12 @@ const tasks = {
     },
   },
   latest: {
-    work: 'the 500 latest uploads',
+    work: 'the 500 latest uploads, ten times',
     measure(site, runs) {
       const list = () => site.request('/-/ui/latest?bucket=photos', { method: 'POST', body: '{}' })
-      return repeat(runs, () => site.measure(async () => assert.equal(JSON.parse(await list()).length, 500)))
+      const check = async () => assert.equal(JSON.parse(await list()).length, 500)
+      // One request costs too little to be told from the server's background work.
+      return repeat(runs, () => site.measure(() => repeat(10, check)))
     },
   },
   search: {
