@@ -1,5 +1,6 @@
 // The stores of a program share the process of their name indexes.
 // @module-tag linux
+// @module-tag python3
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { until } from '@backpack/test-cluster/until'
 import { spawn } from 'node:child_process'
