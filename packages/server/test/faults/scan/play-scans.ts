@@ -143,7 +143,6 @@ async function readSome(play: Play): Promise<void> {
 }
 
 function startCompaction(play: Play) {
-  for (const reader of active(play)) reader.hasMetCompaction = true
   return play.server.attempt('compact', '--min-garbage=1', '--compact-rate=1gb')
 }
 

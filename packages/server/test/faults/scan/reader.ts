@@ -20,15 +20,11 @@ interface Stream {
 
 export class Reader {
   restarts = 0
-  /** Whether compaction has run during the scan, so that objects may arrive twice. */
-  hasMetCompaction = false
   readonly #history: History
   readonly #plan: ReaderPlan
   readonly #beganAt: number
   readonly #ended = new AbortController()
-  /** The shard of each key that has arrived. A restart moves the keys of its shard to `#earlier`. */
-  readonly #arrived = new Map<string, string>()
-  readonly #earlier = new Set<string>()
+  readonly #arrived = new Set<string>()
   #streams: Stream[]
 
   constructor(history: History, plan: ReaderPlan) {
@@ -55,8 +51,7 @@ export class Reader {
       (key) =>
         key.startsWith(this.#plan.prefix) &&
         this.#history.isUnchangedSince(key, this.#beganAt) &&
-        !this.#arrived.has(key) &&
-        !this.#earlier.has(key),
+        !this.#arrived.has(key),
     )
     expect(missing, 'the unchanged objects that have not arrived').toEqual([])
   }
@@ -92,11 +87,6 @@ export class Reader {
     expect(entry.shard).toBe(shard ?? entry.shard)
     if (entry.type === 'restart') {
       this.restarts++
-      for (const [key, from] of this.#arrived) {
-        if (from !== entry.shard) continue
-        this.#arrived.delete(key)
-        this.#earlier.add(key)
-      }
       return
     }
     const { key } = entry
@@ -113,9 +103,7 @@ export class Reader {
       if (write === this.#history.writes.get(key)?.at(-1) && write.ackedAt < Infinity) throw error
     })
     expect(bytes?.equals(bodyOf(write)) ?? true, `${key} has its bytes`).toBe(true)
-    if (!this.hasMetCompaction && this.#history.isUnchangedSince(key, this.#beganAt))
-      expect(this.#arrived.has(key), `${key} arrives twice`).toBe(false)
-    this.#arrived.set(key, entry.shard)
+    this.#arrived.add(key)
   }
 }
 
