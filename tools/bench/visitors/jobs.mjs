@@ -43,22 +43,6 @@ export const jobs = {
     },
   },
 
-  trash: {
-    async run(site, measure) {
-      const keys = keysForSteps(site.shape, Math.floor(deletedRatio * site.shape.photos))
-      await whileDeleted(site, keys, async (time) => {
-        await measure(`listing a trash of ${keys.length}`, async () => {
-          const listing = await site.run('trash', 'list', 'photos', '--since', time)
-          assert.equal(listing.match(/\.jpg"/g)?.length, keys.length)
-        })
-        await measure(`a rewind of ${keys.length}`, async () => {
-          const { restored } = JSON.parse(await site.run('rewind', 'photos', '--to', time, '--yes'))
-          assert.equal(restored, keys.length)
-        })
-      })
-    },
-  },
-
   backup: {
     async run(site, measure) {
       const remove = () => rmSync(targetOf(site), { recursive: true, force: true })
@@ -75,6 +59,23 @@ export const jobs = {
         await site.repair()
       })
       await untilCurrent(site, 500)
+    },
+  },
+
+  // It comes last, because every start within a day reads these changes for the mass deletion alarm.
+  trash: {
+    async run(site, measure) {
+      const keys = keysForSteps(site.shape, Math.floor(deletedRatio * site.shape.photos))
+      await whileDeleted(site, keys, async (time) => {
+        await measure(`listing a trash of ${keys.length}`, async () => {
+          const listing = await site.run('trash', 'list', 'photos', '--since', time)
+          assert.equal(listing.match(/\.jpg"/g)?.length, keys.length)
+        })
+        await measure(`a rewind of ${keys.length}`, async () => {
+          const { restored } = JSON.parse(await site.run('rewind', 'photos', '--to', time, '--yes'))
+          assert.equal(restored, keys.length)
+        })
+      })
     },
   },
 }

@@ -62,7 +62,13 @@ Most photos have 4 bytes, so the CPU limits every job. CPU time covers the serve
   needs: ({ photos }) => ({ memoryBytes: 1.5e9, diskBytes: 1e9 + 2_000 * photos }),
   async measure({ photos, only, parts, runs, rate, earlier, work, say }) {
     const shape = { photos, large: photos / 1_000, shards: 1, copies: 2 }
-    const setting = { say, partsPath: await buildEngineParts(work), report: () => undefined, fail: say }
+    /** @type {{ key: string, reason: string }[]} */
+    const failures = []
+    const fail = (/** @type {string} */ reason) => {
+      say(`  FAILED: ${reason}`)
+      failures.push({ key: 'visitors', reason })
+    }
+    const setting = { say, partsPath: await buildEngineParts(work), report: () => undefined, fail }
     /** Both builds take turns on the same directory. @param {string} checkout */
     const siteOf = (checkout) =>
       defineSite({ ...setting, bin: programIn(checkout) }, join(work, `site-${photos}`), shape)
@@ -72,16 +78,18 @@ Most photos have 4 bytes, so the CPU limits every job. CPU time covers the serve
     const lines = []
     try {
       await prepare(ours)
-      if (parts.includes('visitors')) {
-        const perSecond = rate ?? Math.round(visitorsRatio * (await measureHighestRate(ours)))
-        say(`Visitors read ${perSecond} photos a second.`)
-        for (const key of only) {
-          const results = new Map()
-          for (const _ of range(runs)) await runJob(ours, key, results, perSecond)
-          for (const [name, all] of results) lines.push(latencyLine(key, name, all, perSecond))
+      const perSecond = parts.includes('visitors')
+        ? (rate ?? Math.round(visitorsRatio * (await measureHighestRate(ours))))
+        : undefined
+      if (perSecond !== undefined) say(`Visitors read ${perSecond} photos a second.`)
+      for (const key of only) {
+        if (perSecond !== undefined) {
+          const beside = new Map()
+          await theirs?.stop()
+          for (const _ of range(runs)) await runJob(ours, key, beside, perSecond)
+          for (const [name, all] of beside) lines.push(latencyLine(key, name, all, perSecond))
         }
-      }
-      for (const key of parts.includes('alone') ? only.filter((key) => key !== 'none') : []) {
+        if (!parts.includes('alone') || key === 'none') continue
         const results = { ours: new Map(), theirs: new Map() }
         const other = jobs[key]?.isNew === true ? undefined : theirs
         // The order alternates, because each run leaves a longer history.
@@ -97,7 +105,7 @@ Most photos have 4 bytes, so the CPU limits every job. CPU time covers the serve
     } finally {
       await Promise.all([ours.stop(), theirs?.stop()])
     }
-    return { lines }
+    return { lines, failures }
   },
 })
 
@@ -131,7 +139,7 @@ async function runJob(site, key, results, perSecond) {
     const { failures = [], ...reads } = (await stopClients?.()) ?? {}
     await endProfile()
     if (cost.status === 'rejected') throw cost.reason
-    if (failures.length > 0) throw new Error(`${failures.length} failures during ${work}: ${failures[0]}`)
+    if (failures.length > 0) site.fail(`${work}: ${failures.length} failures, first ${failures[0]}`)
     /** @type {Run} */
     const run = { ...cost.value, ...reads }
     const latency = run.p99Ms === undefined ? '' : `, 99 % of reads in ${run.p99Ms.toFixed(1)} ms`
