@@ -70,3 +70,9 @@ export function matchesPattern(patterns: readonly string[], text: string): boole
     pattern.endsWith('*') ? text.startsWith(pattern.slice(0, -1)) : text === pattern,
   )
 }
+
+/** Anonymous writes end, and so do public listings of anything that is no longer public. */
+export function withPublicObjects(present: AnonymousAccess, objects: readonly string[]): AnonymousAccess {
+  const listings = present.writes ? [] : present.listings.filter((each) => matchesPattern(objects, each))
+  return { objects, listings, location: present.location && objects.length > 0, writes: false }
+}

@@ -25,6 +25,7 @@ export {
   grantsNothing,
   matchesPattern,
   noAnonymousAccess,
+  withPublicObjects,
   sumOfAccess,
 } from './anonymous-access.js'
 export {
@@ -109,6 +110,7 @@ export {
   markOriginCopied,
   removeEvents,
   removeOrigin,
+  declareBuckets,
   setBucketSettings,
   setEvents,
   setObjectAcls,
@@ -119,6 +121,7 @@ export {
 } from './edit/edit-buckets.js'
 export { type EditOptions, type EditReport, questionsOf } from './edit/apply-edit.js'
 export { defaultOriginBytesPerSecond, originAfter, originSetAtMs } from './edit/plans/bucket-origin.js'
+export type { DeclarationRequest, DeclaredBucket } from './edit/plans/declaration.js'
 export { describeKeyLimits, hasKeyExpired } from './limited-keys.js'
 export { noPublicVariants } from './private-originals.js'
 export { acceptedImageLimits, lifecycleLimits, settingsOf } from './schema/bucket-settings.js'

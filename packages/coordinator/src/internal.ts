@@ -1,6 +1,8 @@
 // What the private package @backpack/server uses. None of it is published under this name. It also uses core/index.ts.
 export { contradictionOf } from './api/auth/public-reading.js'
 export { describeSetupCode } from './api/auth/setup-code.js'
+export { configError, parseConfigText, readConfigText } from './api/common/config-text.js'
+export { type ConfigProblem, schemaProblems } from './api/common/schema-problems.js'
 export { allowListWarning } from './api/images/allow-list-warning.js'
 export { readImageSettings } from './api/images/config.js'
 export { imageMemoryBytes } from './api/images/default-limits.js'

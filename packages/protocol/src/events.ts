@@ -77,6 +77,14 @@ export function generateWebhookSecret(): string {
   return webhookSecretPrefix + randomBytes(32).toString('base64')
 }
 
+/** The specification requires 24 bytes. */
+export function isWebhookSecret(text: string): boolean {
+  return (
+    text.startsWith(webhookSecretPrefix) &&
+    /^[A-Za-z0-9+/]{32,}={0,2}$/.test(text.slice(webhookSecretPrefix.length))
+  )
+}
+
 /** One entry of the header `webhook-signature`. */
 export function webhookSignatureOf(secret: string, { id, timestamp, body }: SignedWebhook): string {
   const key = Buffer.from(secret.slice(webhookSecretPrefix.length), 'base64')

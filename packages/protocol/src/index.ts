@@ -251,6 +251,7 @@ export {
   type EventName,
   type EventObject,
   generateWebhookSecret,
+  isWebhookSecret,
   type NoticeMessage,
   webhookSecretPrefix,
   webhookSignatureOf,

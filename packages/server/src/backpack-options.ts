@@ -1,6 +1,7 @@
 // The options and the result of startBackpack().
 import type { DaemonLog } from '@backpack/system'
 import type { ImageOptions } from '@backpack/coordinator/core'
+import type { BucketDeclaration } from './declaration/bucket-declaration.js'
 
 /** The options of Store.open() that apply to every store of a server. The defaults are those of `backpack serve`. */
 export interface StoreSettings {
@@ -29,8 +30,10 @@ export interface BackpackOptions {
   readonly accessKey?: string | undefined
   /** The secret of `accessKey`. */
   readonly secretKey?: string | undefined
-  /** A bucket to create if it does not exist. Default: `photos`. */
+  /** A bucket to create if it does not exist. Default: the first of `buckets`, or else `photos`. */
   readonly bucket?: string | undefined
+  /** Buckets to create, with their settings, by name. An existing bucket gets the settings too, but is not opened further. Default: none. */
+  readonly buckets?: Readonly<Record<string, BucketDeclaration>> | undefined
   /** Allows anonymous clients to read, but not list, the objects of the bucket. */
   readonly publicRead?: boolean | undefined
   /** Domains under which each bucket is also served, as `<bucket>.<domain>`. Default: none. */

@@ -2,6 +2,12 @@
 /** @internal */
 export { allowListWarning, describeSetupCode } from '@backpack/coordinator/internal'
 export type { Backpack, BackpackOptions, S3Config, StoreSettings } from './backpack-options.js'
+export type {
+  AcceptDeclaration,
+  BucketDeclaration,
+  VariantsDeclaration,
+  WebhookDeclaration,
+} from './declaration/bucket-declaration.js'
 /** @internal */
 export { loadCommand } from './cli/earlier-stores.js'
 /** @internal */

@@ -15,6 +15,7 @@ import {
 import { planCloseBucket, planRemoveClosedBucket, planReopenBucket } from './plans/bucket-closing.js'
 import { planRecoverBucket, planRemoveBucket } from './plans/bucket-removal.js'
 import { planSetSettings } from './plans/bucket-settings.js'
+import { planDeclaration } from './plans/declaration.js'
 import { planCreateKey, planRevokeKey } from './plans/keys.js'
 import { planProvisioning } from './plans/provisioning.js'
 import { planObjectAcls } from './plans/object-acls.js'
@@ -73,6 +74,11 @@ export const changeAnonymousAccess = editBy(replacing(planAnonymousAccess), with
 
 /** Refuses a value beyond the limits, and a setting that a daemon is known not to support. */
 export const setBucketSettings = editBy(replacing(planSetSettings), withDaemons(readModel), isListedVariant)
+
+/** Applies all settings or none, and removes no bucket. A declaration names all that it opens. */
+export const declareBuckets = editBy(planDeclaration, withDaemons(readRemovalModel), (opening, { buckets }) =>
+  isNamedByCreation(opening, buckets.find(({ name }) => name === opening.bucket) ?? {}),
+)
 
 function readAllLists(tree: ClusterTree) {
   return readBucketModel(tree)

@@ -1,5 +1,11 @@
 // Verifies and reads what `backpack bucket notify` sends to an application. The format is in events.ts of @backpack/protocol.
-import { ClusterError, messageOf, webhookSecretPrefix, webhookSignatureOf } from '@backpack/protocol'
+import {
+  ClusterError,
+  isWebhookSecret,
+  messageOf,
+  webhookSecretPrefix,
+  webhookSignatureOf,
+} from '@backpack/protocol'
 import { timingSafeEqual } from 'node:crypto'
 import * as z from 'zod'
 
@@ -133,9 +139,7 @@ export function parseEvent(
 /** Without this check, an empty or truncated secret would be a key that anybody can guess. */
 function checkedSecret(given: unknown): string {
   const secret = typeof given === 'string' ? given.trim() : ''
-  const key = secret.startsWith(webhookSecretPrefix) ? secret.slice(webhookSecretPrefix.length) : ''
-  // The specification requires 24 bytes.
-  if (/^[A-Za-z0-9+/]{32,}={0,2}$/.test(key)) return secret
+  if (isWebhookSecret(secret)) return secret
   throw new TypeError(`secret: must be the ${webhookSecretPrefix}… that \`backpack bucket notify\` prints`)
 }
 

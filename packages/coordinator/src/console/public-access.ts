@@ -5,12 +5,12 @@ import {
   changeAnonymousAccess,
   type EditOptions,
   type EditReport,
-  matchesPattern,
   type NamedBucket,
   publicRightsOf,
   questionsOf,
   setBucketSettings,
   setObjectAcls,
+  withPublicObjects,
 } from '@backpack/cluster-model'
 import { parseArguments } from '@backpack/command-line'
 import type { Report } from '@backpack/console'
@@ -137,10 +137,4 @@ function lossesOf(bucket: NamedBucket, next: AccessKind): string[] {
   if (next === 'acls' && publicRightsOf(bucket).length > 0)
     losses.push('Everything that is public now becomes private, so its links stop working')
   return losses
-}
-
-/** Anonymous writes end, and so do public listings of anything that is no longer public. */
-function withPublicObjects(present: AnonymousAccess, objects: readonly string[]): AnonymousAccess {
-  const listings = present.writes ? [] : present.listings.filter((each) => matchesPattern(objects, each))
-  return { objects, listings, location: present.location && objects.length > 0, writes: false }
 }

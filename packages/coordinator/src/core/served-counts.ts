@@ -51,6 +51,8 @@ export class ServedCounts {
   restrictsVariants = false
   /** The names of the watermarks in the image configuration. */
   marks: readonly string[] = []
+  /** Why the buckets that the start has declared are not in effect. */
+  findDeclarationProblem: (() => string | undefined) | undefined
 
   constructor(traffic: TrafficMeter, keys: KeyMeter) {
     this.keys = keys

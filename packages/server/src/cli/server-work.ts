@@ -31,6 +31,7 @@ export const serverWork = {
   'bucket object-acls': async () => (await import('../admin/run/bucket-edits.js')).runBucketObjectAcls,
   'bucket etags': async () => (await import('../admin/run/bucket-edits.js')).runBucketEtags,
   'bucket variants': async () => (await import('../admin/run/bucket-edits.js')).runBucketVariants,
+  'bucket apply': async () => (await import('../admin/run/bucket-apply.js')).runBucketApply,
   'bucket quota': async () => (await import('../admin/run/bucket-quota.js')).runBucketQuota,
   'bucket accept': async () => (await import('../admin/run/bucket-edits.js')).runBucketAccept,
   'bucket origin': async () => (await import('../admin/run/bucket-origin.js')).runBucketOrigin,

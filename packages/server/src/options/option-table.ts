@@ -31,6 +31,11 @@ export const startOptionTable = {
     default: false,
     describe: 'Let anyone read, but not list, the objects of BACKPACK_BUCKET',
   },
+  buckets: {
+    type: 'string',
+    describe:
+      'Create the buckets of this YAML or JSON file, and apply their settings; it opens no existing bucket further',
+  },
   disk: {
     type: 'string',
     describe:

@@ -43,6 +43,7 @@ const unrecorded = new Set([
 
 /** The options that name a file which the server reads. */
 export const fileOptions = [
+  'buckets',
   'tls-cert',
   'tls-key',
   'backup-key-file',

@@ -318,6 +318,7 @@ async function applyOptions(
   if (applies('key') || applies('bucket') || applies('publicRead')) {
     const access = {
       onChange: options.access?.onChange,
+      firstBucket: options.access?.firstBucket,
       key: applies('key') || isKnownKey ? key : undefined,
       bucket,
       publicRead: applies('publicRead') || applies('bucket') ? publicRead : undefined,

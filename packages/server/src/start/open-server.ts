@@ -63,7 +63,14 @@ export interface OpenServer {
 }
 
 /** @internal Throws START_REFUSED and the errors of its parts, such as EADDRINUSE. Then nothing is left running. */
-export async function openServer(options: ServerOptions): Promise<OpenServer> {
+export async function openServer(given: ServerOptions): Promise<OpenServer> {
+  const declared =
+    given.declaration &&
+    (await (await import('./declare-at-start.js')).StartDeclaration.read(given.declaration, given))
+  const options = {
+    ...given,
+    access: given.access && { ...given.access, firstBucket: declared?.firstBucket },
+  }
   const { directory, isDevelopment = false, isTemporary = false, storePort = 0, log, onFatal } = options
   const { isCommand = false, member } = options
   const closers: Closer[] = []
@@ -85,11 +92,12 @@ export async function openServer(options: ServerOptions): Promise<OpenServer> {
     const stores = new LocalStores({ ...shared, tree, watch, settings, firstPort: storePort, log, onFatal })
     closers.push(() => stores.close())
     const version = await readIdentity(tree)
+    await declared?.noteBuckets(tree)
     const { retention, ...applied } = await setUp(stores)
     await checkCopyRecord(tree, stores)
     if (member === undefined && queue !== undefined) await noteQueuedMisses(tree, queue, watch.snapshot)
     if (member === undefined && !isCommand) await planComparisons(tree, stores, log)
-    const warnings = [...applied.warnings]
+    const warnings = [...applied.warnings, ...((await declared?.apply(tree, clusterSecret)) ?? [])]
     if (!isCommand)
       warnings.push(...(await compareWithLastStart(tree, { directory, current: options.startOptions })))
 
@@ -143,7 +151,8 @@ export async function openServer(options: ServerOptions): Promise<OpenServer> {
       : await scheduleBackups(options.backups ?? [], { tree, jobs, onNote: options.onNote })
     closers.push(async () => void (await Promise.all(backups.map((job) => job.close()))))
 
-    const { status } = coordinator.core as Core
+    const { status, served } = coordinator.core as Core
+    served.findDeclarationProblem = () => declared?.problem(tree)
     let closing: Promise<void> | undefined
     const close = () => (closing ??= closeAll(closers))
     // A program that embeds the server may only log the error, so the server also closes itself.

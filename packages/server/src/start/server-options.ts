@@ -5,6 +5,7 @@ import type { DaemonLog, RedisAccess } from '@backpack/system'
 import type { CoordinatorLimits, ImageOptions } from '@backpack/coordinator/core'
 import type { BackupSchedule } from '../backup/schedule.js'
 import type { StoreSettings } from '../backpack-options.js'
+import type { DeclarationSource } from '../declaration/read-declaration.js'
 import type { LocalStores } from '../disks/local-stores.js'
 import type { StartOptions } from '../options/start-options.js'
 import type { MemberOptions } from '../member/member-options.js'
@@ -38,6 +39,7 @@ export interface ServerOptions extends AlertOptions {
   readonly clusterSecret?: Secret | undefined
   /** Undefined: the keys and buckets of the model stay as they are. */
   readonly access?: ServerAccess | undefined
+  readonly declaration?: DeclarationSource | undefined
   readonly store?: StoreSettings | undefined
   /** The periods to record in the configuration. With this option, a new server gets the default retention. */
   readonly retention?: RetentionChange | undefined
@@ -65,6 +67,8 @@ export interface ServerOptions extends AlertOptions {
 export interface ServerAccess {
   readonly key?: { readonly accessKey: string; readonly secretKey: Secret } | undefined
   readonly bucket?: string | undefined
+  /** The bucket to create if the configuration has never had one. Default: `photos`. */
+  readonly firstBucket?: string | undefined
   /** Undefined: public access stays as it is. */
   readonly publicRead: boolean | undefined
   /** Is told what the start opens and closes for strangers, as soon as that is saved. */

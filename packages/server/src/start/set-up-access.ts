@@ -23,7 +23,8 @@ export async function setUpAccess(
 ): Promise<readonly string[]> {
   const { key, publicRead } = access ?? { publicRead: false }
   const bucket =
-    access?.bucket ?? ((await needsFirstBucket(tree, key !== undefined)) ? defaultBucket : undefined)
+    access?.bucket ??
+    ((await needsFirstBucket(tree, key !== undefined)) ? (access?.firstBucket ?? defaultBucket) : undefined)
   if (access === undefined && bucket === undefined) return []
   const earlier = bucket === undefined ? undefined : await findEarlierPhotos(tree, bucket, clusterSecret)
   const request = {

@@ -1,5 +1,13 @@
 import { clusterSecretSchema, type ShapeOf } from '@backpack/cluster-model'
-import { ClusterError, isNetwork, isS3Domain, networkRule, s3DomainRule, Secret } from '@backpack/protocol'
+import {
+  ClusterError,
+  isBucketName,
+  isNetwork,
+  isS3Domain,
+  networkRule,
+  s3DomainRule,
+  Secret,
+} from '@backpack/protocol'
 import {
   type DaemonLog,
   alertFormats,
@@ -33,7 +41,8 @@ const optionsSchema = z
     tls: z.strictObject({ certFile: text, keyFile: text }).optional(),
     accessKey: text.optional(),
     secretKey: text.optional(),
-    bucket: text.default(defaultBucket),
+    bucket: text.optional(),
+    buckets: z.custom<BackpackOptions['buckets']>(isObject).optional(),
     publicRead: z.boolean().default(false),
     s3Domains: z
       .array(z.string().refine(isS3Domain, `must be ${s3DomainRule}`))
@@ -73,7 +82,8 @@ const optionsSchema = z
  */
 export async function startBackpack(options: BackpackOptions = {}): Promise<Backpack> {
   const parsed = parseOptions(optionsSchema, options, ClusterError)
-  const { directory: given, accessKey, secretKey, bucket, publicRead, connectionsMax, ...rest } = parsed
+  const { directory: given, accessKey, secretKey, buckets, publicRead, connectionsMax, ...rest } = parsed
+  const bucket = parsed.bucket ?? Object.keys(buckets ?? {}).find(isBucketName) ?? defaultBucket
   const directory = given ?? (await mkdtemp(join(tmpdir(), 'backpack-')))
   const removal = { recursive: true, force: true, maxRetries: 3 }
   const removeAtExit = () => {
@@ -104,6 +114,7 @@ export async function startBackpack(options: BackpackOptions = {}): Promise<Back
       directory,
       isTemporary: given === undefined,
       access: { key, bucket, publicRead },
+      declaration: buckets && { buckets },
       limits: connectionsMax === undefined ? {} : { connectionsMax },
       // Nothing in a temporary directory has to survive a power cut.
       store: { ...(given === undefined && { durability: 'os' }), ...rest.store },

@@ -223,6 +223,7 @@ export class AlarmWatch {
       failures: await this.#failures.read(),
       backups: this.#backups,
       droppedOptions: this.#droppedOptions,
+      declarationProblem: this.#context.served.findDeclarationProblem?.(),
       diskRecords: this.#diskRecords,
       marks: this.#context.served.servesVariants ? this.#context.served.marks : undefined,
       events: await this.#context.events?.backlogs(),

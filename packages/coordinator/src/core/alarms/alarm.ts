@@ -13,7 +13,7 @@ export interface Alarm {
   readonly target?: string | undefined
   /** The name of the machine of a cluster, if only that one has the trouble. */
   readonly machine?: string | undefined
-  /** Only for JOB_FAILING and the alarms about a process, such as CRASH_LOOP: the name of the job. */
+  /** Only for JOB_FAILING and the alarms about a process, such as CRASH_LOOP: the name of the job. `declaration` for a refused declaration. */
   readonly job?: string | undefined
   /** Only for JOB_FAILING: set if the job makes no progress, and has no error. */
   readonly isStalled?: boolean | undefined

@@ -95,6 +95,7 @@ export interface ClusterFacts {
   readonly machines?: ReadonlyMap<string, MachineRecord> | undefined
   readonly silentZooKeepers?: readonly string[] | undefined
   readonly droppedOptions?: readonly DroppedOption[] | undefined
+  readonly declarationProblem?: string | undefined
   /** The names of this coordinator's watermarks. Undefined unless it serves variants. */
   readonly marks?: readonly string[] | undefined
   readonly unreadableRecords?: readonly UnreadableRecord[] | undefined

@@ -337,9 +337,10 @@ const remedies: Record<AlarmCode, Record<Setup, Remedy>> = {
   },
   MODEL_PROBLEM: {
     ...serverAndMember(
-      unlessOfRecord(
-        ({ command }) =>
-          `Correct the setting that the message names. ${command('doctor')} checks the configuration.`,
+      unlessOfRecord(({ alarm, command }) =>
+        alarm.job === 'declaration'
+          ? `Correct the declaration. Then run ${command('bucket apply FILE')}, or restart the server.`
+          : `Correct the setting that the message names. ${command('doctor')} checks the configuration.`,
       ),
     ),
     daemons: unlessOfRecord('Correct the cluster configuration with `backpack-cluster`.'),

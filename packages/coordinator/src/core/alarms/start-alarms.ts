@@ -10,8 +10,11 @@ const purposes = new Map([
   ['images-config', 'the image settings, such as watermarks and allowed sizes'],
 ])
 
-export function alarmsOfStart({ droppedOptions = [], marks, model, machine }: ClusterFacts): RaisedAlarm[] {
+export function alarmsOfStart(facts: ClusterFacts): RaisedAlarm[] {
+  const { droppedOptions = [], declarationProblem, marks, model, machine } = facts
   const alarms: RaisedAlarm[] = []
+  if (declarationProblem !== undefined)
+    alarms.push(raise('MODEL_PROBLEM', declarationProblem, { machine, job: 'declaration' }))
   if (droppedOptions.length > 0) {
     const ended = [...new Set(droppedOptions.map(({ name }) => purposes.get(name) ?? `--${name}`))]
     const words = droppedOptions.map(

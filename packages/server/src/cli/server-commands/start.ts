@@ -4,7 +4,7 @@ import { startOptionTable as options } from '../../options/option-table.js'
 
 /** The options by task, with the common ones first. */
 const optionGroups = {
-  Serving: ['host', 'port', 'tls-cert', 'tls-key', 'public-read'],
+  Serving: ['host', 'port', 'tls-cert', 'tls-key', 'public-read', 'buckets'],
   'Disks and copies': ['disk', 'replica', 'grow', 'cluster-secret-file'],
   Cluster: [
     'advertise',
@@ -72,6 +72,7 @@ export const startCommand: Command = {
   examples: [
     ['$0 start', 'Serve ./data to this machine, without a key'],
     ['$0 start /var/lib/backpack --host 0.0.0.0', 'Serve other machines, with the key in the environment'],
+    ['$0 start ./data --buckets buckets.yaml', 'Create the declared buckets with their settings'],
     ['$0 start ./data --disk /mnt/a --disk /mnt/b', 'Keep a copy on each of two disks'],
     ['$0 start ./data --replica http://two:10001', 'Keep a further copy on another machine'],
     ['$0 start ./data --grow /mnt/a,/mnt/b --grow /mnt/c,/mnt/d', 'Use the space of two pairs of disks'],

@@ -8,6 +8,7 @@ import {
   type SharedCommand,
   type SharedGroup,
 } from '@backpack/command-line'
+import { applyCommand } from './bucket-apply.js'
 import { quotaCommand } from './bucket-quota.js'
 import { sourceOptions } from '@backpack/transfer'
 
@@ -461,6 +462,7 @@ export const bucketCommands: SharedGroup = {
   commands: [
     addCommand,
     listCommand,
+    applyCommand,
     growCommand,
     allowCommand,
     denyCommand,

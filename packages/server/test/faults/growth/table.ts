@@ -34,6 +34,7 @@ const needs = {
   daemons: 'It needs separate daemons',
   machines: 'It needs a second machine',
   shards: 'It needs a second shard',
+  file: 'It needs a file, and makes the same edits as the single commands',
   receiver: 'It needs an external receiver',
   option: 'It exists only with an option of the listener, and opens no store',
 }
@@ -66,6 +67,7 @@ export const table: Readonly<Record<string, Entry>> = {
   'backpack bucket accept': nothing(
     edit('backpack bucket accept photos png', 'backpack bucket accept photos --anything'),
   ),
+  'backpack bucket apply': unmeasured('nothing', needs.file),
   'backpack bucket quota': nothing(
     edit('backpack bucket quota photos 1tb', 'backpack bucket quota photos --off'),
   ),

@@ -1,0 +1,135 @@
+// Plans the declared settings of several buckets as one write, from the plans of the single edits. Pure, except for random values.
+import { detailOf } from '@backpack/protocol'
+import { type AnonymousAccess, matchesPattern, withPublicObjects } from '../../anonymous-access.js'
+import { accessOfEntry } from '../../public-grants.js'
+import { compareRights } from '../../public-rights.js'
+import { bucketsMapCodec } from '../../znode-codec.js'
+import type { GatedRequest } from '../feature-gate.js'
+import type { RemovalModel } from '../read-model.js'
+import { planSetEvents, type SetEventsRequest } from './bucket-events.js'
+import { planSetSettings, type SettingsRequest } from './bucket-settings.js'
+import { planAddBucket, planAnonymousAccess, requireBucket, writeBuckets } from './buckets.js'
+import { type EditPlan, refuse } from './edit-plan.js'
+import { describeAnonymousAccess, rightsOfEntry } from './public-access.js'
+
+type Settings = SettingsRequest['settings']
+
+/** What is undefined stays as it is. */
+export interface DeclaredBucket {
+  readonly name: string
+  /** For a bucket that must be created: the namespace whose photos it takes over. */
+  readonly namespace?: string | undefined
+  /** The patterns of the objects that anybody may read. */
+  readonly publicObjects?: readonly string[] | undefined
+  readonly variants?: Pick<Settings, 'publicVariants' | 'requiredMark'> | undefined
+  /** Each is applied like one command. */
+  readonly settings: readonly Settings[]
+  readonly webhook?: Omit<SetEventsRequest, 'name'> | false | undefined
+}
+
+export interface DeclarationRequest extends GatedRequest {
+  readonly buckets: readonly DeclaredBucket[]
+  /** For a start: it opens only the new buckets that it creates, and these. `advice` says how to open the others. */
+  readonly opensOnly?: { readonly names: readonly string[]; readonly advice: string } | undefined
+}
+
+/** The model after some of the steps. */
+interface Draft extends Pick<EditPlan, 'done' | 'warnings'> {
+  readonly model: RemovalModel
+}
+
+/** `done` names only what changes. */
+export function planDeclaration(model: RemovalModel, { buckets, opensOnly }: DeclarationRequest): EditPlan {
+  let draft: Draft = { model, done: [], warnings: [] }
+  const reasons: string[] = []
+  for (const bucket of buckets) {
+    try {
+      draft = withBucket(draft, bucket, opensOnly)
+    } catch (error) {
+      const own = detailOf(error, 'reasons') as readonly string[] | undefined
+      if (own === undefined) throw error
+      reasons.push(...own.map((reason) => `${bucket.name}: ${reason}`))
+    }
+  }
+  if (reasons.length > 0) refuse(...reasons)
+  const { done, warnings } = draft
+  return {
+    writes: writeBuckets(model, [...(draft.model.buckets ?? [])]),
+    done,
+    warnings: [...new Set(warnings)],
+  }
+}
+
+function withBucket(
+  before: Draft,
+  bucket: DeclaredBucket,
+  opensOnly: DeclarationRequest['opensOnly'],
+): Draft {
+  const { name, namespace, settings, webhook } = bucket
+  const exists = before.model.buckets?.has(name) === true
+  let draft = exists ? before : withStep(before, planAddBucket(before.model, { name, namespace }))
+  const isEmpty = exists ? opensOnly?.names.includes(name) === true : namespace === undefined
+  draft =
+    opensOnly === undefined || isEmpty
+      ? withAccess(draft, bucket)
+      : withoutOpening(draft, bucket, opensOnly.advice)
+  for (const each of settings) draft = withStep(draft, planSetSettings(draft.model, { name, settings: each }))
+  if (webhook === false && requireBucket(draft.model, name).events !== undefined)
+    refuse(
+      `A declaration does not remove a webhook, because events may be waiting. Run "bucket notify ${name} --off"`,
+    )
+  return webhook ? withStep(draft, planSetEvents(draft.model, { ...webhook, name })) : draft
+}
+
+/** Public objects and separate variants exclude each other, so the one that ends goes first. */
+function withAccess(before: Draft, { name, publicObjects, variants }: DeclaredBucket): Draft {
+  const withVariants = (draft: Draft) =>
+    variants === undefined
+      ? draft
+      : withStep(draft, planSetSettings(draft.model, { name, settings: variants }))
+  if (publicObjects === undefined) return withVariants(before)
+  const change = (present: AnonymousAccess) => withPublicObjects(present, publicObjects)
+  const withObjects = (draft: Draft) => withStep(draft, planAnonymousAccess(draft.model, { name, change }))
+  const draft =
+    variants?.publicVariants === undefined
+      ? withObjects(withVariants(before))
+      : withVariants(withObjects(before))
+  const entry = requireBucket(draft.model, name)
+  const staysPublic = publicObjects.length === 0 && variants === undefined && rightsOfEntry(entry).length > 0
+  return staysPublic ? withWarning(draft, describeAnonymousAccess(name, entry)) : draft
+}
+
+/** If the declaration would open anything, only the public folders that it leaves out are closed. */
+function withoutOpening(before: Draft, bucket: DeclaredBucket, advice: string): Draft {
+  const { name, publicObjects: wanted } = bucket
+  const whole = withAccess(before, bucket)
+  const [present, declared] = [requireBucket(before.model, name), requireBucket(whole.model, name)]
+  const openings = compareRights(rightsOfEntry(present), rightsOfEntry(declared)).opens.map(
+    ({ text }) => `anybody may ${text}`,
+  )
+  if (present.publicVariants !== undefined && declared.publicVariants === undefined)
+    openings.push('signed links to variants open their originals')
+  if (openings.length === 0) return whole
+  const { objects } = accessOfEntry(present)
+  const within = (patterns: readonly string[], others: readonly string[]) =>
+    patterns.filter((each) => matchesPattern(others, each))
+  const publicObjects = wanted && [...new Set([...within(wanted, objects), ...within(objects, wanted)])]
+  return withWarning(
+    withAccess(before, { name, settings: [], publicObjects }),
+    `A start does not open the existing bucket ${name} further. The declaration says that ${openings.join(', and ')}. ${advice}`,
+  )
+}
+
+function withStep({ model, done, warnings }: Draft, plan: EditPlan): Draft {
+  const [write] = plan.writes
+  if (write === undefined) return { model, done, warnings }
+  return {
+    model: { ...model, buckets: bucketsMapCodec.decode(write.path, write.data) },
+    done: [...done, ...plan.done],
+    warnings: [...warnings, ...plan.warnings],
+  }
+}
+
+function withWarning(draft: Draft, warning: string): Draft {
+  return { ...draft, warnings: [...draft.warnings, warning] }
+}
