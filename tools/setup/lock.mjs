@@ -6,7 +6,7 @@ import { copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from '
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { mustRun, workspaceRoot } from './commands.mjs'
-import { ipxFolder, s3ClientsFolder } from './programs.mjs'
+import { frameworksFolder, ipxFolder, s3ClientsFolder } from './programs.mjs'
 import { deriveRootPackage } from './root-package.mjs'
 import { listPackages, readManifest } from './workspace.mjs'
 
@@ -29,7 +29,7 @@ for (const page of pages.trim().split('\n')) {
 }
 const pnpm = ['tools/bootstrap.mjs', 'pnpm', 'install', '--lockfile-only', '--no-frozen-lockfile']
 await mustRun('pnpm install', process.execPath, pnpm)
-for (const folder of [workspaceRoot, s3ClientsFolder, ipxFolder]) {
+for (const folder of [workspaceRoot, s3ClientsFolder, frameworksFolder, ipxFolder]) {
   // In a copy, because npm would take the links that pnpm has made in node_modules for dependencies.
   const copy = mkdtempSync(join(tmpdir(), 'backpack-lock-'))
   for (const name of ['package.json', 'package-lock.json', '.npmrc']) {

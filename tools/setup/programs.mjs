@@ -24,6 +24,7 @@ const railsGems = ['activestorage', 'aws-sdk-s3', 'railties', 'sqlite3', 'webric
 /** Another Python on PATH would not see Debian's packages. */
 export const python = existsSync('/usr/bin/python3') ? '/usr/bin/python3' : 'python3'
 export const s3ClientsFolder = join(workspaceRoot, 'tools', 's3-clients')
+export const frameworksFolder = join(workspaceRoot, 'tools', 'test-frameworks')
 export const ipxFolder = join(workspaceRoot, 'tools', 'bench', 'images', 'ipx')
 export const pythonPackages = join(s3ClientsFolder, 'site-packages')
 
@@ -121,6 +122,7 @@ export const catalogue = {
     elsewhere: 'the AWS CLI 2',
   },
   's3-clients': fromNpm(s3ClientsFolder),
+  'test-frameworks': fromNpm(frameworksFolder),
   ipx: fromNpm(ipxFolder),
   actionlint: fromCondaForge('actionlint', 'actionlint'),
   minio: fromCondaForge('minio', 'minio-server'),

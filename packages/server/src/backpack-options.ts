@@ -32,8 +32,8 @@ export interface BackpackOptions {
   readonly secretKey?: string | undefined
   /** A bucket to create if it does not exist. Default: the first of `buckets`, or else `photos`. */
   readonly bucket?: string | undefined
-  /** Buckets to create, with their settings, by name. An existing bucket gets the settings too, but is not opened further. Default: none. */
-  readonly buckets?: Readonly<Record<string, BucketDeclaration>> | undefined
+  /** Buckets to create, with their settings, by name. Or the path of a YAML or JSON file that has them. An existing bucket gets the settings too, but is not opened further. Default: none. */
+  readonly buckets?: Readonly<Record<string, BucketDeclaration>> | string | undefined
   /** Allows anonymous clients to read, but not list, the objects of the bucket. */
   readonly publicRead?: boolean | undefined
   /** Domains under which each bucket is also served, as `<bucket>.<domain>`. Default: none. */

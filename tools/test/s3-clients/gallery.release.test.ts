@@ -2,6 +2,7 @@
 // @module-tag chromium
 // @module-tag openssl
 // @module-tag s3-clients
+// @module-tag test-frameworks
 import { webhookSignatureOf } from '@backpack/protocol'
 import { openBrowser } from '@backpack/test-cluster/browser'
 import { findCommand } from '@backpack/test-cluster/page-commands'
@@ -12,7 +13,7 @@ import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { workspaceRoot } from '../../setup/commands.mjs'
 import { readManifest } from '../../setup/workspace.mjs'
-import { s3ClientsFolder } from '../../setup/programs.mjs'
+import { frameworksFolder, s3ClientsFolder } from '../../setup/programs.mjs'
 import { Reader } from './reader.js'
 
 const guide = 'applications/gallery.md'
@@ -20,14 +21,20 @@ const sample = readFileSync(join(workspaceRoot, 'docs/sample.jpg'))
 const markup = '"><img src=x onerror=alert(1)> Kätzchen & 100%.jpg'
 const patiently = { timeout: 60_000 }
 
-async function startGallery() {
-  const reader = await Reader.start(guide)
+async function readGuide() {
   const port = await freePort()
-  reader.here.set(':3000', `:${port}`)
-  expect(await reader.follow('Configuring the bucket')).toContain('the originals are private')
+  const reader = await Reader.start(guide, {}, { ':3000': `:${port}`, '(3000': `(${port}` })
   mkdirSync(join(reader.home, 'app/node_modules'))
   symlinkSync(workspaceRoot, join(reader.home, 'app/node_modules/backpack'))
-  const command = findCommand(guide, 'node app/').replace('node', `env PORT=${port} '${process.execPath}'`)
+  await reader.follow('Running it', guide, /^export /)
+  return { reader, port }
+}
+
+/** `app/test-site.mts` starts a server of its own. */
+async function startGallery(file = 'app/server.mts') {
+  const { reader, port } = await readGuide()
+  // Unlike npx, this is one process, which a signal ends.
+  const command = `'${process.execPath}' --import '${join(frameworksFolder, 'node_modules/tsx/dist/loader.mjs')}' ${file}`
   const startApp = async () => {
     const app = reader.launch(command)
     await app.printed(/^Open /m)
@@ -89,56 +96,77 @@ async function logIn(user: string, port: number) {
 
 test('the guide installs the packages that this test uses', () => {
   const names = findCommand(guide, 'npm install').split(' ').slice(2)
-  const { dependencies = {} } = readManifest(s3ClientsFolder)
+  const dependencies = {
+    ...readManifest(s3ClientsFolder).dependencies,
+    ...readManifest(frameworksFolder).dependencies,
+  }
   for (const [name = '', major = ''] of names.map((each) => each.split(/(?<=.)@/)))
     expect(dependencies[name], name).toMatch(new RegExp(`^\\^${major}`))
 })
 
-test('users upload photos, see only their own, and download each thumbnail once', async () => {
-  const { reader, port, ask, keysOf } = await startGallery()
-  const visitAsAnn = await logIn('ann', port)
-  const first = await visitAsAnn()
-  const film = { name: 'film.mp4', mimeType: 'video/mp4', buffer: Buffer.from('film') }
-  await first.page.locator('input[type=file]').first().setInputFiles(film)
-  await first.page.getByText('You can only upload').first().waitFor()
-  const put = first.page.waitForRequest((request) => request.method() === 'PUT')
-  await first.upload({ [markup]: sample, 'fish.jpg': readFileSync(join(reader.home, 'cat.jpg')) })
-  expect(new URL((await put).url()).host).toBe(reader.here.get('127.0.0.1:12002'))
-  await first.page.waitForSelector('.uppy-StatusBar.is-complete')
-  await expect.poll(first.loaded, patiently).toEqual([markup, 'fish.jpg'])
-  expect(await first.page.locator('main img').count()).toBe(2)
-  expect(await first.page.locator('figcaption').allTextContents()).toContain(`${markup} Delete`)
-  expect(new Set(first.downloads).size).toBe(2)
-  const html = await (await ask('ann', '/photos')).text()
-  expect(html.match(/width="\d+" height="\d+" style="background: url\(data:image\/png/g)).toHaveLength(2)
-
-  // A signature of the current second would be the same until then.
-  const seenAtMs = Date.now()
-  await until(() => Date.now() > seenAtMs + 1_000, 'another second has begun')
-  await first.page.close()
-  const second = await visitAsAnn()
-  await expect.poll(second.loaded, patiently).toEqual([markup, 'fish.jpg'])
-  expect(second.downloads).toEqual([])
-
-  const [thumbnail = ''] = first.downloads
-  expect(thumbnail).toContain('&w=400&')
-  expect((await fetch(thumbnail)).headers.get('content-type')).toBe('image/webp')
-  for (const url of [thumbnail.replace(/&(?:w|fm)=\w+/g, ''), thumbnail.replace(/\?.*/, '?w=400')])
-    expect((await fetch(url)).status, url).toBe(403)
-
-  const bob = await (await logIn('bob', port))()
-  await bob.upload({ 'fake.jpg': Buffer.from('not a photo'), '../ann/mine.jpg': sample })
-  await bob.page.waitForSelector('.uppy-Dashboard-Item.is-error')
-  await expect.poll(bob.loaded, patiently).toEqual(['../ann/mine.jpg'])
-  expect(await keysOf('bob')).toEqual([expect.stringMatching(/^bob\//)])
-  const keys = await keysOf('ann')
-  expect(keys).toHaveLength(2)
-  expect((await ask('bob', `/photos/${encodeURIComponent(keys[0] ?? '')}`, 'DELETE')).status).toBe(404)
-  expect((await ask('eve', '/photos')).status).toBe(401)
-
-  await second.page.locator('figure', { hasText: 'fish.jpg' }).getByRole('button').click()
-  await expect.poll(second.loaded, patiently).toEqual([markup])
+test('the code passes the strict type check, and its test passes', async () => {
+  const { reader } = await readGuide()
+  const tsc = join(workspaceRoot, 'node_modules/.bin/tsc')
+  await reader.type(
+    `'${tsc}' --noEmit --strict --skipLibCheck --module nodenext --target esnext --types node app/*.mts`,
+  )
+  const command = findCommand(guide, 'npx tsx --test').replace(
+    'npx tsx --test',
+    `'${join(frameworksFolder, 'node_modules/.bin/tsx')}' --test --test-reporter=tap`,
+  )
+  expect(await reader.type(command)).toContain('# pass 1\n')
 })
+
+test.each(['app/server.mts', 'app/test-site.mts'])(
+  'with %s, users upload photos, see only their own, and download each thumbnail once',
+  async (file) => {
+    const { reader, port, ask, keysOf } = await startGallery(file)
+    const visitAsAnn = await logIn('ann', port)
+    const first = await visitAsAnn()
+    const film = { name: 'film.mp4', mimeType: 'video/mp4', buffer: Buffer.from('film') }
+    await first.page.locator('input[type=file]').first().setInputFiles(film)
+    await first.page.getByText('You can only upload').first().waitFor()
+    const put = first.page.waitForRequest((request) => request.method() === 'PUT')
+    await first.upload({ [markup]: sample, 'fish.jpg': readFileSync(join(reader.home, 'cat.jpg')) })
+    expect(new URL((await put).url()).host === reader.here.get('127.0.0.1:12002')).toBe(
+      file === 'app/server.mts',
+    )
+    await first.page.waitForSelector('.uppy-StatusBar.is-complete')
+    await expect.poll(first.loaded, patiently).toEqual([markup, 'fish.jpg'])
+    expect(await first.page.locator('main img').count()).toBe(2)
+    expect(await first.page.locator('figcaption').allTextContents()).toContain(`${markup} Delete`)
+    expect(new Set(first.downloads).size).toBe(2)
+    const html = await (await ask('ann', '/photos')).text()
+    expect(html.match(/width="\d+" height="\d+" style="background: url\(data:image\/png/g)).toHaveLength(2)
+
+    // A signature of the current second would be the same until then.
+    const seenAtMs = Date.now()
+    await until(() => Date.now() > seenAtMs + 1_000, 'another second has begun')
+    await first.page.close()
+    const second = await visitAsAnn()
+    await expect.poll(second.loaded, patiently).toEqual([markup, 'fish.jpg'])
+    expect(second.downloads).toEqual([])
+
+    const [thumbnail = ''] = first.downloads
+    expect(thumbnail).toContain('&w=400&')
+    expect((await fetch(thumbnail)).headers.get('content-type')).toBe('image/webp')
+    for (const url of [thumbnail.replace(/&(?:w|fm)=\w+/g, ''), thumbnail.replace(/\?.*/, '?w=400')])
+      expect((await fetch(url)).status, url).toBe(403)
+
+    const bob = await (await logIn('bob', port))()
+    await bob.upload({ 'fake.jpg': Buffer.from('not a photo'), '../ann/mine.jpg': sample })
+    await bob.page.waitForSelector('.uppy-Dashboard-Item.is-error')
+    await expect.poll(bob.loaded, patiently).toEqual(['../ann/mine.jpg'])
+    expect(await keysOf('bob')).toEqual([expect.stringMatching(/^bob\//)])
+    const keys = await keysOf('ann')
+    expect(keys).toHaveLength(2)
+    expect((await ask('bob', `/photos/${encodeURIComponent(keys[0] ?? '')}`, 'DELETE')).status).toBe(404)
+    expect((await ask('eve', '/photos')).status).toBe(401)
+
+    await second.page.locator('figure', { hasText: 'fish.jpg' }).getByRole('button').click()
+    await expect.poll(second.loaded, patiently).toEqual([markup])
+  },
+)
 
 test('the table follows the bucket through a restart, and through late and dropped events', async () => {
   const { reader, port, app, startApp, keysOf, withSdk } = await startGallery()

@@ -1,4 +1,4 @@
-// The guides for thumbnails, browser uploads, Next.js, Express, Rails and tests.
+// The guides for thumbnails, browser uploads, Next.js, Express and Rails.
 // The scripts around their files are in tools/s3-clients/trials.
 // @module-tag chromium
 // @module-tag curl
@@ -68,11 +68,4 @@ test('Chromium uploads directly from a Rails form, which then displays the thumb
   expect((await directUpload).status()).toBe(200)
   await page.waitForFunction("document.querySelector('img')?.naturalWidth === 400")
   await reader.type(`curl -fsS ${origin}/users/1 | cmp cat.jpg`)
-})
-
-test('the example test with startBackpack() passes', async () => {
-  const reader = await Reader.start('applications/testing.md')
-  mkdirSync(join(reader.home, 'test/node_modules'))
-  symlinkSync(workspaceRoot, join(reader.home, 'test/node_modules/backpack'))
-  expect(await reader.type(`${node} --test --test-reporter=tap test/photos.test.mjs`)).toContain('# pass 1\n')
 })

@@ -36,8 +36,12 @@ export class Reader {
     this.#page = page
   }
 
-  /** Starts the server as the page says, and saves the page's files. The reader already has `files`. */
-  static async start(page = clientsPage, files: Readonly<Record<string, string>> = {}): Promise<Reader> {
+  /** Starts the server as the page says, and saves the page's files. The reader already has `files`. `known` are entries for `here`. */
+  static async start(
+    page = clientsPage,
+    files: Readonly<Record<string, string>> = {},
+    known: Readonly<Record<string, string>> = {},
+  ): Promise<Reader> {
     const reader = new Reader(page)
     const { home, here } = reader
     fs.symlinkSync(join(s3ClientsFolder, 'node_modules'), join(home, 'node_modules'))
@@ -47,15 +51,25 @@ export class Reader {
       reader.write(`pictures/${name}`, randomBytes(20_000))
     reader.write('pictures/empty', '')
     for (const [name, contents] of Object.entries(files)) reader.write(name, contents)
+    for (const [text, replacement] of Object.entries(known)) here.set(text, replacement)
+    // The start may need a file, and a file may need the server's port.
+    reader.#saveFiles()
     const startPage = textOf(page).includes(startLink) ? clientsPage : page
-    const [heading] = readPage(startPage).keys()
-    if (heading !== undefined) await reader.follow(heading, startPage)
-    // Trials inspect the bucket with s3.mjs of the clients' page.
-    for (const each of new Set([clientsPage, page])) {
-      for (const [, name = '', contents = ''] of textOf(each).matchAll(fileBlock))
-        reader.write(name, contents.replaceAll(hostOnPage, here.get(hostOnPage) ?? ''))
-    }
+    const [[heading, commands] = ['', []]] = readPage(startPage)
+    if (commands.length > 0) await reader.follow(heading, startPage)
+    reader.#saveFiles()
     return reader
+  }
+
+  #saveFiles(): void {
+    // Trials inspect the bucket with s3.mjs of the clients' page.
+    for (const each of new Set([clientsPage, this.#page])) {
+      for (const [, name = '', contents = ''] of textOf(each).matchAll(fileBlock))
+        this.write(
+          name,
+          [...this.here].reduce((text, [from, to]) => text.replaceAll(from, to), contents),
+        )
+    }
   }
 
   write(name: string, contents: string | Buffer): void {
@@ -65,8 +79,8 @@ export class Reader {
   }
 
   /** Runs the commands of a section. Returns their output. */
-  async follow(heading: string, name = this.#page): Promise<string> {
-    const commands = readPage(name).get(heading) ?? []
+  async follow(heading: string, name = this.#page, only = /^/): Promise<string> {
+    const commands = (readPage(name).get(heading) ?? []).filter((command) => only.test(command))
     expect(commands).not.toEqual([])
     let printed = ''
     for (const command of commands) {

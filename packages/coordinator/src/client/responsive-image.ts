@@ -64,8 +64,8 @@ export interface ResponsiveOptions {
   readonly credentials: { readonly accessKeyId: string; readonly secretAccessKey: string }
   /** Default: `us-east-1`. */
   readonly region?: string | undefined
-  /** The bucket is always in the path. */
-  readonly forcePathStyle?: true | undefined
+  /** The bucket is always in the path, so false is refused. */
+  readonly forcePathStyle?: boolean | undefined
   readonly bucket: string
   /** Up to 32 widths in pixels, each at most 8,192. Default: 400, 800, 1,200 and 1,920. */
   readonly widths?: readonly number[] | undefined

@@ -28,7 +28,7 @@ export interface BucketAccess {
   /** Default: `us-east-1`. */
   readonly region?: string | undefined
   /** The bucket is always in the path. */
-  readonly forcePathStyle?: true | undefined
+  readonly forcePathStyle?: boolean | undefined
   readonly bucket: string
   readonly signal?: AbortSignal | undefined
 }

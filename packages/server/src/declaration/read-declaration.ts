@@ -14,7 +14,13 @@ import {
   parseConfigText,
   readConfigText,
 } from '@backpack/coordinator/internal'
-import { eventKinds, generateWebhookSecret, isWebhookSecret, messageOf } from '@backpack/protocol'
+import {
+  eventKinds,
+  generateWebhookSecret,
+  isBucketName,
+  isWebhookSecret,
+  messageOf,
+} from '@backpack/protocol'
 import { authorizationRule, isAuthorization, readSecret } from '@backpack/system'
 import { randomBytes } from 'node:crypto'
 import { existsSync } from 'node:fs'
@@ -41,15 +47,24 @@ const secretRule =
 
 /** Changes nothing. Throws INVALID_OPTIONS with all problems. */
 export async function readDeclaration(source: DeclarationSource): Promise<Declaration> {
-  const file = 'file' in source ? source.file : undefined
-  const text = file === undefined ? undefined : parseConfigText(await readConfigText(file), file)
-  const parsed = parseDeclaration(text === undefined ? source : text.value)
+  const { file, text, parsed } = await parseSource(source)
   const buckets: ReadBucket[] = []
   for (const bucket of parsed.buckets)
     buckets.push(await withSecrets(bucket, dirname(file ?? '.'), parsed.problems))
   const problems = [...(text?.problems ?? []), ...parsed.problems.map((each) => text?.locate(each) ?? each)]
   if (problems.length > 0) throw configError(problems, { file })
   return { file, buckets, warnings: text?.warnings ?? [] }
+}
+
+/** The valid names, also of a declaration with problems. Throws INVALID_OPTIONS if the file is no YAML. */
+export async function readBucketNames(source: DeclarationSource): Promise<string[]> {
+  return (await parseSource(source)).parsed.buckets.map(({ name }) => name).filter(isBucketName)
+}
+
+async function parseSource(source: DeclarationSource) {
+  const file = 'file' in source ? source.file : undefined
+  const text = file === undefined ? undefined : parseConfigText(await readConfigText(file), file)
+  return { file, text, parsed: parseDeclaration(text === undefined ? source : text.value) }
 }
 
 async function withSecrets(

@@ -1,13 +1,5 @@
 import { clusterSecretSchema, type ShapeOf } from '@backpack/cluster-model'
-import {
-  ClusterError,
-  isBucketName,
-  isNetwork,
-  isS3Domain,
-  networkRule,
-  s3DomainRule,
-  Secret,
-} from '@backpack/protocol'
+import { ClusterError, isNetwork, isS3Domain, networkRule, s3DomainRule, Secret } from '@backpack/protocol'
 import {
   type DaemonLog,
   alertFormats,
@@ -25,9 +17,11 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import * as z from 'zod'
 import type { Backpack, BackpackOptions, StoreSettings } from '../backpack-options.js'
+import type { DeclarationSource } from '../declaration/read-declaration.js'
 import { defaultBucket } from './set-up-access.js'
 import { localUrlOf, type OnePortServer, serveOnePort } from './serve-one-port.js'
 import { IndexWait } from './index-wait.js'
+import { watchTimers } from './watch-timers.js'
 
 const text = z.string().min(1)
 const webhookUrl = z.string().refine(isWebhookUrl, `must be ${webhookUrlRule}`)
@@ -42,7 +36,7 @@ const optionsSchema = z
     accessKey: text.optional(),
     secretKey: text.optional(),
     bucket: text.optional(),
-    buckets: z.custom<BackpackOptions['buckets']>(isObject).optional(),
+    buckets: z.union([text, z.custom<BackpackOptions['buckets']>(isObject)]).optional(),
     publicRead: z.boolean().default(false),
     s3Domains: z
       .array(z.string().refine(isS3Domain, `must be ${s3DomainRule}`))
@@ -83,7 +77,8 @@ const optionsSchema = z
 export async function startBackpack(options: BackpackOptions = {}): Promise<Backpack> {
   const parsed = parseOptions(optionsSchema, options, ClusterError)
   const { directory: given, accessKey, secretKey, buckets, publicRead, connectionsMax, ...rest } = parsed
-  const bucket = parsed.bucket ?? Object.keys(buckets ?? {}).find(isBucketName) ?? defaultBucket
+  const declaration = typeof buckets === 'string' ? { file: buckets } : buckets && { buckets }
+  const bucket = parsed.bucket ?? (declaration && (await firstBucketOf(declaration))) ?? defaultBucket
   const directory = given ?? (await mkdtemp(join(tmpdir(), 'backpack-')))
   const removal = { recursive: true, force: true, maxRetries: 3 }
   const removeAtExit = () => {
@@ -94,6 +89,7 @@ export async function startBackpack(options: BackpackOptions = {}): Promise<Back
     }
   }
   if (given === undefined) process.once('exit', removeAtExit)
+  const stopWatching = watchTimers()
   let server: OnePortServer | undefined
   let closing: Promise<void> | undefined
 
@@ -103,6 +99,7 @@ export async function startBackpack(options: BackpackOptions = {}): Promise<Back
     } finally {
       if (given === undefined) await rm(directory, removal)
       process.off('exit', removeAtExit)
+      stopWatching()
     }
   }
 
@@ -114,7 +111,7 @@ export async function startBackpack(options: BackpackOptions = {}): Promise<Back
       directory,
       isTemporary: given === undefined,
       access: { key, bucket, publicRead },
-      declaration: buckets && { buckets },
+      declaration,
       limits: connectionsMax === undefined ? {} : { connectionsMax },
       // Nothing in a temporary directory has to survive a power cut.
       store: { ...(given === undefined && { durability: 'os' }), ...rest.store },
@@ -132,4 +129,10 @@ export async function startBackpack(options: BackpackOptions = {}): Promise<Back
   const credentials = { accessKeyId: accessKey ?? 'backpack', secretAccessKey: secretKey ?? 'backpack' }
   const s3Config = { endpoint: url, region: 'us-east-1', forcePathStyle: true, credentials } as const
   return { url, bucket, s3Config, setupCode: server.setupCode, close, [Symbol.asyncDispose]: close }
+}
+
+/** The start reports the problems of the declaration. */
+async function firstBucketOf(source: DeclarationSource): Promise<string | undefined> {
+  const { readBucketNames } = await import('../declaration/read-declaration.js')
+  return (await readBucketNames(source).catch(() => []))[0]
 }
