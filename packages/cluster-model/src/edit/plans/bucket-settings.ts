@@ -1,6 +1,7 @@
 // Plans the one edit that changes settings of a bucket. Pure.
 import type { Feature } from '@backpack/protocol'
 import { formatBytes, problemsOf } from '@backpack/system'
+import { isDeepStrictEqual } from 'node:util'
 import * as z from 'zod'
 import type { BucketSettings } from '../../cluster-snapshot.js'
 import { describePublicVariants } from '../../private-originals.js'
@@ -21,6 +22,8 @@ type PlainSettings = Omit<
 export interface SettingsRequest extends GrowingRequest, GatedRequest {
   /** Each replaces the present value, and undefined removes it. Settings that are not named stay. */
   readonly settings: Partial<PlainSettings>
+  /** Adds the rules of `cors` to the present ones, and changes nothing else. Default: false. */
+  readonly addsCors?: boolean | undefined
 }
 
 interface SettingRule {
@@ -94,8 +97,11 @@ const settingsSchema = z.object(bucketSettingsShape).omit({
 })
 
 export function planSetSettings(model: ClusterModel, request: SettingsRequest): EditPlan {
-  const { name, settings, leavesReserve } = request
+  const { name, leavesReserve, addsCors = false } = request
   const present = requireBucket(model, name)
+  const settings = addsCors
+    ? { cors: withRules(present.cors, request.settings.cors ?? []) }
+    : request.settings
   const { success, data, error } = settingsSchema.safeParse({ ...present, ...settings })
   if (!success) refuse(...problemsOf(error, 'settings'))
   const fields = settingsSchema.keyof().options.filter((field) => field in settings)
@@ -111,6 +117,26 @@ export function planSetSettings(model: ClusterModel, request: SettingsRequest): 
   return {
     writes: writeBuckets(model, [[name, entry]], leavesReserve),
     done: fields.map((field) => rules[field].describe(name, entry)),
-    warnings: [],
+    warnings: warnOfRemovedOrigins(name, present.cors, entry.cors),
   }
+}
+
+type CorsRules = BucketSettings['cors']
+
+/** The first rule that matches a request decides, so the new rules go first. Equal rules are merged. */
+function withRules(present: CorsRules, added: CorsRules): CorsRules {
+  const isLike = (one: CorsRules[number]) => (other: CorsRules[number]) =>
+    isDeepStrictEqual({ ...one, origins: [] }, { ...other, origins: [] })
+  const merged = added.map((rule) => ({
+    ...rule,
+    origins: [...new Set([...present.filter(isLike(rule)), rule].flatMap(({ origins }) => origins))],
+  }))
+  return [...merged, ...present.filter((rule) => !added.some(isLike(rule)))]
+}
+
+function warnOfRemovedOrigins(name: string, before: CorsRules, after: CorsRules): string[] {
+  const kept = new Set(after.flatMap(({ origins }) => origins))
+  const removed = [...new Set(before.flatMap(({ origins }) => origins))].filter((each) => !kept.has(each))
+  if (removed.length === 0 || kept.has('*')) return []
+  return [`This removes ${removed.join(', ')} from the origins of bucket ${name}`]
 }

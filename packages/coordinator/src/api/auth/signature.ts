@@ -7,7 +7,13 @@ import type { ApiRequest } from '../common/messages.js'
 
 export interface Signature {
   /** What the sender states. Only isMadeWith() proves it. */
-  readonly claim: { readonly user: string; readonly isLink: boolean; readonly payloadHash: string }
+  readonly claim: {
+    readonly user: string
+    readonly isLink: boolean
+    readonly payloadHash: string
+    /** Of a presigned S3 URL. */
+    readonly endsAtMs?: number
+  }
   isMadeWith(token: Secret): boolean
   /** See proxyAdviceOf(). A form has none, because its signature covers only its policy. */
   proxyAdvice?(): string

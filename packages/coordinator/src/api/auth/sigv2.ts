@@ -83,7 +83,12 @@ export function readLinkV2(
   // Some signers leave the plus signs of base64 unescaped.
   const given = signature.replaceAll(' ', '+')
   return {
-    claim: { user, isLink: true, payloadHash: signed.get('x-amz-content-sha256') ?? 'UNSIGNED-PAYLOAD' },
+    claim: {
+      user,
+      isLink: true,
+      payloadHash: signed.get('x-amz-content-sha256') ?? 'UNSIGNED-PAYLOAD',
+      endsAtMs: Number(expires) * 1000,
+    },
     isMadeWith: oncePerToken((token) => texts.some((text) => isSignatureOf(token, text, given))),
     proxyAdvice: () => proxyAdviceOf({ method, headers: signed }, target.rawPath, [...signed.keys()]),
   }

@@ -44,6 +44,8 @@ export interface Claim {
   readonly signedHeaders: readonly string[]
   readonly payloadHash: string
   readonly signature: string
+  /** Of a link. */
+  readonly endsAtMs?: number
 }
 
 export class SignatureV4 implements Signature {
@@ -264,13 +266,14 @@ function claimOfLink(query: Target['query'], headers: RequestHeaders, nowMs: num
   const { user, scope } = splitCredential(required('X-Amz-Credential'), time, code)
   const signedHeaders = splitNames(required('X-Amz-SignedHeaders'))
   const signature = required('X-Amz-Signature')
-  if (nowMs >= timeMs + Number(seconds) * 1000) throw linkExpired()
+  const endsAtMs = timeMs + Number(seconds) * 1000
+  if (nowMs >= endsAtMs) throw linkExpired()
   if (timeMs - nowMs > skewMsMax) throw new ApiError('AccessDenied', 'Request is not valid yet')
   const inHeader = signedHeaders.includes('x-amz-content-sha256')
     ? headers.get('x-amz-content-sha256')
     : undefined
   const payloadHash = query.get('X-Amz-Content-Sha256') ?? inHeader ?? 'UNSIGNED-PAYLOAD'
-  return { user, isLink: true, time, scope, signedHeaders, payloadHash, signature }
+  return { user, isLink: true, time, scope, signedHeaders, payloadHash, signature, endsAtMs }
 }
 
 /** Any region is accepted. It is part of the signing key, so nobody can change it afterwards. */

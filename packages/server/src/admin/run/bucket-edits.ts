@@ -144,11 +144,18 @@ function withoutPrefixes(present: AnonymousAccess, prefixes: readonly string[]):
 }
 
 export async function runBucketCors(given: unknown, signal: AbortSignal): Promise<void> {
-  const schema = bucketSchema.extend({ ...corsSchema.shape, none: z.boolean() })
-  const { name, none, ...args } = parseArguments(schema, given)
+  const schema = bucketSchema.extend({
+    ...corsSchema.shape,
+    none: z.boolean(),
+    add: z.boolean().default(false),
+  })
+  const { name, none, add: addsCors, ...args } = parseArguments(schema, given)
   if (none !== (args.origins.length === 0)) throw usageError('origins: list at least one, or use --none')
+  if (none && addsCors) throw usageError('add: not with --none')
   const settings = corsSettings(args)
-  return runEdits(args, signal, [(tree, options) => setBucketSettings(tree, { name, settings }, options)])
+  return runEdits(args, signal, [
+    (tree, options) => setBucketSettings(tree, { name, settings, addsCors }, options),
+  ])
 }
 
 export const gatedSchema = bucketSchema.extend({ clusterSecretFile: pathArgument.optional() })

@@ -115,14 +115,19 @@ const corsCommand: SharedCommand = {
     origins: {
       type: 'string',
       array: true,
-      describe: 'The allowed origins, such as https://example.com; they replace the current list',
+      describe:
+        'The allowed origins, such as https://example.com; without --add, they replace the current list',
     },
   },
   options: {
+    add: { type: 'boolean', default: false, describe: 'Keep the origins that are allowed now' },
     none: { type: 'boolean', default: false, describe: 'Remove all allowed origins' },
     ...editOptions,
   },
-  examples: [['$0 bucket cors photos https://example.com', 'Allow browser uploads with presigned URLs']],
+  examples: [
+    ['$0 bucket cors photos https://example.com', 'Allow browser uploads with presigned URLs'],
+    ['$0 bucket cors photos https://shop.example.com --add', 'Allow a second site'],
+  ],
 }
 
 const objectAclsCommand: SharedCommand = {
@@ -481,9 +486,8 @@ export const bucketCommands: SharedGroup = {
     namespacesCommand,
   ],
   examples: [
-    [
-      '$0 bucket import - < buckets.json',
-      'Tokens are read from a file or standard input, never from arguments',
-    ],
+    ['$0 bucket add avatars', 'Create a bucket'],
+    ["$0 bucket allow photos '*' --prefix shop/", 'Make a folder public'],
+    ['$0 bucket apply buckets.yaml', 'Apply the settings of a file'],
   ],
 }

@@ -148,7 +148,6 @@ async function readAs(
   const choice = permitted && choiceOf(permitted.variant)
   const firstKey = choice && keyOf(choice.best ?? choice.usual)
   const asked = requestedHeaders(target, {
-    isVariant: choice !== undefined,
     // As in S3, any signature will do for a bucket that has no keys.
     isSigned: () =>
       reading.right === 'signed variant' ||

@@ -4,7 +4,6 @@ import {
   documentPolicyFor,
   documentPolicyHeader,
   cachedUntil,
-  uncached,
   allowsRange,
   ClusterError,
   evaluateConditions,
@@ -20,7 +19,8 @@ import { addCacheHeaders } from '@backpack/store-client'
 import type { ResponseHeaders, ApiResponse, ApiRequest } from '../../common/messages.js'
 import { type VariantPicture, mayHaveExif } from '../variant-maker.js'
 import type { ObjectReading, Reading } from './check-reader.js'
-import { attachmentNamed } from './requested-headers.js'
+import { cacheControlOfLink } from '../../auth/link-caching.js'
+import { attachmentNamed, attachmentOfOriginal } from '../../common/download-name.js'
 import {
   type Photo,
   type Original,
@@ -40,7 +40,7 @@ export interface ResponseContext<Right extends Reading = Reading> {
   readonly version: string | undefined
   /** The headers that the query asks for. */
   readonly requested: ResponseHeaders | undefined
-  /** The `dl` of the query. Anybody may add it, so it names only variants. */
+  /** The `dl` of the query. */
   readonly downloadName: string | undefined
   /** Whether the variant has a watermark. */
   readonly isMarked: boolean
@@ -98,6 +98,13 @@ export async function originalResponse(
     'accept-ranges': 'bytes',
     ...overrides,
   }
+  const { downloadName } = responseContext
+  if (downloadName !== undefined && common['content-disposition'] === undefined)
+    headers['content-disposition'] = attachmentOfOriginal(
+      downloadName,
+      photo.contentType,
+      headers['content-disposition'],
+    )
   const policy = documentPolicyFor(photo.contentType)
   if (policy !== undefined) headers[documentPolicyHeader] = policy
   if (request.method === 'HEAD') return { status: 200, headers, sizeBytes: photo.sizeBytes }
@@ -128,7 +135,7 @@ function isUnchanged(conditions: ReadConditions, validators: Validators): boolea
 
 /** A variant may be cached as long as its original. */
 function commonHeaders(
-  { original: { photo, shard }, reading: { isPersonal }, version }: ResponseContext,
+  { original: { photo, shard }, reading: { isPersonal, linkEndsAtMs }, version }: ResponseContext,
   etag: Photo['etag'],
 ): ResponseHeaders {
   const { expiresAtMs, headers: { 'cache-control': own, expires: ownExpires } = {} } = photo
@@ -138,7 +145,8 @@ function commonHeaders(
     'last-modified': new Date(s3ModifiedAtMs(photo)).toUTCString(),
     'x-backpack-version': photo.version,
   }
-  if (isPersonal) return Object.assign(headers, { etag, 'cache-control': uncached })
+  if (isPersonal)
+    return Object.assign(headers, { etag, 'cache-control': cacheControlOfLink(photo, linkEndsAtMs) })
   if (ownExpires !== undefined) headers['expires'] = ownExpires
   if (expiresAtMs !== undefined) headers['x-backpack-expires-at'] = new Date(expiresAtMs).toUTCString()
   const lifetime = { version, maxAgeSeconds: shard.maxAgeSeconds }

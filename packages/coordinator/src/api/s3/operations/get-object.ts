@@ -12,7 +12,6 @@ import {
   documentPolicyHeader,
   expiresAtHeader,
   cachedUntil,
-  uncached,
 } from '@backpack/protocol'
 import {
   isPublicObject,
@@ -24,6 +23,8 @@ import {
 } from '../../../core/index.js'
 import { verifiedIn } from '../../auth/bucket-rights.js'
 import { limitedKeyAllows } from '../../auth/key-limits.js'
+import { cacheControlOfLink, endOfLink } from '../../auth/link-caching.js'
+import { attachmentOfOriginal } from '../../common/download-name.js'
 import { linkParametersV2 } from '../../auth/sigv2.js'
 import { ApiError } from '../../common/api-error.js'
 import { type ResponseHeaders, type ApiResponse, asHeaderValue } from '../../common/messages.js'
@@ -164,7 +165,11 @@ function overridesOf(call: Call): ResponseHeaders | undefined {
   for (const [parameter, value] of call.target.query) {
     const name = overriding.get(parameter)
     if (name === undefined) continue
-    if (!isSigned(call)) throw new ApiError('InvalidRequest', `Only a signed request may have ${parameter}`)
+    if (!isSigned(call))
+      throw new ApiError(
+        'InvalidRequest',
+        `Only a signed request may have ${parameter}${name === 'Content-Disposition' ? '. For a download link to a public object, use ?dl=NAME' : ''}`,
+      )
     if (/[\0-\x08\n-\x1f\x7f]/.test(value))
       throw new ApiError(
         'InvalidArgument',
@@ -200,8 +205,13 @@ function objectHeaders(call: Call, photo: Photo, overrides: ResponseHeaders | un
     const bucket = call.core.snapshot().buckets.get(call.target.bucket)
     if (bucket !== undefined && isPublicObject(bucket, photo)) headers['x-backpack-acl'] = 'public-read'
   }
-  // In imgix it requests a download. Here it does that only for a variant.
-  if (call.target.query.has('dl')) headers['x-backpack-ignored'] = 'dl'
+  const downloadName = call.target.query.get('dl')
+  if (downloadName !== undefined)
+    headers['Content-Disposition'] = attachmentOfOriginal(
+      downloadName,
+      photo.contentType,
+      headers['Content-Disposition'],
+    )
   if (overrides !== undefined) Object.assign(headers, overrides)
   const policy = documentPolicyFor(headers['Content-Type'] ?? '')
   if (policy !== undefined) headers[documentPolicyHeader] = policy
@@ -211,7 +221,7 @@ function objectHeaders(call: Call, photo: Photo, overrides: ResponseHeaders | un
 function addCaching(headers: ResponseHeaders, { signature, core, target }: Call, photo: Photo): void {
   const { expiresAtMs } = photo
   const own = headers['Cache-Control']
-  let control: string | undefined = uncached
+  let control: string | undefined
   if (signature === undefined) {
     const maxAgeSeconds = core.snapshot().shards.get(photo.shardId)?.maxAgeSeconds
     const lifetime = { version: target.query.get('v'), maxAgeSeconds }
@@ -220,7 +230,7 @@ function addCaching(headers: ResponseHeaders, { signature, core, target }: Call,
     // Clients treat Cache-Control as a property of the object, and apply it to their copies. So a different header prevents caching.
     control = own && cachedUntil(own, expiresAtMs)
     headers['Vary'] = 'Authorization'
-  }
+  } else control = cacheControlOfLink(photo, endOfLink(signature, core.snapshot().buckets.get(target.bucket)))
   if (control !== undefined) headers['Cache-Control'] = control
   if (expiresAtMs === undefined) return
   headers[expiresAtHeader] = new Date(expiresAtMs).toUTCString()

@@ -127,7 +127,7 @@ function checkedPattern(text: string, { hasWildcards }: { readonly hasWildcards:
   const pattern = text.replace(/(?<!\*)\*+$/, '*')
   if (text.includes('${')) throw unsupported(`the variable in ${shown(text)}`)
   if (/[*?]/.test(hasWildcards ? pattern.replace(/\*$/, '') : text))
-    throw unsupported(`the wildcard in ${shown(text)}`)
+    throw unsupported(`the wildcard in ${shown(text)}`, wildcardAdvice)
   return pattern
 }
 
@@ -220,10 +220,16 @@ function malformed(message: string): ApiError {
   return new ApiError('MalformedPolicy', message)
 }
 
-function unsupported(what: string): ApiError {
+const wildcardAdvice =
+  'Put the public objects below one folder, such as public/*. Or run `bucket object-acls`, and upload the public objects with the ACL public-read'
+
+function unsupported(
+  what: string,
+  advice = 'For other access, use the command `key create` or `bucket allow`',
+): ApiError {
   return new ApiError(
     'NotImplemented',
     `Backpack does not implement ${what}. A policy can allow the Principal "*" ${getObject} on a key or a prefix, ` +
-      `${listBucket} and ${getLocation}. For other access, use the command \`key create\` or \`bucket allow\``,
+      `${listBucket} and ${getLocation}. ${advice}`,
   )
 }

@@ -116,7 +116,7 @@ test('a signed link sets the headers of its variant, and anybody can ask for a d
     'w=10&dl=a.jpg': 'attachment; filename="a.jpg"',
     'w=10&dl=': 'attachment',
     'w=10&dl=%C3%A4%22%0D%0A/': `attachment; filename="_____"; filename*=UTF-8''%C3%A4%22___`,
-    'dl=a.exe': undefined,
+    'dl=a.exe': 'attachment; filename="a.exe.jpg"',
   }
   for (const [sent, disposition] of Object.entries(dispositions))
     expect((await get(`/photos/a?${sent}`)).headers['content-disposition'], sent).toBe(disposition)
@@ -126,7 +126,7 @@ test('dl does not rename an original that is served because it cannot be resized
   const { get, photos } = await publicBucket({ unresizable: 'original' })
   await photos.put('notes', Buffer.from('not a picture'))
   const { status, headers } = await get('/photos/notes?w=10&dl=a.html')
-  expect([status, headers['content-disposition']]).toEqual([200, undefined])
+  expect([status, headers['content-disposition']]).toEqual([200, 'attachment'])
 })
 
 test('the less common parameters of imgix are implemented or reported', async () => {
