@@ -5,9 +5,9 @@
 import { setImmediate } from 'node:timers/promises'
 
 /** After a longer iteration, requests have queued up, and their next steps go first. */
-const quietMsMax = 0.2
-/** However busy the thread is, slices get this much time for each millisecond of other work. That is a fifth of the thread. */
-const reservedRatio = 1 / 4
+const quietMsMax = 0.1
+/** However busy the thread is, slices get this much time for each millisecond of other work. That is a tenth of the thread. */
+const reservedRatio = 1 / 9
 /** A slice is longer than `min` only to use up the reservation. `max` also bounds what a pause of the process earns or costs. */
 const sliceMs = { min: 1, max: 20 }
 

@@ -38,7 +38,7 @@ const repeated = (count: number, value: number) => Array<number>(count).fill(val
 const sum = (values: readonly number[]) => values.reduce((total, value) => total + value, 0)
 
 test('on a quiet thread, jobs take turns, with one slice in each iteration of the event loop', async () => {
-  expect(await runBeside(repeated(6, 0.125), 3)).toEqual([
+  expect(await runBeside(repeated(6, 0.0625), 3)).toEqual([
     [1, 0, 0, 1, 0, 0],
     [0, 1, 0, 0, 1, 0],
     [0, 0, 1, 0, 0, 1],
@@ -49,10 +49,10 @@ test('a job yields while requests are delayed, and continues as soon as they are
   expect(await runBeside([0, 0, 1, 1, 1, 0, 0])).toEqual([[1, 1, 0, 0, 0, 1, 1]])
 })
 
-test.each([0.5, 4, 64])('jobs share a fifth of a thread whose iterations take %s ms', async (busyMs) => {
+test.each([0.5, 4, 64])('jobs share a tenth of a thread whose iterations take %s ms', async (busyMs) => {
   const requestsMs = repeated(600, busyMs)
   const jobsMs = (await runBeside(requestsMs, 3)).map(sum)
-  for (const ownMs of jobsMs) expect(ownMs / (sum(jobsMs) + sum(requestsMs))).toBeCloseTo(1 / 15, 2)
+  for (const ownMs of jobsMs) expect(ownMs / (sum(jobsMs) + sum(requestsMs))).toBeCloseTo(1 / 30, 2)
 })
 
 test('a pause of the process earns only a short slice', async () => {
@@ -68,8 +68,8 @@ test('a job that only begins work in its slices yields too', async () => {
     for (const slices = new ThreadSlices(); iterations < 40; begun++) await slices.next()
   }
   await Promise.all([serve(), work()])
-  expect(begun).toBeGreaterThanOrEqual(10)
-  expect(begun).toBeLessThanOrEqual(12)
+  expect(begun).toBeGreaterThanOrEqual(5)
+  expect(begun).toBeLessThanOrEqual(7)
 })
 
 test('nothing runs while no job waits', async () => {
