@@ -151,6 +151,15 @@ export function describePublicBucket(name: string, rights: readonly PublicRight[
 export function describeAccessChanges(changes: readonly AccessChange[] = []): string[] {
   return changes.flatMap((change) => {
     const { opens, closes, stays } = change
+    // Turning on object ACLs for a live site closes only the later uploads.
+    const kept = stays.find(({ kind }) => kind === 'kept')?.patterns.join('\n')
+    if (
+      opens.length === 0 &&
+      closes.length === 1 &&
+      closes[0]?.kind === 'read' &&
+      closes[0].patterns.join('\n') === kept
+    )
+      return `Closes in ${placeOf(change)}: strangers can no longer read new uploads, except those with the ACL public-read`
     const rest = stays.length === 0 ? '' : `, but can still ${describeRights(stays)}`
     return [
       ...opens.map(({ text }) => `Opens in ${placeOf(change)}: anybody may ${text}`),

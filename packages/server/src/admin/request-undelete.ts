@@ -130,8 +130,7 @@ function refused(url: string, photo: string, { status, text }: { status: number;
       advice: 'Upgrade it, or name another one: backpack-cluster undelete --coordinator http://host:port',
     })
   }
-  return new CliError(
-    `The coordinator at ${url} rejected the request: ${error}${code === '' ? '' : ` (${code})`}`,
-    { advice: code === 'VERSION_GONE' && parseBucketAddress(photo) !== undefined ? trashAdvice : undefined },
-  )
+  if (code === 'VERSION_GONE')
+    return new CliError(`${error} (${code})`, { advice: parseBucketAddress(photo) && trashAdvice })
+  return new CliError(`The server at ${url} rejected the request: ${error}${code === '' ? '' : ` (${code})`}`)
 }

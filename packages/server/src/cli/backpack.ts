@@ -3,9 +3,7 @@ import type { ProgramOfCommands } from '@backpack/command-line'
 import {
   checkCommand,
   dumpIndexCommand,
-  getCommand,
   holdCommand,
-  infoCommand,
   rebuildCommand,
   serveCommand,
   uploadCommand,
@@ -23,6 +21,7 @@ import { diskCommands, growCommand, machineCommands } from './server-commands/di
 import { everydayCommands, occasionalCommands } from './server-commands/shared.js'
 import { exportCommand, importCommand } from './server-commands/transfer.js'
 import { listCommand } from './server-commands/list.js'
+import { getCommand, infoCommand } from './server-commands/read-object.js'
 import { withServerFallback } from './server-commands/server-fallback.js'
 
 /** These work on a single store. Some also have a form for a server. */
@@ -85,11 +84,12 @@ export const backpack: ProgramOfCommands = {
       names: ['alarm', 'audit', 'repair', 'lost', 'queue', 'why'],
       isRare: true,
     },
+    { heading: 'Read one photo', names: ['get', 'info'], isRare: true },
     { heading: 'Publish photos', names: ['acl', 'sign', 'generate'], isRare: true },
     { heading: 'Use several machines', names: ['takeover', 'migrate', 'machine'], isRare: true },
     {
       heading: 'Tools for a single store',
-      names: ['serve', 'upload', 'get', 'info', 'volumes', 'check', 'hold', 'rebuild', 'dump-index'],
+      names: ['serve', 'upload', 'volumes', 'check', 'hold', 'rebuild', 'dump-index'],
       isRare: true,
     },
   ],

@@ -32,6 +32,7 @@ export const serverWork = {
   'bucket etags': async () => (await import('../admin/run/bucket-edits.js')).runBucketEtags,
   'bucket variants': async () => (await import('../admin/run/bucket-edits.js')).runBucketVariants,
   'bucket apply': async () => (await import('../admin/run/bucket-apply.js')).runBucketApply,
+  'bucket remove': async () => (await import('../admin/run/bucket-remove.js')).runBucketRemove,
   'bucket quota': async () => (await import('../admin/run/bucket-quota.js')).runBucketQuota,
   'bucket accept': async () => (await import('../admin/run/bucket-edits.js')).runBucketAccept,
   'bucket origin': async () => (await import('../admin/run/bucket-origin.js')).runBucketOrigin,
@@ -71,6 +72,10 @@ export const serverWork = {
   import: async () => (await import('../admin/run/import.js')).runImport,
   export: async () => (await import('../admin/run/export.js')).runExport,
   list: async () => (await import('../admin/run/list.js')).runList,
+  get: async () => (await import('../admin/run/read-object.js')).runGetObject,
+  info: async () => (await import('../admin/run/read-object.js')).runObjectInfo,
+  /** Not a command: it succeeds if the default server has the bucket. */
+  'find bucket': async () => (await import('../admin/fallback/fall-back.js')).findBucket,
   /** Not a command: it takes over from a command for a single store that was meant for a server. */
   'fall back': async () => (await import('../admin/fallback/fall-back.js')).fallBack,
 } satisfies Record<string, () => Promise<Work>>

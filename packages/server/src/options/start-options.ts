@@ -2,8 +2,10 @@
 // docs/design/formats/start-options.md.
 import { type ClusterTree, type DroppedOption, startOptionsPathOf } from '@backpack/cluster-model'
 import { showName } from '@backpack/command-line'
+import { showHost } from '@backpack/protocol'
 import { parseJson, shellWord } from '@backpack/system'
 import * as z from 'zod'
+import { startOptionTable } from './option-table.js'
 
 export interface StartOptions {
   readonly format: 1
@@ -88,4 +90,13 @@ export function startCommandOf(directory: string, record: StartOptions | undefin
 export function hasPresets(record: StartOptions): boolean {
   const presets = record.images?.['presets']
   return optionIn(record, 'presets') !== undefined || (Array.isArray(presets) && presets.length > 0)
+}
+
+/** The address of the S3 port. Undefined if the server picks a free port. */
+export function urlOf(record: StartOptions): string | undefined {
+  const valueOf = (name: 'host' | 'port') => optionIn(record, name)?.value ?? startOptionTable[name].default
+  if (valueOf('port') === '0') return undefined
+  const host = ['0.0.0.0', '::', 'localhost'].includes(valueOf('host')) ? '127.0.0.1' : valueOf('host')
+  const scheme = optionIn(record, 'tls-cert') === undefined ? 'http' : 'https'
+  return new URL(`${scheme}://${showHost(host)}:${valueOf('port')}`).origin
 }

@@ -69,9 +69,7 @@ test('the other commands print a command that works, with the same options', asy
 
 test('a transfer with the folder of a bucket names the command for that folder', async () => {
   const { backpack } = await site()
-  expect((await backpack('export photos/pets out')).stderr).toContain(
-    'export photos out --prefix pets/ --file data',
-  )
+  expect((await backpack('export photos/pets out --format ndjson')).stderr).toContain('--prefix pets/')
   const { code, stderr } = await backpack('import uploads photos/2026')
   expect(stderr).toMatch(/not into the server's bucket[^]*import uploads photos --prefix 2026\/ --file data/)
   expect(code).toBe(0)

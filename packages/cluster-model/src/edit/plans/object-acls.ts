@@ -42,6 +42,7 @@ export function planObjectAcls(model: ClusterModel, request: ObjectAclsRequest):
     const publicAccess = { ...noAnonymousAccess, objects: entry.keptPublic }
     const reading = describeRights(rightsOfUsers([], { publicAccess }))
     done.push(`Among the objects that have no ACL yet, anybody may still ${reading}`)
+    if (isNew) done.push('From now on, an upload or overwrite is private unless it has the ACL public-read')
   }
   return {
     writes: writeBuckets(model, [[name, requireFeature(model, entry, { feature, action: 'An object ACL' })]]),
@@ -148,9 +149,7 @@ function warningsOfKeeping(before: BucketEntry, after: BucketEntry): string[] {
           'An object that has got the ACL public-read meanwhile, for example by a rename, stays public under any prefix',
         ]
   const warnings = [
-    'Earlier uploads whose ACL private was ignored stay public, including those that are still in progress',
-    'From now on, an upload or overwrite is private unless it has the ACL public-read',
-    'If the bucket has had object ACLs before, the objects that were private then may become private again',
+    'Earlier uploads whose ACL private was ignored stay public, including those that are still in progress. If the bucket has had object ACLs before, the objects that were private then may become private again',
   ]
   if (accessOfStrangers(before).listings.length > 0) warnings.push('Listings need a key from now on')
   if (before.publicAccess !== undefined)

@@ -1,21 +1,14 @@
-// Takes over from a command for a single store that was meant for a server. It lists a bucket or restores an object itself, and
+// Takes over from a command for a single store that was meant for a server. It lists a bucket, or reads or restores an object itself, and
 // otherwise prints the command that does the job.
 import { readCluster } from '@backpack/cluster-model'
 import { CliError, exitCodes, printNote, showName } from '@backpack/command-line'
 import { placeOf } from '@backpack/coordinator/internal'
-import { showHost } from '@backpack/protocol'
 import { existsSync } from 'node:fs'
 import { readdir } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
-import { startOptionTable } from '../../options/option-table.js'
-import {
-  optionIn,
-  parseStartOptions,
-  readStartOptions,
-  type StartOptions,
-} from '../../options/start-options.js'
+import { parseStartOptions, readStartOptions, urlOf } from '../../options/start-options.js'
 import { describeAddress } from '../cluster-options.js'
-import { withServer } from '../with-server.js'
+import { readConfiguration, withServer } from '../with-server.js'
 import { adviseCommands, type KnownServer } from './advise-commands.js'
 import type { Attempt } from './attempt.js'
 
@@ -57,6 +50,11 @@ export async function fallBack(tried: unknown, signal: AbortSignal): Promise<num
     const { runUndelete } = await import('../run/undelete.js')
     return (await runUndelete({ ...given, photo: given.name, program }, signal)) ?? exitCodes.done
   }
+  if (command === 'get' && clue.kind === 'no store' && isInBucket(given.name)) {
+    const { runGetObject } = await import('../run/read-object.js')
+    await runGetObject({ ...given, program }, signal)
+    return exitCodes.done
+  }
   if (clue.kind === 'bucket' && !isInBucket(clue.text)) return undefined
   // An import into a path such as photos/2026 is a valid command for a single store, so it must not be refused.
   if (command === 'import' && clue.kind === 'bucket' && !server.buckets.has(clue.text)) {
@@ -67,6 +65,12 @@ export async function fallBack(tried: unknown, signal: AbortSignal): Promise<num
     return undefined
   }
   throw refusal(attempt, server)
+}
+
+/** Returns the exit code for success if the default server has this bucket. A server that cannot be read has none. */
+export async function findBucket(given: unknown): Promise<number> {
+  const model = await readConfiguration({ program }).catch(() => undefined)
+  return model?.buckets.has((given as { bucket: string }).bucket) === true ? exitCodes.done : exitCodes.failed
 }
 
 function refusal(attempt: Attempt, server: KnownServer): CliError {
@@ -110,13 +114,4 @@ async function newestIndexOf(disk: string): Promise<string[]> {
     .sort()
     .slice(-1)
     .map((name) => join(folder, name))
-}
-
-/** Undefined if the server picks a free port. */
-function urlOf(record: StartOptions): string | undefined {
-  const valueOf = (name: 'host' | 'port') => optionIn(record, name)?.value ?? startOptionTable[name].default
-  if (valueOf('port') === '0') return undefined
-  const host = ['0.0.0.0', '::', 'localhost'].includes(valueOf('host')) ? '127.0.0.1' : valueOf('host')
-  const scheme = optionIn(record, 'tls-cert') === undefined ? 'http' : 'https'
-  return new URL(`${scheme}://${showHost(host)}:${valueOf('port')}`).origin
 }

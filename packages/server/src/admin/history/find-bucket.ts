@@ -28,6 +28,11 @@ export const folderArgument = z
   .transform(([bucket = '', ...rest]) => ({ bucket, prefix: rest.join('/') }))
   .refine(({ bucket }) => bucket !== '', 'must be BUCKET or BUCKET/PREFIX, such as photos/2026/')
 
+export const objectArgument = folderArgument.refine(
+  ({ prefix }) => prefix !== '',
+  'must be BUCKET/KEY, such as photos/cat.jpg',
+)
+
 /**
  * `text` is a name or a namespace. Of several buckets with that name, the result is the latest one that was created by `atMs`, or else
  * the latest of all. A recovered bucket is found under its former name, too, so that an interrupted rewind can be repeated. Throws CliError.

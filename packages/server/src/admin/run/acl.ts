@@ -39,6 +39,7 @@ const schema = z.object({
   ...coreShape,
 })
 const lineSchema = z.object({ name: z.string().min(1), checksum: z.string().optional() })
+const arraySchema = z.array(z.union([lineSchema, lineSchema.shape.name.transform((name) => ({ name }))]))
 
 interface Run extends z.output<typeof schema> {
   /** Undefined if the ACLs are only shown. */
@@ -87,8 +88,13 @@ export async function runAcl(given: unknown, signal: AbortSignal): Promise<numbe
 async function namedObjects(prefix: string, file: string | undefined): Promise<AclRequest[] | undefined> {
   if (file === undefined) return prefix === '' || prefix.endsWith('/') ? undefined : [{ name: prefix }]
   if (prefix !== '') throw usageError('names: takes only a bucket, because the file has the whole names')
-  return (await readInput(file, { bytesMax: namesBytesMax })).split('\n').flatMap((line, at) => {
+  const text = await readInput(file, { bytesMax: namesBytesMax })
+  const { data: array } = arraySchema.safeParse(/^\s*\[/.test(text) ? parseJson(text) : undefined)
+  if (array !== undefined) return array
+  const isJson = /^\s*\{/.test(text)
+  return text.split(/\r?\n/).flatMap((line, at) => {
     if (line.trim() === '') return []
+    if (!isJson) return { name: line }
     const { data } = lineSchema.safeParse(parseJson(line))
     if (data !== undefined) return data
     throw new CliError(`${nameOfInput(file)}: line ${at + 1} must be JSON such as {"name":"cat.jpg"}.`)
@@ -118,10 +124,16 @@ async function visitAll(
     return []
   }
   const linesFor = async (object: AclRequest): Promise<string[]> => {
-    const { name } = object
+    let { name } = object
     if (signal.aborted) return []
     try {
-      const found = await visit(bucket, object, run)
+      let found = await visit(bucket, object, run)
+      // An editor or a file system may have changed the Unicode form of a name.
+      for (const other of named ? otherFormsOf(name) : []) {
+        if (found !== undefined) break
+        found = await visit(bucket, { ...object, name: other }, run)
+        if (found !== undefined) name = other
+      }
       if (found === undefined) return named ? fail(name, 'There is no such object. A folder ends with /') : []
       const { checksum, isPublic, isChanged } = found
       const state = isPublic ? 'public' : 'private'
@@ -145,6 +157,10 @@ async function visitAll(
     signal.throwIfAborted()
   }
   return counts
+}
+
+function otherFormsOf(name: string): string[] {
+  return [name.normalize('NFC'), name.normalize('NFD')].filter((each) => each !== name)
 }
 
 async function visit(bucket: CoreBucket, object: AclRequest, { wanted, dryRun }: Run) {

@@ -1,4 +1,12 @@
-import { aclFlags, type ClusterSnapshot, idTextSchema, programFor, type Shard } from '@backpack/cluster-model'
+import {
+  aclFlags,
+  type ClusterSnapshot,
+  idTextSchema,
+  type NamedBucket,
+  programFor,
+  readCluster,
+  type Shard,
+} from '@backpack/cluster-model'
 import {
   CliError,
   parseArguments,
@@ -9,12 +17,21 @@ import {
   urlArgument,
   usageError,
 } from '@backpack/command-line'
-import { bucketNameRule, isBucketName, type Secret } from '@backpack/protocol'
-import { type LinkRequest, signLink, variantArgument } from '@backpack/coordinator/internal'
+import {
+  bucketNameRule,
+  isBucketName,
+  linkSecondsMax,
+  percentEncode,
+  presignedUrl,
+  type Secret,
+} from '@backpack/protocol'
+import { keysOf, type LinkRequest, signLink, variantArgument } from '@backpack/coordinator/internal'
 import * as z from 'zod'
 import { type ClusterArguments, clusterShape } from '../cluster-options.js'
+import { parseStartOptions, readStartOptions, urlOf } from '../../options/start-options.js'
+import { objectArgument } from '../history/find-bucket.js'
 import { readToken } from '../read-input.js'
-import { readConfiguration } from '../with-server.js'
+import { readConfiguration, withServer } from '../with-server.js'
 
 const secondsOf: Readonly<Record<string, number>> = { s: 1, m: 60, h: 3600, d: 86_400 }
 const expiresDaysMax = 3650
@@ -48,14 +65,64 @@ const schema = z.object({
 type SignArguments = z.output<typeof schema>
 
 export async function runSign(given: unknown): Promise<number | void> {
-  const args = parseArguments(schema, given)
+  const args = parseArguments(schema, await withObject(given))
+  if (args.bucket !== undefined && args.variant === undefined) return signOriginal(args.bucket, args)
   const { method, path, query } = variantTargetOf(args) ?? targetOf(args)
   const token = await tokenFor(args, { writes: method !== 'GET' })
   const expiresAtSeconds = Math.floor(Date.now() / 1000) + args.expires
   const target = signLink({ method, path, query, user: args.user, expiresAtSeconds, token })
-  const link = `${baseOf(args.base)}${target}`
-  if (args.json) printJson({ method, link, expiresAt: new Date(expiresAtSeconds * 1000).toISOString() })
+  printLink(args, { method, link: `${baseOf(args.base)}${target}`, expiresAtMs: expiresAtSeconds * 1000 })
+}
+
+function printLink(
+  { json }: SignArguments,
+  { method, link, expiresAtMs }: { method: string; link: string; expiresAtMs: number },
+): void {
+  if (json) printJson({ method, link, expiresAt: new Date(expiresAtMs).toISOString() })
   else printLine(link)
+}
+
+/** Turns BUCKET/KEY into options, and fills in the key and the address if the server has only one. */
+async function withObject(given: unknown): Promise<unknown> {
+  const { object, ...args } = parseArguments(
+    z.looseObject({ object: objectArgument.optional(), ...clusterShape }),
+    given,
+  )
+  if (object === undefined) return given
+  if ((args['bucket'] ?? args['name'] ?? args['shard']) !== undefined)
+    throw usageError('Give BUCKET/KEY, or --bucket, --shard and --name, but not both.')
+  const named = { ...args, bucket: object.bucket, name: object.prefix }
+  if (args['tokenFile'] !== undefined) return named
+  return withServer(args, async ({ tree }) => {
+    const users = keysOf(bucketIn(await readCluster(tree), object.bucket).access).map(({ user }) => user)
+    if (args['user'] === undefined && users.length !== 1)
+      throw usageError(
+        users.length === 0
+          ? `Bucket ${object.bucket} has no key that can sign a link. \`key create\` adds one.`
+          : `user: choose the key that signs the link: ${showName(users.join(', '))}`,
+      )
+    const options = parseStartOptions(await readStartOptions(tree))
+    return { ...named, user: args['user'] ?? users[0], base: args['base'] ?? (options && urlOf(options)) }
+  })
+}
+
+/** A presigned S3 URL. Its signature covers the host. */
+async function signOriginal(bucket: string, args: SignArguments): Promise<void> {
+  const { name, user, expires, base, method = 'GET' } = args
+  if (args.shard !== undefined || args.upload || method !== 'GET')
+    throw usageError('For a bucket, this command signs only GET. Presign other requests with an S3 client.')
+  if (expires > linkSecondsMax) throw usageError('expires: a link to an original lasts at most 7d')
+  if (base === undefined || baseOf(base) !== base.origin)
+    throw usageError(
+      'base: give the address at which the link will be used, without a path, such as https://photos.example.com',
+    )
+  const signedAtMs = Math.floor(Date.now() / 1000) * 1000
+  const secretKey = await tokenFor(args, { writes: false })
+  const link = presignedUrl(
+    { endpoint: base, path: `/${bucket}/${name.split('/').map(percentEncode).join('/')}`, parameters: [] },
+    { accessKey: user, secretKey, region: 'us-east-1', signedAtMs, validSeconds: expires },
+  )
+  printLink(args, { method, link, expiresAtMs: signedAtMs + expires * 1000 })
 }
 
 type LinkTarget = Pick<LinkRequest, 'method' | 'path' | 'query'>
@@ -69,10 +136,8 @@ function variantTargetOf({
   upload,
   method,
 }: SignArguments): LinkTarget | undefined {
-  if (bucket === undefined && variant === undefined) return undefined
+  if (variant === undefined) return undefined
   if (bucket === undefined) throw usageError('bucket: is required for a variant')
-  if (variant === undefined)
-    throw usageError('variant: is required for a bucket; for an original, presign an S3 URL')
   if (shard !== undefined || upload || method === 'PUT' || method === 'POST')
     throw usageError('variant: cannot be combined with a shard or an upload')
   const parameters = variant.includes('=')
@@ -108,26 +173,34 @@ async function tokenFor(args: SignArguments, right: { readonly writes: boolean }
   if (args.tokenFile !== undefined) return readToken(args.tokenFile)
   const cluster: ClusterArguments = args
   const snapshot = await readConfiguration(cluster)
-  if (args.bucket !== undefined) return tokenOfBucket(snapshot, args.bucket, args.user)
+  if (args.bucket !== undefined) return tokenOfBucket(snapshot, args.bucket, args)
   return args.shard === undefined
     ? tokenOfAll(snapshot, args.user)
     : tokenOf(shardOf(snapshot, args.shard), args.user, right)
 }
 
 /** Throws CliError if the link would be refused, or could open the original. */
-function tokenOfBucket(snapshot: ClusterSnapshot, name: string, user: string): Secret {
-  const { buckets } = snapshot
-  const bucket = buckets.get(name)
-  if (bucket === undefined)
-    throw new CliError(`There is no bucket ${name}; there are ${[...buckets.keys()].join(',') || '(none)'}.`)
-  if (bucket.publicVariants === undefined) {
+function tokenOfBucket(snapshot: ClusterSnapshot, name: string, { user, variant }: SignArguments): Secret {
+  const bucket = bucketIn(snapshot, name)
+  if (variant !== undefined && bucket.publicVariants === undefined) {
     throw new CliError(`In bucket ${name}, a link to a variant can also open the original.`, {
       advice: `First run: ${programFor(snapshot)} bucket variants ${name} --signed-only`,
     })
   }
   const entry = typeof bucket.access === 'string' ? undefined : bucket.access.users.get(user)
-  if (entry === undefined) throw new CliError(`Bucket ${name} has no key ${showName(user)}.`)
+  if (entry === undefined)
+    throw new CliError(
+      `Bucket ${name} has no key ${showName(user)}${bucket.limitedKeys?.has(user) === true ? ' without limits' : ''}.`,
+    )
   return entry.token
+}
+
+function bucketIn({ buckets }: ClusterSnapshot, name: string): NamedBucket {
+  const bucket = buckets.get(name)
+  if (bucket !== undefined) return bucket
+  throw new CliError(
+    `There is no bucket ${showName(name)}; there are ${[...buckets.keys()].join(',') || '(none)'}.`,
+  )
 }
 
 function shardOf({ shards }: ClusterSnapshot, id: string): Shard {

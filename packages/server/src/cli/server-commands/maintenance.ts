@@ -10,7 +10,7 @@ import {
 import { defaultUrl } from '@backpack/transfer'
 import { keyMapOptions, storeWork } from '@backpack/store/internal'
 import { loadOwnerWork } from './load-work.js'
-import { serverOrStore } from './server-or-store.js'
+import { defaultServer, serverOrStore } from './server-or-store.js'
 
 export const compactCommand: Command = {
   usage: 'compact [directory]',
@@ -150,18 +150,18 @@ export const doctorCommand: Command = {
 }
 
 export const erasedCommand: Command = {
-  usage: 'erased <directory> <name>',
+  usage: 'erased <directory> [name]',
   describe: 'Prove that a deleted object is gone from the disks',
   positionals: {
     directory: {
       type: 'string',
-      describe: 'The data directory of a server or a store, which may be running',
+      describe: 'BUCKET/KEY, or the data directory of a server or a store, which may be running',
     },
-    name: { type: 'string', describe: 'BUCKET/KEY, the name of a blob, or its URL' },
+    name: { type: 'string', describe: 'After a directory: BUCKET/KEY, the name of a blob, or its URL' },
   },
-  options: { ...jsonOption },
+  options: { ...fileOption, ...jsonOption },
   examples: [
-    ['$0 erased ./data photos/cat.jpg', 'Look for old bytes on every disk of a server'],
+    ['$0 erased photos/cat.jpg', 'Look for old bytes on every disk of the server in ./data'],
     ['$0 erased ./store cat.jpg', 'Look in a single store'],
     ['$0 erased ./store cat.jpg --json', 'Print JSON, with every location'],
   ],
@@ -170,11 +170,18 @@ export const erasedCommand: Command = {
     '',
     'Exit code 0: no data remains, or only the current blob. 1: old data remains, a disk or a damaged part of a volume may contain some, or the name begins with no known bucket.',
   ].join('\n'),
-  load: () =>
-    serverOrStore({
-      server: () => loadOwnerWork('erased'),
+  async load() {
+    const server = () => loadOwnerWork('erased')
+    const work = await serverOrStore({
+      server,
       store: storeWork.erased,
       defaultsToServer: false,
       prefersServer: true,
-    }),
+    })
+    return async (given, signal) => {
+      const { directory, name, file = defaultServer() } = given as Record<string, string | undefined>
+      if (name !== undefined) return work(given, signal)
+      return (await server())({ ...(given as object), directory: file, file, name: directory }, signal)
+    }
+  },
 }

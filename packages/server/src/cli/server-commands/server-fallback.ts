@@ -4,13 +4,15 @@ import { type Command, exitCodes, nameOf, unmarkDashes } from '@backpack/command
 import { codeOf } from '@backpack/protocol'
 import { defaultUrl } from '@backpack/transfer'
 import { existsSync } from 'node:fs'
-import { join } from 'node:path'
+import { join, resolve } from 'node:path'
 import type { Attempt, Clue } from '../../admin/fallback/attempt.js'
 import { loadOwnerWork } from './load-work.js'
-import { hasDefaultServer, isServer } from './server-or-store.js'
+import { defaultServer, hasDefaultServer, isServer } from './server-or-store.js'
 
 type Given = Attempt['given']
 type Declaration = Pick<Command, 'usage' | 'options'>
+
+export const storeGroup = 'Only for a single store:'
 
 /** These options say how to reach the single store, so a command for the server does not repeat them. */
 const addressOption = /^(?:url|cluster-secret-file|redis.*)$/
@@ -20,7 +22,10 @@ export function withServerFallback(command: Command): Command {
     ...command,
     async load() {
       const work = await command.load()
-      return async (parsed, signal) => {
+      return async (typed, signal) => {
+        const parsed = (await meansBucket(command, unmarkDashes(typed) as Given, signal))
+          ? { ...(typed as object), file: defaultServer() }
+          : typed
         const given = unmarkDashes(parsed) as Given
         const afterFailure = async (error?: Error) => {
           const clue = signal.aborted ? undefined : await findClue(nameOf(command), { given, error }, signal)
@@ -39,6 +44,29 @@ export function withServerFallback(command: Command): Command {
       }
     },
   }
+}
+
+/** Whether an import or export that would fail for a single store names a bucket of the default server. */
+async function meansBucket(command: Declaration, given: Given, signal: AbortSignal): Promise<boolean> {
+  const name = nameOf(command)
+  const { directory = '', source, file } = given
+  if (!['import', 'export'].includes(name) || file !== undefined || clueInPath(directory)?.kind !== 'bucket')
+    return false
+  const options = Object.entries(command.options ?? {})
+  if (options.some(([key, option]) => option.group === storeGroup && given[key] !== option.default))
+    return false
+  // These imports create a single store.
+  const isUsable = existsSync(directory)
+    ? resolve(directory) !== resolve(source ?? '')
+    : directory.includes('/')
+  if (name === 'import' && isUsable) return false
+  const work = await loadOwnerWork('find bucket').catch(ignoreMissingPackage)
+  return (await work?.({ bucket: directory.split('/')[0] }, signal)) === exitCodes.done
+}
+
+/** The store's package also works alone. */
+function ignoreMissingPackage(error: unknown): undefined {
+  if (codeOf(error) !== 'PACKAGE_MISSING') throw error
 }
 
 /** For an import or export, before it begins. `backpack import uploads photos` would not fail, but create a store in ./photos. */
@@ -62,6 +90,8 @@ async function findClue(
   // A bucket accepts arguments that a store refuses, such as a name after --after.
   if (error?.exitCode === exitCodes.usage && command !== 'list') return undefined
   if (file !== undefined) return command === 'dump-index' ? clueInPath(file) : undefined
+  // With one argument, these commands have worked on the server.
+  if (['info', 'erased'].includes(command) && given.name === undefined) return undefined
   if (directory !== undefined) {
     // These commands create a missing store, so most of their errors are not about the directory.
     if (['serve', 'import'].includes(command) && error?.code !== 'DIRECTORY_NOT_EMPTY') return undefined
@@ -98,10 +128,7 @@ async function fallBack(
   signal: AbortSignal,
 ): Promise<number | void> {
   const attempt: Attempt = { ...found, command: nameOf(command), options: optionWords(command, found.given) }
-  const work = await loadOwnerWork('fall back').catch((error: unknown) => {
-    // The store's package also works alone.
-    if (codeOf(error) !== 'PACKAGE_MISSING') throw error
-  })
+  const work = await loadOwnerWork('fall back').catch(ignoreMissingPackage)
   return work?.(attempt, signal)
 }
 

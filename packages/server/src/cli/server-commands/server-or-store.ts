@@ -36,6 +36,10 @@ export function serverOrStore({
   })
 }
 
+export function defaultServer(): string {
+  return process.env['BACKPACK_FILE'] || 'data'
+}
+
 export function hasDefaultServer(): boolean {
   return Boolean(process.env['BACKPACK_FILE']) || existsSync(join('data', 'cluster.json'))
 }

@@ -1,17 +1,17 @@
-// `backpack import` and `backpack export`. With --file they work on a bucket of a server, and otherwise on a single store.
+// `backpack import` and `backpack export`. They work on a bucket of a server, or on a single store.
 import { type Command, type SharedCommand, usageError, type Work } from '@backpack/command-line'
+import { isBucketName } from '@backpack/protocol'
 import { exportCommand as storeExport, importCommand as storeImport } from '@backpack/store/internal'
 import { exportCommand as bucketExport, importCommand as bucketImport } from '../shared-commands/transfer.js'
 import { loadOwnerWork } from './load-work.js'
-import { refuseMistakenStore } from './server-fallback.js'
+import { refuseMistakenStore, storeGroup } from './server-fallback.js'
 import { withoutClusterOptions } from './shared.js'
 
 type Options = NonNullable<Command['options']>
 type StoreForm = typeof storeImport
 type Given = Readonly<Record<string, unknown>>
 
-const bucketGroup = 'Only for a bucket, with --file:'
-const storeGroup = 'Only for a single store:'
+const bucketGroup = 'Only for a bucket:'
 
 export const importCommand: Command = {
   ...storeImport,
@@ -25,7 +25,7 @@ export const importCommand: Command = {
     directory: {
       type: 'string',
       describe:
-        'With --file, the name of the bucket. Otherwise the data directory of a single store, which is created if missing',
+        'BUCKET, or with --file also BUCKET/FOLDER/. Otherwise the data directory of a single store, which is created if missing',
     },
   },
   options: combineOptions(storeImport, bucketImport),
@@ -34,10 +34,7 @@ export const importCommand: Command = {
     'From a directory': ['follow-links', 'exclude-hidden', 'hidden-images', 'layout', 'name-encoding'],
   },
   examples: [
-    [
-      '$0 import ./pictures photos --file ./data',
-      'Fill the bucket photos of the server in ./data, running or not',
-    ],
+    ['$0 import ./pictures photos', 'Fill the bucket photos of the server in ./data, running or not'],
     [
       '$0 import ./site photos --file ./data --exclude-hidden --verify',
       'Leave out .htaccess and the like, and compare everything afterwards',
@@ -59,7 +56,7 @@ export const exportCommand: Command = {
     directory: {
       type: 'string',
       describe:
-        'With --file, the name of the bucket. Otherwise the data directory of a single store, which may be running',
+        'BUCKET or BUCKET/PREFIX. Otherwise the data directory of a single store, which may be running',
     },
     target: {
       type: 'string',
@@ -72,10 +69,7 @@ export const exportCommand: Command = {
     'Existing files': ['keep', 'replace'],
   },
   examples: [
-    [
-      '$0 export photos ./copy --file ./data',
-      'Write each photo of a bucket as a file; later runs copy only what is new',
-    ],
+    ['$0 export photos ./copy', 'Write each photo of a bucket as a file; later runs copy only what is new'],
     ...storeExport.examples,
   ],
   epilogue: combineEpilogues(storeExport, bucketExport),
@@ -88,7 +82,7 @@ function combineOptions(ofStore: StoreForm, ofBucket: SharedCommand): Options {
     if (!(name in bucketOptions)) return [name, { ...option, group: storeGroup }] as const
     return [name, name in (ofStore.options ?? {}) ? option : { ...option, group: bucketGroup }] as const
   })
-  const describe = 'Work on a bucket of the server with this data directory'
+  const describe = 'The data directory of the server [BACKPACK_FILE, else ./data]'
   return { file: { type: 'string', describe, group: bucketGroup }, ...Object.fromEntries(combined) }
 }
 
@@ -112,8 +106,20 @@ function bucketOrStore(
     refuseOptions(given, options, { group: storeGroup, reason: 'only for a single store, not with --file' })
     if (directory === undefined)
       throw usageError('Give the source and the bucket: backpack import SOURCE BUCKET --file DIR')
-    return (await loadOwnerWork(name))({ ...given, bucket: directory }, signal)
+    return (await loadOwnerWork(name))({ ...given, ...folderOf(name, given) }, signal)
   }
+}
+
+/** An import goes into a folder, so its prefix ends with a slash. */
+function folderOf(
+  name: 'import' | 'export',
+  { directory, prefix }: Given,
+): { bucket: unknown; prefix: unknown } {
+  const [, bucket = '', folder = ''] = /^([^/]+)\/(.*)$/s.exec(String(directory)) ?? []
+  if (!isBucketName(bucket)) return { bucket: directory, prefix }
+  if (folder === '') return { bucket, prefix }
+  if (prefix) throw usageError('prefix: is already given after the bucket')
+  return { bucket, prefix: name === 'import' ? folder.replace(/\/?$/, '/') : folder }
 }
 
 /** An option of the other form would have no effect. */

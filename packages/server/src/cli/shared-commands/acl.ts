@@ -19,7 +19,8 @@ export const aclCommand: SharedCommand = {
     },
     names: {
       type: 'string',
-      describe: 'A file that names the objects in lines such as {"name":"cat.jpg"}, or - for standard input',
+      describe:
+        'A file with one name on each line, or the output of --json, or a JSON array; - is standard input',
     },
     ...clusterSecretOption,
     ...redisAccessOptions,

@@ -10,6 +10,7 @@ import {
 } from '@backpack/command-line'
 import { applyCommand } from './bucket-apply.js'
 import { quotaCommand } from './bucket-quota.js'
+import { removeCommand } from './bucket-remove.js'
 import { sourceOptions } from '@backpack/transfer'
 
 const name = { type: 'string', describe: 'The name of the bucket' } as const
@@ -467,6 +468,7 @@ export const bucketCommands: SharedGroup = {
   commands: [
     addCommand,
     listCommand,
+    removeCommand,
     applyCommand,
     growCommand,
     allowCommand,

@@ -35,6 +35,7 @@ const needs = {
   machines: 'It needs a second machine',
   shards: 'It needs a second shard',
   file: 'It needs a file, and makes the same edits as the single commands',
+  emptyBucket: 'It needs a new bucket for each run, and does the same as DeleteBucket',
   receiver: 'It needs an external receiver',
   option: 'It exists only with an option of the listener, and opens no store',
 }
@@ -68,6 +69,7 @@ export const table: Readonly<Record<string, Entry>> = {
     edit('backpack bucket accept photos png', 'backpack bucket accept photos --anything'),
   ),
   'backpack bucket apply': unmeasured('nothing', needs.file),
+  'backpack bucket remove': unmeasured('nothing', needs.emptyBucket),
   'backpack bucket quota': nothing(
     edit('backpack bucket quota photos 1tb', 'backpack bucket quota photos --off'),
   ),

@@ -1,7 +1,7 @@
 // Queries all nodes of some shards for the versions of a photo that they can restore. Unlike read-history.ts, which needs stores of
 // 1.3.0 and a bucket, it works with stores of 1.1.0 and for any photo.
 import type { ServerNode, Shard } from '@backpack/cluster-model'
-import { ClusterError, codeOf, msOfVersion, namespaceInPath } from '@backpack/protocol'
+import { ClusterError, codeOf, describePeriod, msOfVersion, namespaceInPath } from '@backpack/protocol'
 import { needsUpgrade, type NodeVersion, type NodeVersions } from '@backpack/store-client'
 import type { ShardVersion, ShardVersions } from '../../bucket/objects/undelete-types.js'
 import { queryNode, nodesToQuery } from '../../nodes/node-health.js'
@@ -61,8 +61,6 @@ function withoutRetagged(versions: readonly ShardVersion[]): ShardVersion[] {
   return versions.filter((each) => newest.get(uploadOf(each)) === each.version)
 }
 
-const hourMs = 3_600_000
-
 /** Why there is nothing to restore: the error for the client. */
 export function nothingThere(
   { where }: PhotoPlace,
@@ -80,9 +78,9 @@ export function nothingThere(
   const longestMs = Math.max(0, ...keepDeletedMs.map((ms) => ms ?? 0))
   const retention =
     longestMs === 0
-      ? 'Without --keep-deleted, stores keep deleted and overwritten photos only until their space is needed'
-      : `The stores keep deleted and overwritten photos for ${Number((longestMs / hourMs).toFixed(1))} h (--keep-deleted)`
-  return gone(`No node of ${where} has such a photo to restore. ${retention}`)
+      ? 'Without --keep-deleted, deleted and overwritten photos are kept only until their space is needed'
+      : `Deleted and overwritten photos are kept for ${describePeriod(longestMs)}`
+  return gone(`The trash of ${where} has no such photo. ${retention}`)
 }
 
 /** The stores reported this. Clients get their code and status. */
