@@ -67,3 +67,18 @@ test('with workers, a deletion beyond the threshold names its keys, and a rewind
   expect((await run(`${rewind} --yes`)).code).toBe(0)
   await expect.poll(problems, patiently).toBe('')
 })
+
+test('a use between two changes of the configuration is recorded', async () => {
+  const { run, createKey, lastUses } = await site()
+  const names = ['a', 'b', 'c', 'd']
+  const clients = []
+  for (const name of names) clients.push(await createKey(name, '--no-delete'))
+  for (const [at, client] of clients.entries()) {
+    await run(`bucket quota photos ${at + 1}gb`)
+    expect(await client.get('/photos/a')).toBe(404)
+  }
+  await run('bucket quota photos --off')
+  const recorded = async () =>
+    Object.entries(await lastUses()).flatMap(([name, day]) => (day === null ? [] : name))
+  await expect.poll(recorded, { timeout: 20_000 }).toEqual(names)
+})

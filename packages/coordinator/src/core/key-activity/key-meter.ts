@@ -48,9 +48,12 @@ export class KeyMeter {
   #counts = noKeyCounts()
   #seen: { readonly snapshot: ClusterSnapshot; readonly verifications: number }
 
-  constructor(watch: Pick<ClusterWatch, 'snapshot'>) {
+  /** It follows the watch until that is closed. */
+  constructor(watch: Pick<ClusterWatch, 'snapshot' | 'onChange'>) {
     this.#watch = watch
     this.#seen = { snapshot: watch.snapshot, verifications }
+    // The marks are on the Secrets of one snapshot, and several snapshots can come between two calls of take().
+    watch.onChange(() => this.#collectMarks())
   }
 
   /** For objects that a client has deleted or overwritten. */
@@ -61,12 +64,8 @@ export class KeyMeter {
 
   /** Returns the counts, and begins again at zero. */
   take(): KeyCounts {
+    this.#collectMarks()
     const counts = this.#counts
-    const { snapshot } = this.#watch
-    if (verifications !== this.#seen.verifications)
-      for (const key of [...new Set([this.#seen.snapshot, snapshot])].flatMap(allKeysOf))
-        if (verifiedTokens.delete(key.token)) counts.usedIds.add(keyIdOf(key))
-    this.#seen = { snapshot, verifications }
     this.#counts = noKeyCounts()
     return counts
   }
@@ -75,6 +74,14 @@ export class KeyMeter {
     for (const id of usedIds) this.#counts.usedIds.add(id)
     for (const [namespace, byKey] of deletions)
       for (const [key, objects] of byKey) this.countDeletion(namespace, key, objects)
+  }
+
+  #collectMarks(): void {
+    const { snapshot } = this.#watch
+    if (verifications !== this.#seen.verifications)
+      for (const key of [...new Set([this.#seen.snapshot, snapshot])].flatMap(allKeysOf))
+        if (verifiedTokens.delete(key.token)) this.#counts.usedIds.add(keyIdOf(key))
+    this.#seen = { snapshot, verifications }
   }
 }
 
