@@ -132,7 +132,7 @@ export class Quotas {
   }
 
   #refusal({ name, quotaBytes = 0 }: NamedBucket): ClusterError {
-    const message = `This upload would take bucket ${name} beyond its quota of ${formatBytes(quotaBytes)}. Delete objects, or ask the owner to raise the quota`
+    const message = `This upload would take bucket ${name} beyond its quota of ${formatBytes(quotaBytes)}. Delete objects, or ask the owner to raise the quota. Aborted uploads and deleted multipart objects count for about 5 more minutes`
     return new ClusterError('QUOTA_EXCEEDED', message)
   }
 }

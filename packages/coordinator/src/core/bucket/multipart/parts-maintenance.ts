@@ -3,7 +3,8 @@
 //
 // The stores erase a part only some time after it was removed, so with an erasure period all of this must happen within a fraction of
 // that period. A further search then covers all uploads, and waits neither for a node that is down nor for the clock.
-// upload-search.ts spares both the sweep and the search the uploads that have not changed.
+// A quota counts forgotten parts, so a bucket with a quota has a third search, for the uploads that are too recent for the sweep.
+// upload-search.ts spares the sweep and the searches the uploads that have not changed.
 import { noteProgress, type PeriodicJob } from '@backpack/system'
 import { codeOf, effectiveRetention, formatVersion, msOfVersion } from '@backpack/protocol'
 import { requireComplete } from '../../consistency/completeness.js'
@@ -11,7 +12,7 @@ import { bucketOf } from '../../consistency/current-bucket.js'
 import type { CoreContext, PartsOwner } from '../../core-context.js'
 import { type BucketWriteContext, type BucketWriteScope, folderOfUpload } from '../objects/bucket-scope.js'
 import { listNames } from '../objects/list-names.js'
-import type { KnownUpload, Verdict } from './judge-upload.js'
+import { judgeUpload, type KnownUpload, type Verdict } from './judge-upload.js'
 import { removeUnusedParts, uploadIdsOf } from './remove-parts.js'
 import { markCompleted } from './upload-markers.js'
 import { UploadSearch } from './upload-search.js'
@@ -56,6 +57,8 @@ export class PartsMaintenance {
   readonly #progress = new Map<string, Progress>()
   /** The searches for parts that must be erased, by bucket. */
   readonly #urgent = new Map<string, UploadSearch>()
+  /** The searches among recent uploads, by namespace. The time is on the clock of performance.now(). */
+  #recent = new Map<string, { readonly search: UploadSearch; dueAtMs: number }>()
   #searchFailures = 0
   readonly #findChanged: FindChanged
   readonly #job: PeriodicJob
@@ -192,6 +195,57 @@ export class PartsMaintenance {
     })
   }
 
+  #newRecentSearch(scope: BucketWriteScope): UploadSearch {
+    const { signal } = this.#job
+    return new UploadSearch({
+      list: (afterId) =>
+        uploadIdsOf(scope, afterId || formatVersion(BigInt(Math.floor(this.#endedBeforeMs)) << 16n)),
+      findChanged: (sinceMs, onUpload) => this.#findChanged(scope, { sinceMs, signal }, onUpload),
+      check: (uploadId) => this.#releaseIfGone(scope, uploadId),
+      describeNodes: () => describeNodes(scope),
+      onFailure: this.#onFailure,
+      revisitedMax,
+      concurrency: 1,
+      signal,
+    })
+  }
+
+  /** Removes nothing, because requests for a recent upload may be in flight. Undefined if the upload is left to the sweep. */
+  async #releaseIfGone(scope: BucketWriteScope, uploadId: string): Promise<Verdict | undefined> {
+    if (msOfVersion(uploadId) < this.#endedBeforeMs) return undefined
+    const verdict = await judgeUpload(scope, { uploadId })
+    const { kind, name } = verdict
+    if (name === undefined) return undefined
+    const replaced = kind === 'replaced' ? verdict.version : undefined
+    if (kind === 'replaced' || kind === 'abandoned')
+      this.#enqueue({ bucket: scope.bucketName, name, uploadId, replaced, tries: 0 })
+    return verdict
+  }
+
+  async #searchRecent(): Promise<void> {
+    const context = this.#context
+    const before = this.#recent
+    this.#recent = new Map()
+    if (!context.leadership.isLeader) return
+    for (const {
+      name: bucketName,
+      namespace,
+      quotaBytes,
+      shards,
+    } of context.watch.snapshot.buckets.values()) {
+      if (quotaBytes === undefined || this.#job.signal.aborted) continue
+      const recent = before.get(namespace) ?? {
+        search: this.#newRecentSearch({ context, bucketName }),
+        dueAtMs: 0,
+      }
+      this.#recent.set(namespace, recent)
+      if (performance.now() < recent.dueAtMs || !shards.every(({ nodes }) => nodes.every(context.isUp)))
+        continue
+      recent.dueAtMs = performance.now() + context.limits.partsSweepEveryMs
+      await recent.search.runRound().catch(this.#onFailure)
+    }
+  }
+
   async #run(): Promise<'skipped' | 'idle' | void> {
     const context = this.#context
     const dueUntilMs = performance.now() - this.#graceMs
@@ -212,6 +266,7 @@ export class PartsMaintenance {
       this.#progress.delete(name)
       context.orphanedUploads.delete(name)
     }
+    await this.#searchRecent()
     const { isLeader } = context.leadership
     if (!isLeader && due + this.#waiting.length === 0) return 'idle'
     if (!isLeader || performance.now() - this.#sweptAtMs < context.limits.partsSweepEveryMs)

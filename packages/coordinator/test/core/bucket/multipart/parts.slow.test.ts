@@ -1,4 +1,4 @@
-import { setOrigin } from '@backpack/cluster-model'
+import { setBucketSettings, setOrigin } from '@backpack/cluster-model'
 import { msOfVersion, namespaceOf } from '@backpack/protocol'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { until } from '@backpack/test-cluster/until'
@@ -241,6 +241,28 @@ test('the sweep removes the parts of expired photos, and of uploads whose coordi
   await other.close()
   advanceClock(uploadExpiryMs)
   await expect.poll(() => storedParts(cluster)).toBe('')
+})
+
+test('in a bucket with a quota, the parts that a stopped coordinator has left go without waiting for a day', async () => {
+  const cluster = await bucketCluster({ nodesPerShard: [1], limits: { partsGraceMs: 100 } })
+  const { photos, tree, queue } = cluster
+  for (const name of ['kept', 'deleted']) {
+    const { upload, parts } = await uploadOf(photos, name, [name])
+    await photos.uploads.complete(upload, parts)
+  }
+  await uploadOf(photos, 'open', ['open'])
+  await uploadOf(photos, 'last', ['unused', 'last']).then(({ upload, parts }) =>
+    photos.uploads.complete(upload, parts.slice(1)),
+  )
+  // The leader's own checks, which come in order, must be over.
+  await expect.poll(() => storedParts(cluster)).not.toContain('unused')
+  const other = await Coordinator.open({ cluster: tree, queue })
+  await other.bucket('photos').uploads.abort((await uploadOf(photos, 'b', ['aborted'])).upload)
+  await other.bucket('photos').delete('deleted')
+  await other.close()
+  await setBucketSettings(tree, { name: 'photos', settings: { quotaBytes: 1_000_000 } })
+  await expect.poll(() => storedParts(cluster)).toBe('kept last list list open')
+  expect(await textOf(photos, 'kept')).toBe('kept')
 })
 
 test('uploads without markers, as 1.1.0 begins them, are completed, aborted and cleaned up', async () => {
