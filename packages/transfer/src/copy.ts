@@ -18,6 +18,7 @@ const smallInFlightBytesMax = 8 * 1024 * 1024
 /** After one of these errors, and after a CliError, the next blob would fail too. */
 const fatalCodes = new Set([
   'DISK_FULL',
+  'QUOTA_EXCEEDED',
   'STORE_FAILED',
   'STORE_CLOSED',
   'READ_ONLY',

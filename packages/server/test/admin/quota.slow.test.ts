@@ -2,6 +2,8 @@
 import { runHosted } from '@backpack/test-cluster/command-host'
 import { printedRandom } from '@backpack/test-cluster/seeded-random'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { keyVariables, startedCommand } from '../start/started.js'
 
@@ -53,6 +55,19 @@ test('a full bucket refuses uploads, copies and parts, and still reads, deletes 
 
   await run('bucket quota photos --off')
   expect(await signed.status('PUT', '/photos/c', kb(40))).toBe(200)
+})
+
+test('an import stops at the quota, and a move warns of it and goes on', async () => {
+  const { start, run } = await site()
+  const { signed } = await start()
+  const source = temporaryDirectory()
+  for (let at = 0; at < 100; at++) writeFileSync(join(source, `${at}`), kb(2))
+  await signed.status('PUT', '/photos/first', kb(2))
+  expect(await run('bucket quota photos 1kb')).toContain('Bucket photos is full, so uploads are refused')
+  expect((await run(`import ${source} photos`, 1)).match(/beyond its quota/g)).toHaveLength(1)
+  for (const option of [' --dry-run', ''])
+    expect(await run(`bucket origin photos ${source}${option}`)).toContain('has a quota of 1 KB. The copy')
+  expect(await signed.status('GET', '/photos/99')).toBe(200)
 })
 
 test('concurrent uploads to one process do not exceed the quota', async () => {

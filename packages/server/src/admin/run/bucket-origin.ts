@@ -26,7 +26,7 @@ import {
 } from '@backpack/command-line'
 import { describeOrigin, readOriginReports } from '@backpack/coordinator/core'
 import { HttpNodeClient, queryStoreFeatures } from '@backpack/store-client'
-import { countOf } from '@backpack/system'
+import { countOf, formatBytes } from '@backpack/system'
 import * as z from 'zod'
 import { clusterSecretOf, coreShape } from '../cluster-options.js'
 import { editShape, printReport, withConfirmation } from '../run-edit.js'
@@ -107,6 +107,10 @@ async function set({ server, args, options }: Run, source: string): Promise<void
   const bucket = snapshot.buckets.get(name)
   const isFirst = bucket !== undefined && bucket.origin === undefined
   const notes = isFirst ? await warnOfObjects(server, bucket, clusterSecret !== undefined) : []
+  if (bucket?.quotaBytes !== undefined)
+    notes.push(
+      `Bucket ${name} has a quota of ${formatBytes(bucket.quotaBytes)}. The copy ignores it but counts towards it, so your application's uploads fail once the bucket holds more. \`bucket quota\` raises it`,
+    )
   const ofAcls = bucket === undefined ? [] : await warnOfOrigin({ ...address, key }, { bucket, args }, signal)
   const asking = { json, yes: args.dryRun || args.yes, target: bucket && { tree, bucket } }
   notes.push(...(await askOfAcls(ofAcls, asking, signal)))

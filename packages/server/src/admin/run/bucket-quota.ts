@@ -42,7 +42,7 @@ export async function runBucketQuota(given: unknown, signal: AbortSignal): Promi
   const edit = gatedEdit(setBucketSettings, { name, settings: { quotaBytes } }, await clusterSecretOf(args))
   const isExceeded = size !== undefined && size.bytes >= (quotaBytes ?? Number.POSITIVE_INFINITY)
   const warning = isExceeded
-    ? `${describeSize(size)}, so uploads are refused from now on`
+    ? `Bucket ${name} is full, so uploads are refused from now on. ${describeSize(size)}`
     : describeSize(size)
   const warnings = isExceeded || (size === undefined && !off) ? [warning] : []
   return runEdits(args, signal, [
