@@ -81,6 +81,9 @@ test('the quota form sets, refuses and removes a quota, and the list of buckets 
   await expect.poll(() => upload('second')).toBe(403)
   await open('#')
   await page.getByText(/ of 1 MB (Nearly full|Full)/).waitFor()
+  // Beside its link, the warning would have half of the width.
+  const warning = page.locator('.message.warning > .grow', { hasText: 'of its quota' })
+  expect((await warning.boundingBox())?.width).toBeGreaterThan(0.75 * phone.width)
   await checkPage(page)
 
   await open('#bucket=photos&view=settings')
