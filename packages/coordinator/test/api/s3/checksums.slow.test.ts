@@ -119,3 +119,14 @@ test('an overwrite does not inherit a checksum, and unknown names are refused', 
   const headers = { 'x-amz-object-attributes': 'ETag, Colour' }
   expect(await outcome('GET /photos/a?attributes', { headers })).toBe('400 InvalidArgument')
 })
+
+test('the result of an upload that asked for no checksum has none, because minio-java 8.5 could not read it', async () => {
+  const { ask } = await sharedS3()
+  const [uploadId = ''] = (await ask('POST /photos/plain?uploads')).all('UploadId')
+  const upload = `/photos/plain?uploadId=${uploadId}`
+  const { headers } = await ask(`PUT ${upload}&partNumber=1`, { body: 'one' })
+  const body = `<CompleteMultipartUpload>${partXml(1, headers['etag']!)}</CompleteMultipartUpload>`
+  const done = await ask(`POST ${upload}`, { body })
+  expect(['ETag', 'ChecksumType', 'ChecksumCRC32'].map((name) => done.all(name).length)).toEqual([1, 0, 0])
+  expect(await checksumsOf('plain')).toEqual({ crc32: crc32Of(Buffer.from('one')), type: 'FULL_OBJECT' })
+})

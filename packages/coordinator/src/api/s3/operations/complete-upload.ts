@@ -32,6 +32,7 @@ async function complete(call: Call, parts: readonly NamedPart[]): Promise<ApiRes
   const { headers } = call.request
   const { bucket, key } = call.target
   let confirmed: readonly ObjectChecksum[] = []
+  let usesChecksums = parts.some(({ checksums }) => checksums.size > 0)
   const checksumsOf = async (upload: PartsToComplete) => {
     checkSize(
       headers,
@@ -39,6 +40,7 @@ async function complete(call: Call, parts: readonly NamedPart[]): Promise<ApiRes
     )
     const checked = await checkUpload(headers, parts, upload)
     confirmed = checked.confirmed
+    usesChecksums ||= upload.planned !== undefined
     return checked
   }
   const options = {
@@ -49,9 +51,10 @@ async function complete(call: Call, parts: readonly NamedPart[]): Promise<ApiRes
     expiresAtMs: statedExpiryOf(headers),
   }
   const photo = await bucketOf(call).uploads.complete(uploadAddressOf(call), parts, options)
-  const checksum = checksumOf(photo)
+  // minio-java 8.5 asks for no checksum, and drops a result with an element that it does not know.
+  const stored = usesChecksums || photo.attributes?.checksum !== undefined ? [checksumOf(photo)] : []
   // A checksum that the client has declared is confirmed even if another one is stored.
-  const checksums = confirmed.length === 0 ? [checksum] : confirmed
+  const checksums = confirmed.length === 0 ? stored : confirmed
   const result = {
     Location: urlOf(call),
     Bucket: bucket,
