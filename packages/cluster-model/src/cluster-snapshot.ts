@@ -239,6 +239,8 @@ export interface BucketSettings {
   readonly requiredMark?: string | undefined
   /** Uploads are refused if the objects and the unfinished uploads would have more bytes. Only the operator sets it. */
   readonly quotaBytes?: number | undefined
+  /** @internal Leading slashes are no part of a key: see normalKeyOf(). Only the operator sets it, while the bucket is empty. */
+  readonly stripsSlashes?: true | undefined
   /** Default: any file. Objects that are stored already are not affected. */
   readonly acceptedImages?: AcceptedImages | undefined
   readonly publicAccess?: PublicAccess | undefined

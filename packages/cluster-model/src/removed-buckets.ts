@@ -23,6 +23,7 @@ const removedBucketSchema = z.object({
   grows: z.boolean(),
   etags: bucketSettingsShape.etags,
   hasObjectTags: bucketSettingsShape.hasObjectTags,
+  stripsSlashes: bucketSettingsShape.stripsSlashes,
   /** Missing if version 1.6.0 or earlier has written the records last. */
   privacy: z
     .object({
@@ -38,7 +39,7 @@ const removedBucketSchema = z.object({
   removedAtMs: z.number(),
 })
 
-const recordsSchema = z.object({ format: z.literal(1), buckets: z.array(removedBucketSchema) })
+const recordsSchema = z.object({ format: z.literal([1, 2]), buckets: z.array(removedBucketSchema) })
 
 export const removedBucketsCodec = jsonCodec(recordsSchema)
 
@@ -68,16 +69,26 @@ export function encodeRemovedBuckets(added: RemovedBucket, present: readonly Rem
   const lifetimeMs = ({ createdAtMs, removedAtMs }: RemovedBucket) => removedAtMs - createdAtMs
   const earlier = all.slice(recordsMax.latest).sort((one, other) => lifetimeMs(other) - lifetimeMs(one))
   const dropped = new Set(earlier.slice(recordsMax.longestLived))
-  return Buffer.from(JSON.stringify({ format: 1, buckets: all.filter((each) => !dropped.has(each)) }))
+  const buckets = all.filter((each) => !dropped.has(each))
+  // Version 1.6.0 would recover such a bucket without the setting, and drop it from the record.
+  const format = buckets.some(({ stripsSlashes }) => stripsSlashes) ? 2 : 1
+  return Buffer.from(JSON.stringify({ format, buckets }))
 }
 
 /** The settings that return with the bucket. Its public variants do not, but its originals stay private. */
 export function recordedSettingsOf({
-  privacy,
-}: RemovedBucket): Pick<BucketEntry, 'objectAcls' | 'keptPublic' | 'publicVariants' | 'requiredMark'> {
-  if (privacy === undefined) return {}
+  privacy = { wasPublic: false },
+  stripsSlashes,
+}: RemovedBucket): Pick<
+  BucketEntry,
+  'objectAcls' | 'keptPublic' | 'publicVariants' | 'requiredMark' | 'stripsSlashes'
+> {
   const { wasPublic: _, hasPrivateOriginals, ...settings } = privacy
-  return { ...settings, ...(hasPrivateOriginals && { publicVariants: noPublicVariants }) }
+  return {
+    ...settings,
+    ...(stripsSlashes && { stripsSlashes }),
+    ...(hasPrivateOriginals && { publicVariants: noPublicVariants }),
+  }
 }
 
 /** The removed bucket as one that admits nobody, for reading its history. */

@@ -1,4 +1,5 @@
 // A bucket as the library presents it. Object attributes belong to S3: callers of the library can neither set nor see them.
+import { normalKeyOf } from '@backpack/cluster-model'
 import type { Bucket, CoreBucket, ObjectAttributes } from './core/index.js'
 
 /** `call` runs an operation on the bucket that has the name at that time. */
@@ -6,21 +7,25 @@ export function libraryBucket(
   name: string,
   call: <Result>(operation: (bucket: CoreBucket) => Promise<Result>) => Promise<Result>,
 ): Bucket {
+  const keyIn = (bucket: CoreBucket, photoName: string) => normalKeyOf(bucket.model(), photoName)
   return {
     name,
     put: (photoName, body, options) =>
-      call((bucket) => bucket.put(photoName, body, publicOptions(options))).then(withoutAttributes),
-    get: async (...args) => {
-      const open = await call((bucket) => bucket.open(...args))
+      call((bucket) => bucket.put(keyIn(bucket, photoName), body, publicOptions(options))).then(
+        withoutAttributes,
+      ),
+    get: async (photoName, options) => {
+      const open = await call((bucket) => bucket.open(keyIn(bucket, photoName), options))
       return open && { ...open, photo: withoutAttributes(open.photo) }
     },
-    head: async (...args) => {
-      const photo = await call((bucket) => bucket.head(...args))
+    head: async (photoName) => {
+      const photo = await call((bucket) => bucket.head(keyIn(bucket, photoName)))
       return photo && withoutAttributes(photo)
     },
-    delete: (photoName, options) => call((bucket) => bucket.delete(photoName, publicOptions(options))),
-    undelete: (...args) => call((bucket) => bucket.undelete(...args)),
-    deletedVersions: (...args) => call((bucket) => bucket.deletedVersions(...args)),
+    delete: (photoName, options) =>
+      call((bucket) => bucket.delete(keyIn(bucket, photoName), publicOptions(options))),
+    undelete: (photoName, options) => call((bucket) => bucket.undelete(keyIn(bucket, photoName), options)),
+    deletedVersions: (photoName) => call((bucket) => bucket.deletedVersions(keyIn(bucket, photoName))),
     listTrash: (...args) => call((bucket) => bucket.listTrash(...args)),
     planRewind: (...args) => call((bucket) => bucket.planRewind(...args)),
     rewind: (...args) => call((bucket) => bucket.rewind(...args)),
@@ -29,7 +34,8 @@ export function libraryBucket(
       return { ...page, photos: page.photos.map(withoutAttributes) }
     },
     uploads: {
-      begin: (photoName, options) => call(({ uploads }) => uploads.begin(photoName, publicOptions(options))),
+      begin: (photoName, options) =>
+        call((bucket) => bucket.uploads.begin(keyIn(bucket, photoName), publicOptions(options))),
       putPart: (part, body, options) =>
         call(({ uploads }) => uploads.putPart(part, body, publicOptions(options))).then(withoutAttributes),
       parts: async (...args) => (await call(({ uploads }) => uploads.parts(...args))).map(withoutAttributes),

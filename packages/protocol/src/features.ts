@@ -23,6 +23,7 @@ export const supportedFeatures = [
   'event-authorization',
   'trash-thresholds',
   'bucket-quota',
+  'stripped-slashes',
 ] as const
 
 export type Feature = (typeof supportedFeatures)[number]

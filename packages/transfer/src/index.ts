@@ -56,6 +56,7 @@ export {
   type PhotoInfo,
   type PhotoMetadata,
 } from './photo-metadata.js'
+export { findNameClash } from './sources/name-clash.js'
 export { S3Photos } from './s3/s3-photos.js'
 export { S3Target } from './s3/s3-target.js'
 export type { S3Address } from './s3/s3-address.js'

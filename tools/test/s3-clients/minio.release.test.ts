@@ -2,29 +2,9 @@
 // @module-tag minio
 // @module-tag rclone
 // @module-tag s3-clients
-import { freePort } from '@backpack/test-cluster/servers/free-port'
 import { expect, test } from 'vitest'
-import { findProgram } from '../../setup/commands.mjs'
 import { Reader } from './reader.js'
-
-const secret = 'the-secret-of-app'
-
-async function startMinio(reader: Reader): Promise<string> {
-  const address = `127.0.0.1:${await freePort()}`
-  const settings = 'MINIO_BROWSER=off MINIO_UPDATE=off MINIO_CALLHOME_ENABLE=off'
-  const key = `MINIO_ROOT_USER=app MINIO_ROOT_PASSWORD=${secret}`
-  const minio = reader.launch(
-    `env ${settings} ${key} '${findProgram('minio')}' server --address ${address} ./minio`,
-  )
-  const isReady = () =>
-    fetch(`http://${address}/minio/health/cluster`).then(
-      ({ ok }) => ok,
-      () => false,
-    )
-  await minio.serves('MinIO', isReady)
-  reader.here.set('minio:9000', address)
-  return `http://${address}`
-}
+import { minioSecret as secret, startMinio } from './start-minio.js'
 
 test('a bucket moves from MinIO with all its metadata while it changes, and moves back', async () => {
   const reader = await Reader.start('applications/minio.md', { 'app.secret': secret })

@@ -150,6 +150,7 @@ export const bucketSettingsShape = {
   requiredMark: z.string().min(1).max(255).optional(),
   acceptedImages: acceptedImagesSchema.optional(),
   quotaBytes: z.int().min(1).optional(),
+  stripsSlashes: z.literal(true).optional(),
   publicAccess: publicAccessSchema.optional(),
   publicVariants: publicVariantsSchema.optional(),
   origin: originSchema.optional(),

@@ -34,6 +34,7 @@ export const serverWork = {
   'bucket apply': async () => (await import('../admin/run/bucket-apply.js')).runBucketApply,
   'bucket remove': async () => (await import('../admin/run/bucket-remove.js')).runBucketRemove,
   'bucket quota': async () => (await import('../admin/run/bucket-quota.js')).runBucketQuota,
+  'bucket strip-slashes': async () => (await import('../admin/run/bucket-slashes.js')).runBucketStripSlashes,
   'bucket accept': async () => (await import('../admin/run/bucket-edits.js')).runBucketAccept,
   'bucket origin': async () => (await import('../admin/run/bucket-origin.js')).runBucketOrigin,
   'bucket notify': async () => (await import('../admin/run/bucket-notify.js')).runBucketNotify,

@@ -2,6 +2,8 @@
 import type { SourceEntry, SourceItem } from '../sources/source.js'
 
 export interface Origin {
+  /** Known after requireAvailable(). */
+  readonly isMinio?: boolean
   /**
    * The complete item with exactly this name. `listed` is its entry from entries(). Undefined only if the origin is available and
    * lacks it.

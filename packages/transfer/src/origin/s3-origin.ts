@@ -27,6 +27,10 @@ export class S3Origin implements Origin {
     this.#options = options
   }
 
+  get isMinio(): boolean {
+    return this.#photos.isMinio
+  }
+
   async find(name: string, signal: AbortSignal, listed?: SourceItem): Promise<SourceItem | undefined> {
     const item = listed ?? (await this.#itemOf(name, signal))
     if (item === undefined) return undefined

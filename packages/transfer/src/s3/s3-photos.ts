@@ -59,6 +59,8 @@ export class S3Photos implements PhotoService {
   isVersioned = false
   /** Whether the ETag of the last upload was its MD5. */
   hasMd5Etags = false
+  /** Whether a response has shown that the service is MinIO. */
+  isMinio = false
 
   constructor(address: S3Address, options: S3PhotosOptions) {
     const { connectionsMax } = options
@@ -324,6 +326,7 @@ export class S3Photos implements PhotoService {
     const headers = { ...request.headers, ...signature }
     const response = await this.#daemon.request({ ...request, target, headers })
     this.#hasResponded = true
+    this.isMinio ||= isFromMinio(response)
     const otherSuccess = 'range' in headers ? 206 : request.method === 'DELETE' ? 204 : 200
     if (response.status === 200 || response.status === otherSuccess) return response
     throw await s3Error(response, await readText(response.body, errorBodyBytesMax))
@@ -341,6 +344,11 @@ function mayBeUnpacked({ headers }: NodeResponse, listed: ListingEntry | undefin
 /** A service may only claim to encode its keys. */
 function mayBeginWith(entry: ListingEntry | SourceRejection, prefix = ''): boolean {
   return 'kind' in entry || entry.name.startsWith(prefix) || entry.listedAs?.startsWith(prefix) === true
+}
+
+/** A proxy may replace `Server`. The host id of Amazon is in Base64, and that of MinIO in hex. */
+function isFromMinio({ headers }: NodeResponse): boolean {
+  return /^minio/i.test(String(headers['server'])) || /^[0-9a-f]{64}$/.test(String(headers['x-amz-id-2']))
 }
 
 function rangeHeader(start: number, wanted: GetOptions['range']): Headers {

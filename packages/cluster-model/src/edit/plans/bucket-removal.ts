@@ -28,6 +28,7 @@ export function planRemoveBucket(model: RemovalModel, { name }: BucketRequest): 
     grows,
     etags,
     hasObjectTags,
+    stripsSlashes: present.stripsSlashes,
     privacy: privacyOf(present),
     createdAtMs,
     removedAtMs: Date.now(),

@@ -80,6 +80,11 @@ const rules: Readonly<Record<keyof PlainSettings, SettingRule>> = {
       `Bucket ${name} has ${quotaBytes === undefined ? 'no quota' : `a quota of ${formatBytes(quotaBytes)}`}`,
     gate: { feature: 'bucket-quota', action: 'A quota' },
   },
+  stripsSlashes: {
+    describe: (name, { stripsSlashes }) =>
+      `In bucket ${name}, /a.jpg and a.jpg are ${stripsSlashes === true ? 'the same key' : 'different keys'}`,
+    gate: { feature: 'stripped-slashes', action: 'Stripping slashes' },
+  },
   hasObjectTags: {
     describe: (name) => `The objects of bucket ${name} can have tags`,
     gate: { feature: 'object-tags', action: 'Tagging an object, or importing its ETag,' },
@@ -110,8 +115,8 @@ export function planSetSettings(model: ClusterModel, request: SettingsRequest): 
     const { gate } = rules[field]
     if (gate !== undefined && data[field] !== undefined) entry = requireFeature(model, entry, gate)
   }
-  // A mark or a quota leaves nothing behind that an earlier version would get wrong.
-  for (const field of ['requiredMark', 'quotaBytes'] as const)
+  // A mark, a quota or a failed attempt to strip slashes leaves nothing behind that an earlier version would get wrong.
+  for (const field of ['requiredMark', 'quotaBytes', 'stripsSlashes'] as const)
     if (entry[field] === undefined)
       entry = { ...entry, requires: entry.requires?.filter((each) => each !== rules[field].gate?.feature) }
   return {

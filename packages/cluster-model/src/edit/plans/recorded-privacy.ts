@@ -13,6 +13,7 @@ const features = [
   ['keptPublic', 'kept-public'],
   ['publicVariants', 'public-variants'],
   ['requiredMark', 'required-mark'],
+  ['stripsSlashes', 'stripped-slashes'],
 ] as const
 
 export function privacyOf(entry: BucketEntry): RemovedBucket['privacy'] {

@@ -4,6 +4,7 @@ import {
   hasKeyExpired,
   type LimitedKey,
   type NamedBucket,
+  normalKeyOf,
 } from '@backpack/cluster-model'
 import { formatTime } from '@backpack/system'
 import type { Signature } from './signature.js'
@@ -18,11 +19,14 @@ const keysBySnapshot = new WeakMap<object, ReadonlyMap<string, readonly LimitedK
 
 /** The limited key of the bucket that has signed the request. It may have expired. */
 export function limitedKeyOf(
-  bucket: Pick<NamedBucket, 'limitedKeys'> | undefined,
+  bucket: Pick<NamedBucket, 'limitedKeys' | 'stripsSlashes'> | undefined,
   sender: Signature | undefined,
 ): LimitedKey | undefined {
   const key = sender && bucket?.limitedKeys?.get(sender.claim.user)
-  return key !== undefined && sender?.isMadeWith(key.token) === true ? key : undefined
+  if (key === undefined || sender?.isMadeWith(key.token) !== true) return undefined
+  // A prefix of slashes alone, such as `/$UNSET/` from a script, must not become the whole bucket.
+  const prefix = normalKeyOf(bucket, key.prefix) || key.prefix
+  return prefix === key.prefix ? key : { ...key, prefix }
 }
 
 /** The limited keys with this name, of all buckets and for metrics. */

@@ -140,7 +140,7 @@ function signedHeadersOf(headers: RequestHeaders, { query }: Target): Map<string
 }
 
 /** One for each way in which signers write the path. It always begins with the bucket, even if that is in the host name. */
-function resourcesOf({ rawPath, path, bucket, key, query }: Target): string[] {
+function resourcesOf({ rawPath, path, bucket, key, sentKey = key, query }: Target): string[] {
   const parameters: string[] = []
   for (const name of [...query.keys()].filter((each) => signedParameters.has(each)).sort()) {
     const value = query.get(name) ?? ''
@@ -153,7 +153,7 @@ function resourcesOf({ rawPath, path, bucket, key, query }: Target): string[] {
   const others = parameters.filter((parameter) => !/^(?:response-|partNumber|versionId)/.test(parameter))
   if (others.length > 0 && parameters.some((parameter) => parameter.startsWith('response-')))
     throw needsVersion4('may have response-… parameters only for reading an object')
-  const before = path === `/${key}` ? `/${bucket}` : ''
+  const before = path === `/${sentKey}` ? `/${bucket}` : ''
   const after = parameters.length === 0 ? '' : `?${parameters.join('&')}`
   return [...new Set([rawPath, encodePath(path)])].map((each) => before + each + after)
 }

@@ -11,6 +11,8 @@ export interface Target {
   readonly bucket: string
   /** Empty for the bucket itself. */
   readonly key: string
+  /** The key that signatures cover, if normalTarget() may have changed it. */
+  readonly sentKey?: string
   /** All parameters, for the signature. */
   readonly parameters: readonly (readonly [string, string])[]
   /** The first value of each. */

@@ -22,6 +22,7 @@ import { asApiError, apiStatuses, ApiError } from '../common/api-error.js'
 import { countedStatus, isDropped } from '../common/count-traffic.js'
 import type { RequestHead } from '../common/fast-path.js'
 import { type ResponseHeaders, type ApiResponse, type ApiRequest, asHeaderValue } from '../common/messages.js'
+import { normalTarget } from '../common/normal-target.js'
 import { bucketOfHost, invalidUri, parseTarget, type Target } from '../common/target.js'
 import { crc32Header } from './body/checksums.js'
 import { hasBody, refuseBody, checkBucketConfiguration, pathStyleRequired } from './body/unexpected-body.js'
@@ -33,6 +34,7 @@ import { copySourceHeader } from './operations/copy-object.js'
 import { getObject } from './operations/get-object.js'
 import { bodyOfPending, type PendingResponse } from './keep-alive.js'
 import { LoggedCall } from './logged-call.js'
+import { refuseMinioHeader, refuseMinioPath } from './minio-extensions.js'
 import { operationNameOf } from './operation-name.js'
 import { isSubresource, type Route, routeOf } from './routes.js'
 import { errorDocument, xmlType } from './xml.js'
@@ -81,7 +83,7 @@ export async function handleS3Request(
   let target: Target | undefined
   let response: PendingResponse
   try {
-    target = parseTarget(request.target, bucketOfHost(core, request.headers.get('host')))
+    target = targetOf(core, request)
     if (logged !== undefined) {
       logged.target = target
       logged.operation = operationNameOf(request, target)
@@ -124,7 +126,7 @@ export async function handleS3Request(
 /** Whether this is a PutObject or an UploadPart that its sender may make. handleS3Request() checks it again, and reports why not. */
 export function mayUpload(core: Core, head: RequestHead): boolean {
   try {
-    const target = parseTarget(head.target, bucketOfHost(core, head.headers.get('host')))
+    const target = targetOf(core, head)
     const [, right, body, use] = routeOf(head.method, target)
     if (body !== 'upload') return false
     allowedBucket({ core, target, signature: signatureOf(head, target), right, use })
@@ -132,6 +134,10 @@ export function mayUpload(core: Core, head: RequestHead): boolean {
   } catch {
     return false
   }
+}
+
+function targetOf(core: Core, { target, headers }: RequestHead): Target {
+  return normalTarget(core.snapshot(), parseTarget(target, bucketOfHost(core, headers.get('host'))))
 }
 
 async function operate(
@@ -149,6 +155,7 @@ async function operate(
   }
   const signature = signatureOf(sent, target)
   if (logged !== undefined) logged.signature = signature
+  refuseMinioPath(core.snapshot(), target)
   const route = routeOf(method, target)
   const [operation, needed, body, use] = route
   const right = needed === 'getObject' ? readingRight(core.snapshot(), signature, target) : needed
@@ -186,6 +193,7 @@ async function perform(
     if (right !== 'write') await requireWaiting(request.requester)
   }
   refuseObjectLock(request, target)
+  refuseMinioHeader(request)
   checkVersionId(target.query.get('versionId') || undefined)
   if (right === undefined) return await operation(call, perform)
   const authorize = checkedAgain(core, () => allowedBucket(call))

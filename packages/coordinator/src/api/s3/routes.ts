@@ -163,6 +163,7 @@ const alternatives: readonly (readonly [subresources: ReadonlySet<string>, advic
     words('default-storage-class intelligent-tiering restore'),
     'There is one storage class, and every object can be read at once',
   ],
+  [words('select'), 'Use GetObject, and filter in the client'],
   [words('renameObject'), 'Use CopyObject and DeleteObject'],
 ]
 

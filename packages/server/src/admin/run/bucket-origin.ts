@@ -39,6 +39,7 @@ import {
   describeComparison,
   describeForecast,
 } from '../transfer/compare-origin.js'
+import { warnOfMinioDefaults } from '../transfer/minio-defaults.js'
 import { type Server, withServer } from '../with-server.js'
 
 const schema = z.object({
@@ -100,7 +101,7 @@ async function set({ server, args, options }: Run, source: string): Promise<void
   const { tree } = server
   const { signal } = options
   const snapshot = await readCluster(tree)
-  const { key, ...address } = await checkOrigin({ ...args, source }, snapshot, signal)
+  const { key, isMinio, ...address } = await checkOrigin({ ...args, source }, snapshot, signal)
   const clusterSecret = await clusterSecretOf(args)
   await using client = new HttpNodeClient({ clusterSecret })
   const storeFeatures = await queryStoreFeatures(client, snapshot.servers.values())
@@ -114,6 +115,7 @@ async function set({ server, args, options }: Run, source: string): Promise<void
   const ofAcls = bucket === undefined ? [] : await warnOfOrigin({ ...address, key }, { bucket, args }, signal)
   const asking = { json, yes: args.dryRun || args.yes, target: bucket && { tree, bucket } }
   notes.push(...(await askOfAcls(ofAcls, asking, signal)))
+  if (isMinio === true && isFirst && args.dryRun) notes.push(...warnOfMinioDefaults(bucket, args))
   const origin = {
     ...address,
     bytesPerSecond: args.rate ?? defaultOriginBytesPerSecond,

@@ -145,7 +145,8 @@ function renderOrigins(buckets: readonly NamedBucket[]): string[] {
 }
 
 function renderLimits(buckets: readonly NamedBucket[]): string[] {
-  const lines = buckets.flatMap(({ name, quotaBytes, limitedKeys }) => [
+  const lines = buckets.flatMap(({ name, quotaBytes, limitedKeys, stripsSlashes }) => [
+    ...(stripsSlashes === true ? [`Bucket ${name} strips leading slashes from keys.`] : []),
     ...(quotaBytes === undefined ? [] : [`Bucket ${name} has a quota of ${formatBytes(quotaBytes)}.`]),
     ...(limitedKeys === undefined
       ? []

@@ -1,7 +1,8 @@
-import { CliError, parseArguments, pathArgument, printNote } from '@backpack/command-line'
+import { CliError, parseArguments, pathArgument, printNote, showName } from '@backpack/command-line'
 import {
   copyWithReport,
   DirectorySource,
+  findNameClash,
   findSource,
   isInside,
   ListedSource,
@@ -21,6 +22,7 @@ import { clusterAddress } from '../cluster-options.js'
 import { folderText } from '../command-text.js'
 import { adviseGeneration } from '../measure-like-server.js'
 import { announceAcls, warnOfArrival } from '../transfer/acl-warnings.js'
+import type { BucketPhotos } from '../transfer/bucket-photos.js'
 import { BucketReport } from '../transfer/bucket-report.js'
 import { explainSide, type OtherSide, otherSideOf } from '../transfer/other-side.js'
 import { connectionsFor, transferShape, withBucket } from '../transfer/with-bucket.js'
@@ -45,6 +47,8 @@ export async function runImport(given: unknown, signal: AbortSignal): Promise<nu
     return await withBucket({ ...args, acls: args.acls === true }, signal, async (target, { tree }) => {
       const hasKey = side.kind === 's3' && side.address.key !== undefined
       const bucket = target.model()
+      if (bucket.stripsSlashes === true)
+        await refuseClash(source, target, { spoolDirectory: args.spool, signal })
       const arrival = { bucket, options: args, hasKey, signal }
       await announceAcls(await warnOfArrival(source, arrival), { ...args, target: { tree, bucket } }, signal)
       if (args.public === true)
@@ -57,6 +61,20 @@ export async function runImport(given: unknown, signal: AbortSignal): Promise<nu
   } finally {
     await source.close()
   }
+}
+
+/** Of `/a.jpg` and `a.jpg`, one would overwrite the other. */
+async function refuseClash(
+  source: Source,
+  target: BucketPhotos,
+  options: { readonly spoolDirectory: string | undefined; readonly signal: AbortSignal },
+): Promise<void> {
+  const names = await findNameClash(source, { ...options, nameAtTarget: (name) => target.keyOf(name) })
+  if (names === undefined) return
+  throw new CliError(
+    `Bucket ${target.model().name} strips leading slashes, so ${names.map(showName).join(' and ')} would be one object.`,
+    { advice: 'Nothing was imported. Rename one of them at the source, or import into another bucket.' },
+  )
 }
 
 async function openSource(side: OtherSide, args: ImportArguments, signal: AbortSignal): Promise<Source> {

@@ -4,6 +4,7 @@ import {
   describeRights,
   matchesPattern,
   type NamedBucket,
+  normalKeyOf,
   objectAclsWords,
   type PublicRight,
   publicRightsOf,
@@ -59,7 +60,7 @@ export async function warnOfArrival(
   if (bucket.objectAcls !== undefined && options.public !== true && arrival.isKept !== true) return []
   if (source instanceof DirectorySource) return warnOfExported(source, arrival)
   if (!hasKey) return []
-  const { prefix = '' } = options
+  const prefix = normalKeyOf(bucket, options.prefix ?? '')
   const rights = rightsOnArrival(arrival).filter(
     ({ patterns }) => matchesPattern(patterns, prefix) || patterns.some((each) => each.startsWith(prefix)),
   )
@@ -137,7 +138,9 @@ async function warnOfExported(source: DirectorySource, arrival: Arrival): Promis
   const [opened, closed] = [new Examples(), new Examples()]
   for await (const { name, isPublic } of source.acls()) {
     arrival.signal.throwIfAborted()
-    const matching = rights.filter(({ patterns }) => matchesPattern(patterns, name))
+    const matching = rights.filter(({ patterns }) =>
+      matchesPattern(patterns, normalKeyOf(arrival.bucket, name)),
+    )
     if (!isPublic && matching.length > 0) opened.add(name)
     if (isPublic && matching.every(({ kind }) => kind === 'variants')) closed.add(name)
   }

@@ -1,5 +1,5 @@
 // A bucket of the cluster, as the source of an export and as the target of an import.
-import type { NamedBucket } from '@backpack/cluster-model'
+import { type NamedBucket, normalKeyOf } from '@backpack/cluster-model'
 import { CliError, showName } from '@backpack/command-line'
 import { codeOf, detailOf, guessContentType, messageOf, withoutMeasurements } from '@backpack/protocol'
 import {
@@ -89,6 +89,11 @@ export class BucketPhotos implements PhotoService, BlobTarget {
     return this.#bucket.model()
   }
 
+  /** The key that a name of the source has in the bucket. */
+  keyOf(name: string): string {
+    return normalKeyOf(this.model(), name)
+  }
+
   async *list(prefix: string, signal: AbortSignal): AsyncGenerator<ListingEntry, void, undefined> {
     for await (const page of this.pages({ prefix }, signal))
       yield* page.photos.map((photo) => propertiesOf(photo))
@@ -158,12 +163,13 @@ export class BucketPhotos implements PhotoService, BlobTarget {
       const properties = await this.#head(name, signal)
       return properties && { properties, body: Readable.from([]) }
     }
-    const found = await this.#withRetries(() => this.#bucket.open(name), { name, signal })
+    const found = await this.#withRetries(() => this.#bucket.open(this.keyOf(name)), { name, signal })
     return found && { properties: propertiesOf(found.photo, this.#bucket.model()), body: found.body }
   }
 
   async put(put: TargetPut): Promise<StoredBlob> {
-    const { name, sizeBytes, contentType, headers, onlyNew, signal, open } = put
+    const { sizeBytes, contentType, headers, onlyNew, signal, open } = put
+    const name = this.keyOf(put.name)
     const { isPublic, ...given } = put.attributes ?? {}
     const acl = isPublic === true && this.#setsAcls ? this.#bucket.model().objectAcls?.id : undefined
     const attributes = put.attributes && { ...given, acl }
@@ -205,7 +211,7 @@ export class BucketPhotos implements PhotoService, BlobTarget {
     name: string,
     signal: AbortSignal | undefined,
   ): Promise<(PhotoProperties & TargetBlob) | undefined> {
-    const photo = await this.#withRetries(() => this.#bucket.head(name), { name, signal })
+    const photo = await this.#withRetries(() => this.#bucket.head(this.keyOf(name)), { name, signal })
     return photo && propertiesOf(photo, this.#bucket.model())
   }
 

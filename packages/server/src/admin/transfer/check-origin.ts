@@ -22,6 +22,10 @@ import type * as z from 'zod'
 import { localStoresIn } from '../../disks/local-stores.js'
 import { type AclWarning, warnOfArrival } from './acl-warnings.js'
 
+export interface CheckedOrigin extends OriginAddress {
+  readonly isMinio?: boolean | undefined
+}
+
 const responseMs = 20_000
 
 /** The options that say how the source is read. The command spreads them into its schema. */
@@ -33,13 +37,15 @@ export function hasSourceOptions(args: OriginArguments): boolean {
   return Object.keys(originShape).some((option) => args[option as keyof OriginArguments] !== undefined)
 }
 
-/** `name` is the bucket. The result suits openOrigin(), and without its `key` it is part of the bucket's setting. Changes nothing. */
+/** `name` is the bucket. The result suits openOrigin(), and without `key` and `isMinio` it is part of the bucket's setting. Changes nothing. */
 export async function checkOrigin(
   args: OriginArguments & { readonly name: string; readonly source: string },
   snapshot: ClusterSnapshot,
   signal: AbortSignal,
-): Promise<OriginAddress> {
+): Promise<CheckedOrigin> {
   const options = optionsOf(args, snapshot.buckets.get(args.name)?.origin?.options)
+  if (options?.prefix?.startsWith('/') === true && snapshot.buckets.get(args.name)?.stripsSlashes === true)
+    throw usageError(`prefix: bucket ${args.name} strips leading slashes, so leave them out`)
   const address = await addressOf({ source: args.source, options }, args, signal)
   const own = [
     snapshot.dataDirectory ?? [],
@@ -97,7 +103,7 @@ async function addressOf(
   { source, options }: OriginAddress,
   args: OriginArguments,
   signal: AbortSignal,
-): Promise<OriginAddress> {
+): Promise<CheckedOrigin> {
   const unusable = (error: unknown, advice = '') =>
     new CliError(`${showName(source)} cannot be an origin. ${messageOf(error)}`, {
       advice: `Nothing was changed.${advice}`,
@@ -126,7 +132,7 @@ async function addressOf(
   const origin = await openOrigin(checked)
   try {
     await origin.requireAvailable(anySignal([signal, AbortSignal.timeout(responseMs)]))
-    return checked
+    return { ...checked, isMinio: origin.isMinio }
   } catch (error) {
     throw unusable(
       error,

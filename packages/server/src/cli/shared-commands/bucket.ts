@@ -11,6 +11,7 @@ import {
 import { applyCommand } from './bucket-apply.js'
 import { quotaCommand } from './bucket-quota.js'
 import { removeCommand } from './bucket-remove.js'
+import { stripSlashesCommand } from './bucket-slashes.js'
 import { sourceOptions } from '@backpack/transfer'
 
 const name = { type: 'string', describe: 'The name of the bucket' } as const
@@ -479,6 +480,7 @@ export const bucketCommands: SharedGroup = {
     variantsCommand,
     acceptCommand,
     quotaCommand,
+    stripSlashesCommand,
     originCommand,
     notifyCommand,
     orphansCommand,

@@ -73,6 +73,7 @@ export const table: Readonly<Record<string, Entry>> = {
   'backpack bucket quota': nothing(
     edit('backpack bucket quota photos 1tb', 'backpack bucket quota photos --off'),
   ),
+  'backpack bucket strip-slashes': unmeasured('nothing', 'It needs an empty bucket, and cannot be repeated'),
   'backpack bucket origin': bytes(),
   'backpack bucket notify': unmeasured('nothing', needs.receiver),
   'backpack bucket orphans': names(),

@@ -224,7 +224,7 @@ function signableQueriesOf({ parameters }: Target): { asSent: Query; bare: Query
 
 function credentialsOver(query: Query, request: ImageRequest, target: Target): Credentials {
   return readCredentials(request.raw ?? headOf(request), {
-    path: request.s3Target === undefined ? target.path : `/${target.bucket}/${target.key}`,
+    path: request.s3Target === undefined ? target.path : `/${target.bucket}/${target.sentKey ?? target.key}`,
     query: query.length === 0 ? undefined : query,
   })
 }

@@ -15,6 +15,7 @@ import { addCorsHeaders, preflightResponse } from '../../auth/cors.js'
 import type { ResponseHeaders, ApiResponse, ApiRequest } from '../../common/messages.js'
 import { ApiError, apiStatuses } from '../../common/api-error.js'
 import { isDropped } from '../../common/count-traffic.js'
+import { normalTarget } from '../../common/normal-target.js'
 import { parseTarget, pathOf, subdomainOf, type Target } from '../../common/target.js'
 import { withMark } from '../marks.js'
 import type { ImageContext } from '../open-images.js'
@@ -58,7 +59,7 @@ export async function handleImageRequest(
   let response: ImageResponse
   try {
     const hostBucket = subdomainOf(core.s3Domains, sent.headers.get('host')) || undefined
-    target = sent.s3Target ?? parseTarget(sent.target, hostBucket)
+    target = normalTarget(core.snapshot(), sent.s3Target ?? parseTarget(sent.target, hostBucket))
     if (hostBucket !== undefined) request = { ...sent, s3Target: target }
     if (method === 'OPTIONS') response = preflightResponse(rulesOf(), request.headers)
     else if (method === 'GET' || method === 'HEAD') response = await read(core, images, { request, target })

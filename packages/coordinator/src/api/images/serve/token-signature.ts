@@ -23,19 +23,19 @@ export function refuseOtherBucket({ query, parameters, bucket }: Target): void {
 
 /** Whether the signature covers a path that begins with the bucket. `sent` is the target as it was sent. */
 export function isSignedForBucket(config: ImageConfig, target: Target, sent: string): boolean {
-  const isBucketInHost = target.path !== `/${target.bucket}/${target.key}`
+  const isBucketInHost = target.path !== `/${target.bucket}/${target.sentKey ?? target.key}`
   return isSigned(config, isBucketInHost ? `/${target.bucket}${sent}` : sent)
 }
 
 /** The other buckets on whose hosts the same signature is valid. Empty if it names its bucket in the parameter. */
-export function otherBucketsOf(core: Core, { query, bucket, key }: Target): string[] {
+export function otherBucketsOf(core: Core, { query, bucket, key, sentKey = key }: Target): string[] {
   if (core.s3Domains.length === 0 || query.has(bucketParameter)) return []
   const isSignedByKey = keyParameters.some((name) => query.has(name))
   return [...core.snapshot().buckets.values()]
     .filter((other) => other.publicVariants === undefined)
     .filter(
       (other) =>
-        isSignedByKey || other.objectAcls !== undefined || isReadableByAnybody(other, `${bucket}/${key}`),
+        isSignedByKey || other.objectAcls !== undefined || isReadableByAnybody(other, `${bucket}/${sentKey}`),
     )
     .map(({ name }) => name)
 }
@@ -44,12 +44,12 @@ export function otherBucketsOf(core: Core, { query, bucket, key }: Target): stri
 export async function isKeyInAny(
   core: Core,
   buckets: readonly string[],
-  { bucket, key }: Target,
+  { bucket, key, sentKey = key }: Target,
 ): Promise<boolean> {
   const isKeyIn = async (other: string) => {
     try {
       await core.variants.findOriginal({
-        name: core.bucket(other).storedName(`${bucket}/${key}`),
+        name: core.bucket(other).storedName(`${bucket}/${sentKey}`),
         reportsDeletion: true,
       })
       return true

@@ -10,6 +10,7 @@ import { checkRight, readingRight } from '../../auth/bucket-rights.js'
 import { refuseForeignPage } from '../../auth/cors.js'
 import { ApiError } from '../../common/api-error.js'
 import type { ApiResponse } from '../../common/messages.js'
+import { normalTarget } from '../../common/normal-target.js'
 import { parseTarget, type Target } from '../../common/target.js'
 import { algorithmHeader, checksumFields, checksumOf, fullChecksum, kindOf } from '../body/checksums.js'
 import { bucketOf, type Call, found, readableObjects } from '../call.js'
@@ -178,9 +179,9 @@ function directiveIn({ request }: Call, name: string): 'COPY' | 'REPLACE' {
   throw new ApiError('InvalidArgument', `${name} must be COPY or REPLACE`)
 }
 
-function sourceOf({ request, logged }: Call): Target {
+function sourceOf({ core, request, logged }: Call): Target {
   const text = Buffer.from(request.headers.get(copySourceHeader) ?? '', 'latin1').toString()
-  const source = parseTarget(text.replace(/^(?:\/|%2F)?/i, '/'))
+  const source = normalTarget(core.snapshot(), parseTarget(text.replace(/^(?:\/|%2F)?/i, '/')))
   if (logged !== undefined) logged.source = source
   if (
     source.key === '' ||

@@ -5,6 +5,7 @@ import { logFailure } from '@backpack/system'
 import pMap from 'p-map'
 import { apiStatuses, asApiError, ApiError } from '../../common/api-error.js'
 import type { ApiResponse } from '../../common/messages.js'
+import { normalTarget } from '../../common/normal-target.js'
 import { documentOf } from '../body/payload.js'
 import { allowedBucket, bucketOf, type Call } from '../call.js'
 import { malformedXml, textOf, element, fields, xmlResponse } from '../xml.js'
@@ -47,21 +48,24 @@ export async function deleteObjects(call: Call): Promise<ApiResponse> {
     throw malformedXml(`it must name 1 to ${objectsMax} objects`)
   const isQuiet = textOf(document, 'Quiet')?.trim().toLowerCase() === 'true'
   let failure: unknown
-  const deleteOne = async ({ key, versionId, ifMatch, hasOtherCondition }: ObjectToDelete) => {
-    const named = fields({ Key: key, VersionId: versionId })
+  const deleteOne = async ({ key: sentKey, versionId, ifMatch, hasOtherCondition }: ObjectToDelete) => {
+    let key = sentKey
+    const named = () => fields({ Key: key, VersionId: versionId })
     try {
-      allowedBucket({ ...call, target: { ...call.target, key }, use: 'change' })
+      const target = normalTarget(call.core.snapshot(), { ...call.target, key })
+      key = target.key
+      allowedBucket({ ...call, target, use: 'change' })
       checkVersionId(versionId)
       if (hasOtherCondition)
         throw new ApiError('NotImplemented', 'Only the ETag condition is implemented for deletes')
       await bucketOf(call).delete(key, { ifMatch, comparesS3Etag: true })
       call.logged?.write(204, key)
-      return isQuiet ? '' : element('Deleted', named)
+      return isQuiet ? '' : element('Deleted', named())
     } catch (thrown) {
       if (meaningOf(thrown).status >= 500) failure ??= thrown
       const { apiCode, message } = asApiError(thrown)
       call.logged?.write(apiStatuses[apiCode], key)
-      return element('Error', named, fields({ Code: apiCode, Message: message }))
+      return element('Error', named(), fields({ Code: apiCode, Message: message }))
     }
   }
   const results = await pMap(objects, deleteOne, { concurrency: deletedAtOnce })

@@ -15,6 +15,7 @@ import {
 import { signedTwice } from '../../auth/signature.js'
 import { type ApiCode, ApiError } from '../../common/api-error.js'
 import { type ApiResponse, asHeaderValue, isHeaderLine } from '../../common/messages.js'
+import { normalTarget } from '../../common/normal-target.js'
 import { encodePath, wholeNumberIn } from '../../common/target.js'
 import { allowedBucket, type Call, type Perform, urlOf } from '../call.js'
 import { taggingHeader, tagsInDocument } from '../tags.js'
@@ -97,9 +98,10 @@ async function uploadOfForm(call: Call, fields: FormFields, bytes: AsyncIterable
   if (!key.isWellFormed()) throw invalidField('key', 'must be well-formed Unicode')
   const signature = signatureOfForm(fields)
   const path = `${target.path.replace(/\/$/, '')}/${key}`
+  const sent = { ...target, key, path, rawPath: encodePath(path), parameters: [], query: new Map() }
   const upload: Call = {
     ...call,
-    target: { ...target, key, path, rawPath: encodePath(path), parameters: [], query: new Map() },
+    target: normalTarget(core.snapshot(), sent),
     signature,
     right: 'write',
     use: 'create',
@@ -124,6 +126,8 @@ async function headersOf(fields: FormFields): Promise<Map<string, string>> {
   const headers = new Map<string, string>()
   for (const [name, value] of fields) {
     if (refusedField.test(name)) throw invalidField(name, 'cannot be used in a form')
+    if (name === 'x-minio-fanout-list')
+      throw new ApiError('NotImplemented', 'A form stores one object. Use CopyObject for the other keys')
     if (name !== 'acl' && !storedField.test(name)) continue
     if (!isHeaderLine(name, value))
       throw invalidField(name, 'has characters that are not allowed in a header')

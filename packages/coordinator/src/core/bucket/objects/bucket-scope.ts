@@ -1,6 +1,6 @@
 // The scope of every call to a bucket, and the names that its objects and parts have in the stores.
 import type { Requester } from '@backpack/http-server'
-import { checkNameInBucket, type NamespaceKind, namespaceOf } from '@backpack/protocol'
+import { checkNameInBucket, ClusterError, type NamespaceKind, namespaceOf } from '@backpack/protocol'
 import type { ConsistencyContext, ConsistencyScope } from '../../consistency/consistency-context.js'
 import { bucketOf } from '../../consistency/current-bucket.js'
 import type { CoreContext } from '../../core-context.js'
@@ -44,6 +44,12 @@ export function prefixOf(scope: BucketScope, kind: NamespaceKind): string {
 /** The name of a photo in the stores. Throws NAME_INVALID and NAME_TOO_LONG, and like bucketOf(). */
 export function storedNameOf(scope: BucketScope, name: string): string {
   checkNameInBucket(name)
+  // No request could reach such an object. A move, or a coordinator that has missed the setting, must not store one.
+  if (name.startsWith('/') && bucketOf(scope).stripsSlashes === true)
+    throw new ClusterError(
+      'NAME_INVALID',
+      `No key of bucket ${scope.bucketName} begins with a slash: leave it out`,
+    )
   return prefixOf(scope, 'photo') + name
 }
 
