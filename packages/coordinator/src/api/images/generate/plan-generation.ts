@@ -152,9 +152,8 @@ async function renderSample(
 function isAllowed(config: ImageConfig, { publicVariants }: NamedBucket, text: string): boolean {
   const variant = parseWanted(config, text)
   const right = publicVariants === undefined ? 'object' : 'public variants'
-  const reading = { right, publicVariants, name: '', isPersonal: false, isSignedByKey: () => false } as const
   try {
-    return permittedVariant(config, reading, { sent: '', variant })?.variant === variant
+    return permittedVariant(config, { right, publicVariants }, { sent: '', variant })?.variant === variant
   } catch (error) {
     if (codeOf(error) !== 'SIZE_REFUSED') throw error
     return false

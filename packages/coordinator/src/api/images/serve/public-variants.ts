@@ -12,7 +12,7 @@ import { allowedVariant } from './requested-variant.js'
 /** Undefined for the original, which takes an ObjectReading. Throws ACCESS_DENIED and SIZE_REFUSED. */
 export function permittedVariant(
   config: ImageConfig,
-  { right, publicVariants }: Reading,
+  { right, publicVariants }: Pick<Reading, 'right' | 'publicVariants'>,
   { sent, variant }: { readonly sent: string; readonly variant: Variant | undefined },
 ): Permitted | undefined {
   if (variant === undefined) {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { attachmentNamed } from '../../../../src/api/images/serve/requested-headers.js'
+import { attachmentNamed } from '../../../src/api/common/download-name.js'
 
 test.each([
   ['cat.JPEG', 'image/jpeg', 'cat.JPEG'],
