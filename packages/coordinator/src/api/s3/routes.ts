@@ -188,6 +188,8 @@ export function routeOf(method: string, { bucket, key, query }: Target): Route {
   if (!isRead && query.has('partNumber') && !query.has('uploadId'))
     throw new ApiError('InvalidArgument', 'A partNumber needs an uploadId')
   const route = (bucket === '' ? ofService : key === '' ? ofBucket : ofObject).get(name)
+  // The ids of the shards belong to no folder, and a key with a prefix needs them too.
+  if (route?.[0] === scanBucket && query.get('scan') === 'shards') return limited('visit', route)
   if (route !== undefined) return route
   if (name !== method) throw notImplemented(name)
   throw new ApiError('MethodNotAllowed', 'The specified method is not allowed against this resource.')

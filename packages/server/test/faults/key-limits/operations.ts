@@ -125,6 +125,7 @@ export const operations: readonly Operation[] = [
   ...['versions', 'uploads', 'scan'].map((word) =>
     op(`bucket GET ${word}`, 'read', ({ stored }) => ({ path: `/photos?${word}&prefix=${stored}` })),
   ),
+  op('bucket GET scan', 'visit', () => ({ path: '/photos?scan=shards' }), { variant: 'shards' }),
   ...['acl', 'cors', 'policy', 'policyStatus', 'lifecycle', 'tagging'].map((word) =>
     op(`bucket GET ${word}`, 'no limits', () => ({ path: `/photos?${word}` }), { allowed: [404] }),
   ),
