@@ -1,18 +1,17 @@
 // What the dry run of a move says about MinIO. docs/applications/minio.md has the same commands. Pure.
 import type { NamedBucket } from '@backpack/cluster-model'
+import type { CoreArguments } from '../cluster-options.js'
 import { commandText } from '../command-text.js'
 
 /** One warning for each default of MinIO that the bucket does not match yet. */
 export function warnOfMinioDefaults(
   { name, stripsSlashes, cors }: NamedBucket,
-  args: Parameters<typeof commandText>[0],
+  args: CoreArguments,
 ): string[] {
-  const command = (verb: string, ...more: string[]) =>
-    `\`${commandText(args, ['bucket', verb, name, ...more])}\``
   return [
     stripsSlashes !== true &&
-      `MinIO takes /a.jpg and a.jpg for the same key, and bucket ${name} does not. If your application's keys may begin with a slash, run ${command('strip-slashes')} before the move`,
+      `MinIO takes /a.jpg and a.jpg for the same key, and bucket ${name} does not. If your application's keys may begin with a slash, run \`${commandText(args, ['bucket', 'strip-slashes', name])}\` before the move`,
     cors.length === 0 &&
-      `By default, MinIO accepts requests from the pages of every site, and bucket ${name} from none. If browsers upload or fetch objects, run ${command('cors', '*')}, or name your sites in place of the star`,
+      `By default, MinIO accepts requests from the pages of every site, and bucket ${name} from none. If browsers upload or fetch objects, run \`${commandText(args, ['bucket', 'cors', name, '*'])}\`, or name your sites in place of the star`,
   ].filter((warning) => warning !== false)
 }
