@@ -78,7 +78,7 @@ export function requireAdminKey(core: HostRules, response: ServerResponse): bool
   sendCode(
     response,
     'KEY_REQUIRED',
-    'This route requires an admin key, or for /-/metrics a key with --metrics. Send its access key and secret key as user and password, or sign the request with it. A proxy must preserve Authorization, and for a signature also Host and the path',
+    'This route requires an admin key, or for /-/metrics a key from `backpack key create --metrics`. Send its access key and secret key as user and password, or sign the request with it. A proxy must preserve Authorization, and for a signature also Host and the path',
   )
   return false
 }
