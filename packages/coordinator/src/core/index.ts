@@ -3,6 +3,7 @@
 export type { BodyReceiver, Core, CoreBucket } from './core.js'
 export { type AclRequest, setObjectAcl } from './set-object-acl.js'
 export type { CoreShard } from './core-shard.js'
+export { expirationOf } from './bucket/lifecycle/expiration.js'
 export { openCore } from './open-core.js'
 export type { LoggedRequest, RequestLog } from './request-log.js'
 export { loopbackNetworks, TrustedProxies } from './trusted-proxies.js'

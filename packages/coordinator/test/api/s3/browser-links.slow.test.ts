@@ -1,5 +1,5 @@
 // What lets a browser keep a presigned photo, and save a public one.
-import { createKey } from '@backpack/cluster-model'
+import { createKey, setBucketSettings } from '@backpack/cluster-model'
 import { Secret } from '@backpack/protocol'
 import { tinyPhoto } from '@backpack/test-cluster/old-server'
 import { expect, test } from 'vitest'
@@ -45,6 +45,13 @@ test.each(['', '?w=4'])(
       'private="a", max-age=60',
     ])
       expect(await keptSeconds(own), own).toBe(0)
+
+    const tags = [{ key: 'brief', value: 'yes' }]
+    const rule = { id: 'brief', enabled: true, prefix: 'a', tags, expireAtMs: Date.now() + 6_000_000 }
+    await setBucketSettings(tree, { name: 'photos', settings: { lifecycle: [rule] } })
+    await expect.poll(() => coordinator.snapshot.buckets.get('photos')?.lifecycle?.length).toBe(1)
+    expect(await keptSeconds(long)).toBe(87_000)
+    expect(await keptSeconds(long, { headers: { 'x-amz-tagging': 'brief=yes' } })).toBe(6_000)
   },
 )
 

@@ -11,7 +11,7 @@ import { isLinkV2, linkParametersV2, readLinkV2 } from '../../auth/sigv2.js'
 import { readClaim, SignatureV4 } from '../../auth/sigv4.js'
 import { isPublic, may, verifiedAnywhere, verifiedIn } from '../../auth/bucket-rights.js'
 import { limitedKeyAllows, limitedKeyOf, refusalOf } from '../../auth/key-limits.js'
-import { endOfLink } from '../../auth/link-caching.js'
+import { endOfLink, type LinkEnd } from '../../auth/link-caching.js'
 import { publicVariantsOf } from '../../auth/public-reading.js'
 import type { ApiRequest } from '../../common/messages.js'
 import { bucketOfHost, type Target } from '../../common/target.js'
@@ -43,8 +43,7 @@ interface Address extends OriginalAddress {
 interface Permission extends Address {
   /** Whether other clients may get a different response. */
   readonly isPersonal: boolean
-  /** See endOfLink(). */
-  readonly linkEndsAtMs: number | undefined
+  readonly linkEnd: LinkEnd | undefined
   /** Whether a key of the bucket or shard signed the request. Public photos can be read with a signature that proves nothing. */
   readonly isSignedByKey: () => boolean
   /** Set if the permission depends on a lookup. Only its result counts then. Rejects with ACCESS_DENIED and NODES_AWAY. */
@@ -99,7 +98,7 @@ export function checkReader(core: Core, config: ImageConfig, request: ImageReque
     publicVariants,
     right,
     isPersonal: isForSender,
-    linkEndsAtMs: isForSender ? endOfLink(signatureOver?.(asSent), bucket) : undefined,
+    linkEnd: isForSender ? endOfLink(signatureOver?.(asSent), bucket, target.key) : undefined,
     isSignedByKey,
   })
   const { bare, asSent } = signableQueriesOf(target)

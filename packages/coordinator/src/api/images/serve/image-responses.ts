@@ -135,7 +135,7 @@ function isUnchanged(conditions: ReadConditions, validators: Validators): boolea
 
 /** A variant may be cached as long as its original. */
 function commonHeaders(
-  { original: { photo, shard }, reading: { isPersonal, linkEndsAtMs }, version }: ResponseContext,
+  { original: { photo, shard }, reading: { isPersonal, linkEnd }, version }: ResponseContext,
   etag: Photo['etag'],
 ): ResponseHeaders {
   const { expiresAtMs, headers: { 'cache-control': own, expires: ownExpires } = {} } = photo
@@ -145,8 +145,7 @@ function commonHeaders(
     'last-modified': new Date(s3ModifiedAtMs(photo)).toUTCString(),
     'x-backpack-version': photo.version,
   }
-  if (isPersonal)
-    return Object.assign(headers, { etag, 'cache-control': cacheControlOfLink(photo, linkEndsAtMs) })
+  if (isPersonal) return Object.assign(headers, { etag, 'cache-control': cacheControlOfLink(photo, linkEnd) })
   if (ownExpires !== undefined) headers['expires'] = ownExpires
   if (expiresAtMs !== undefined) headers['x-backpack-expires-at'] = new Date(expiresAtMs).toUTCString()
   const lifetime = { version, maxAgeSeconds: shard.maxAgeSeconds }

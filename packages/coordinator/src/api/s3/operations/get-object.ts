@@ -230,7 +230,11 @@ function addCaching(headers: ResponseHeaders, { signature, core, target }: Call,
     // Clients treat Cache-Control as a property of the object, and apply it to their copies. So a different header prevents caching.
     control = own && cachedUntil(own, expiresAtMs)
     headers['Vary'] = 'Authorization'
-  } else control = cacheControlOfLink(photo, endOfLink(signature, core.snapshot().buckets.get(target.bucket)))
+  } else
+    control = cacheControlOfLink(
+      photo,
+      endOfLink(signature, core.snapshot().buckets.get(target.bucket), target.key),
+    )
   if (control !== undefined) headers['Cache-Control'] = control
   if (expiresAtMs === undefined) return
   headers[expiresAtHeader] = new Date(expiresAtMs).toUTCString()
