@@ -48,7 +48,7 @@ export {
   setRetention,
 } from './edit/edit-retention.js'
 export { changeRetention, describeShortening, type RetentionChange } from './edit/plans/retention.js'
-export { normalKeyOf } from './leading-slashes.js'
+export { normalKeyOf, refuseLeadingSlash } from './leading-slashes.js'
 export { asNamedBucket, readRemovedBuckets, type RemovedBucket } from './removed-buckets.js'
 export { confirmEdits } from './watch/confirm-edits.js'
 export {

@@ -132,6 +132,27 @@ test('access checks see the key without its slashes, and signatures the path as 
     ]).toEqual([200, 403])
 })
 
+test("the owner's commands do not report an empty result for a key with its slash", async () => {
+  const { run, signed, url } = await startedServer()
+  await run('bucket strip-slashes photos')
+  await signed.status('PUT', '/photos//u/a', 'a')
+  await signed.status('DELETE', '/photos//u/a')
+  for (const name of ['photos//u/a', `${url}/photos//u/a`])
+    expect(await run(`erased ${name}`, 1)).toContain('OLD BYTES')
+  await run('bucket object-acls photos')
+  for (const words of [
+    'get photos//u/a',
+    'undelete photos//u/a',
+    'why photos//u/a',
+    'trash list photos//u/',
+    'rewind photos//u/ --to now --yes',
+    'acl photos//u/ --private --yes',
+    'generate photos//u/ w=40',
+    `export photos ${temporaryDirectory()} --prefix /u/`,
+  ])
+    expect(await run(words, 1)).toContain('Bucket photos strips leading slashes, so leave them out')
+})
+
 test('an import strips slashes unless two names clash, and a move leaves such a name behind', async () => {
   const { run, signed, url } = await startedServer()
   await run('bucket add old')
@@ -156,9 +177,21 @@ test('an import strips slashes unless two names clash, and a move leaves such a 
 })
 
 test("MinIO's own requests are refused with an alternative, and store nothing", async () => {
-  const { run, send, signed } = await startedServer()
+  const { run, send, signed, url } = await startedServer()
   const batch = { 'x-amz-meta-snowball-auto-extract': 'true' }
   expect(await send('PUT', '/photos/a.tar', batch, 'tar')).toMatch(/^501 [^]*`import`/)
+  const form = new FormData()
+  // As in minio-go, the policy does not name the list.
+  const conditions = [{ bucket: 'photos' }, { key: 'a' }]
+  const policy = btoa(JSON.stringify({ expiration: new Date(Date.now() + 600_000), conditions }))
+  form.set('key', 'a')
+  form.set('policy', policy)
+  form.set('AWSAccessKeyId', key.accessKeyId)
+  form.set('signature', createHmac('sha1', key.secretAccessKey).update(policy).digest('base64'))
+  form.set('x-minio-fanout-list', '{"key":"b"}')
+  form.set('file', new Blob(['a']), 'a')
+  const response = await fetch(`${url}/photos`, { method: 'POST', body: form })
+  expect(`${response.status} ${await response.text()}`).toMatch(/^501 [^]*CopyObject/)
   expect(await signed.keys('photos')).toEqual([])
   expect(await send('PUT', '/minio/admin/v3/add-user?accessKey=a', {}, 'user')).toMatch(
     /^501 [^]*`key create`/,

@@ -4,6 +4,7 @@ import {
   type NamedBucket,
   readCluster,
   readRemovedBuckets,
+  refuseLeadingSlash,
   type RemovedBucket,
 } from '@backpack/cluster-model'
 import { CliError, showName } from '@backpack/command-line'
@@ -34,10 +35,14 @@ export const objectArgument = folderArgument.refine(
 )
 
 /**
- * `text` is a name or a namespace. Of several buckets with that name, the result is the latest one that was created by `atMs`, or else
- * the latest of all. A recovered bucket is found under its former name, too, so that an interrupted rewind can be repeated. Throws CliError.
+ * `bucket` is a name or a namespace. Of several buckets with that name, the result is the latest one that was created by `atMs`, or else
+ * the latest of all. A recovered bucket is found under its former name, too, so that an interrupted rewind can be repeated. Throws CliError and NAME_INVALID.
  */
-export async function findBucket(tree: ClusterTree, text: string, atMs = Infinity): Promise<FoundBucket> {
+export async function findBucket(
+  tree: ClusterTree,
+  { bucket: text, prefix }: z.output<typeof folderArgument>,
+  atMs = Infinity,
+): Promise<FoundBucket> {
   const existing = [...(await readCluster(tree)).buckets.values()]
   const isMeant = ({ name, namespace }: NamedBucket | RemovedBucket) => name === text || namespace === text
   const records = (await readRemovedBuckets(tree)).filter(isMeant)
@@ -50,6 +55,7 @@ export async function findBucket(tree: ClusterTree, text: string, atMs = Infinit
   ]
   const found = candidates.find(({ createdAtMs }) => createdAtMs <= atMs) ?? candidates[0]
   if (found === undefined) throw unknownBucket(text, existing)
+  refuseLeadingSlash(found, prefix)
   const { name, namespace, createdAtMs } = found
   const namesakes = records.filter((record) => record !== found && current(record) === record)
   return { name, namespace, createdAtMs, removed: 'removedAtMs' in found ? found : undefined, namesakes }

@@ -1,5 +1,5 @@
 // Shows which objects are public, and makes them public or private. A listing has no ACLs, so each object is looked up.
-import { objectAclsWords, processActor, withAudit } from '@backpack/cluster-model'
+import { objectAclsWords, processActor, withAudit, refuseLeadingSlash } from '@backpack/cluster-model'
 import {
   CliError,
   exitCodes,
@@ -65,6 +65,7 @@ export async function runAcl(given: unknown, signal: AbortSignal): Promise<numbe
   const options = { ...place, bucket: name, wait: waitMs, parallel: 1, needsListing: named === undefined }
   return withBucket(options, signal, async (photos, core) => {
     const bucket = core.bucket(name)
+    refuseLeadingSlash(bucket.model(), prefix)
     if (bucket.model().objectAcls === undefined)
       throw new CliError(`Bucket ${name} has no object ACLs, so its settings decide what is public.`, {
         advice: `See them with \`bucket show\`. To turn ACLs on: ${commandText(args, objectAclsWords(bucket.model()).split(' '))}`,

@@ -1,5 +1,5 @@
 // `backpack erased` for a server. This finds its disks, which are then searched like single stores.
-import { readLoggedEvents, treePaths } from '@backpack/cluster-model'
+import { readLoggedEvents, readRemovedBuckets, treePaths } from '@backpack/cluster-model'
 import { parseArguments, printNote } from '@backpack/command-line'
 import { placeOf } from '@backpack/coordinator/internal'
 import { searchErased } from '@backpack/store/internal'
@@ -28,6 +28,9 @@ export function runErased(given: unknown, signal: AbortSignal): Promise<number> 
       else unread.push(place)
     }
     const namespaces = [...snapshot.buckets.values()].map(({ namespace }) => namespace)
+    const stripping = [...snapshot.buckets.values(), ...(await readRemovedBuckets(server.tree))].flatMap(
+      ({ name, stripsSlashes }) => (stripsSlashes ? name : []),
+    )
     const shards = [...snapshot.shards.keys()]
     if (server.tree.machine !== undefined && (await server.tree.get(treePaths.eventTargets)) !== undefined)
       printNote(
@@ -44,6 +47,6 @@ export function runErased(given: unknown, signal: AbortSignal): Promise<number> 
       })
       return versions
     }
-    return searchErased(given, { directories, unread, namespaces, shards, findInEvents }, signal)
+    return searchErased(given, { directories, unread, namespaces, stripping, shards, findInEvents }, signal)
   })
 }

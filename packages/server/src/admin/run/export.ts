@@ -1,3 +1,4 @@
+import { refuseLeadingSlash } from '@backpack/cluster-model'
 import { CliError, parseArguments, pathArgument, usageError } from '@backpack/command-line'
 import {
   type BlobTarget,
@@ -33,6 +34,7 @@ export async function runExport(given: unknown, signal: AbortSignal): Promise<nu
   const rename = (name: string) => (side.kind === 'directory' ? name : side.folder + name)
   const style = new BucketReport('export', args.bucket)
   return withBucket({ ...args, needsListing: true }, signal, async (photos) => {
+    refuseLeadingSlash(photos.model(), args.prefix)
     await announceAcls(warnOfExport(photos.model(), side), { json: args.json, yes: args.yes }, signal)
     const source = new ListedSource(photos, { prefix: args.prefix, rename, signal })
     const target = await openTarget(side, args, signal)

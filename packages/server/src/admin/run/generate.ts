@@ -78,7 +78,7 @@ export async function runGenerate(given: unknown, signal: AbortSignal): Promise<
       else printLine('No generation is running.')
       return exitCodes.done
     }
-    const { name: bucket } = await findBucket(tree, folder.bucket)
+    const { name: bucket } = await findBucket(tree, folder)
     const plan = await requestPlan(tree, { bucket, prefix: folder.prefix, variants }, signal)
     if (!json) for (const line of describePlan(plan)) printLine(showName(line))
     for (const warning of plan.warnings) printNote(showName(`Warning: ${warning}`))

@@ -69,7 +69,7 @@ export async function runRewind(given: unknown, signal: AbortSignal): Promise<nu
     // After a clock that was ahead, `trash list` shows times in the future.
     if (toMs > Math.max(Date.now(), (await core.versionTimes()).latestMs))
       throw usageError(`to: ${describeFuture(toMs, Date.now())}`)
-    const found = await findBucket(core.tree, args.folder.bucket, args.isNow ? Infinity : toMs).catch(
+    const found = await findBucket(core.tree, args.folder, args.isNow ? Infinity : toMs).catch(
       (error: unknown) => {
         if (fromBackup === undefined || !(error instanceof CliError)) throw error
         const add = commandText(args, ['bucket', 'add', args.folder.bucket])

@@ -36,7 +36,7 @@ export async function runTrashEmpty(given: unknown, signal: AbortSignal): Promis
   const { bucket, yes, minGarbage, json, ...args } = parseArguments(schema, given)
   const empty = async (server: Server) => {
     const core = await server.core()
-    const { name, namespace } = await findBucket(core.tree, bucket)
+    const { name, namespace } = await findBucket(core.tree, { bucket, prefix: '' })
     const onRecorded = () =>
       printNote('The trash is empty. Reclaiming its space, which continues if you interrupt this command.')
     const options = { dryRun: !yes, actor: processActor('command'), signal, onRecorded }

@@ -29,7 +29,7 @@ export async function runTrashList(given: unknown, signal: AbortSignal): Promise
     args,
     async (server) => {
       const core = await server.core()
-      const { name, createdAtMs, removed, namesakes } = await findBucket(core.tree, folder.bucket)
+      const { name, createdAtMs, removed, namesakes } = await findBucket(core.tree, folder)
       if (removed !== undefined)
         printNote(`Bucket ${name} was removed at ${formatLocalTime(removed.removedAtMs)}.`)
       const bucket = removed === undefined ? core.bucket(name) : core.removedBucket(removed)

@@ -1,4 +1,5 @@
 // `why <name|shard>` explains why a shard gets its uploads, or says where a photo is and where a new one would go.
+import { refuseLeadingSlash } from '@backpack/cluster-model'
 import {
   CliError,
   exitCodes,
@@ -52,6 +53,7 @@ export async function runWhy(given: unknown, signal: AbortSignal): Promise<numbe
     const { bucketName = '', name = '' } = parseBucketAddress(what) ?? {}
     const bucket = snapshot.buckets.get(bucketName)
     if (bucket !== undefined && holders.every(({ nodes }) => nodes.every(({ state }) => state !== 'found'))) {
+      refuseLeadingSlash(bucket, name)
       const stored = namespaceOf(bucket, 'photo') + name
       const inBucket = await findHolders(bucket.shards, { name: stored, clusterSecret, signal })
       if (inBucket.some(({ nodes }) => nodes.some(({ state }) => state === 'found' || state === 'deleted')))

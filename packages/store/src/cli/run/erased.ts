@@ -32,6 +32,8 @@ interface Places {
   readonly unread: readonly string[]
   /** Of a server's buckets. Undefined for a single store. */
   readonly namespaces?: readonly string[]
+  /** The names of the buckets that strip leading slashes. */
+  readonly stripping?: readonly string[]
   readonly shards?: readonly string[]
   /** Returns the versions whose metadata is in a server's log of events. */
   readonly findInEvents?: (meant: Pick<MeantNames, 'matchesKey'>) => Promise<string[]>
@@ -46,7 +48,7 @@ export async function searchErased(given: unknown, places: Places, signal: Abort
   const { name, json } = parseArguments(schema, given)
   // Throws NAME_INVALID and NAME_TOO_LONG. The URL of a valid name may be longer.
   if (!name.includes('/')) encodeName(name)
-  const meant = new MeantNames(name)
+  const meant = new MeantNames(name, places.stripping)
   const progress = new Progress({ label: 'searching volumes', enabled: !json })
   let volumes = 0
   const { needles, unknownBytes, unownedBytes, ...found } = await findObject(places.directories, meant, {

@@ -9,7 +9,8 @@ export class MeantNames {
   readonly #keys: readonly { readonly bucket: string; readonly key: string }[]
   readonly #inShards: readonly string[]
 
-  constructor(text: string) {
+  /** `stripping` names the buckets that strip leading slashes. */
+  constructor(text: string, stripping: readonly string[] = []) {
     const path = text.replace(/^(?:https?:\/\/[^/]*|s3:\/)\//, '')
     const paths = [text, path.replace(/^\//, '')].flatMap((each) => [each, each.replace(/[?#].*/s, '')])
     const plain = paths.flatMap((each) => [each, decoded(each), decoded(each.replaceAll('+', ' '))])
@@ -18,6 +19,7 @@ export class MeantNames {
     this.#inShards = spellings.flatMap((each) => /^\d+:(.+)/s.exec(each)?.[1] ?? [])
     this.#keys = spellings.flatMap((each) => {
       const [, bucket = '', key = ''] = /^([^/]+)\/(.+)/s.exec(each) ?? []
+      if (stripping.includes(bucket)) return [key, key.replace(/^\/+/, '')].map((key) => ({ bucket, key }))
       return isBucketName(bucket) ? { bucket, key } : []
     })
   }

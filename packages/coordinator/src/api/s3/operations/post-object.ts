@@ -114,6 +114,9 @@ async function uploadOfForm(call: Call, fields: FormFields, bytes: AsyncIterable
   // A signed form comes from another site by design, and only the holder of a key can make one.
   if ((verifiedIn(access, signature) ?? verifiedAnywhere(core.snapshot(), signature)) === undefined)
     refuseForeignPage(cors ?? [], request)
+  // MinIO's clients leave this field out of the policy.
+  if (fields.has('x-minio-fanout-list'))
+    throw new ApiError('NotImplemented', 'A form stores one object. Use CopyObject for the other keys')
   const policy = signature && parsePolicy(requiredField(fields, 'policy'))
   if (policy !== undefined) checkPolicy(policy, fields, Date.now())
   const headers = await headersOf(fields)
@@ -126,8 +129,6 @@ async function headersOf(fields: FormFields): Promise<Map<string, string>> {
   const headers = new Map<string, string>()
   for (const [name, value] of fields) {
     if (refusedField.test(name)) throw invalidField(name, 'cannot be used in a form')
-    if (name === 'x-minio-fanout-list')
-      throw new ApiError('NotImplemented', 'A form stores one object. Use CopyObject for the other keys')
     if (name !== 'acl' && !storedField.test(name)) continue
     if (!isHeaderLine(name, value))
       throw invalidField(name, 'has characters that are not allowed in a header')

@@ -1,6 +1,7 @@
 // The scope of every call to a bucket, and the names that its objects and parts have in the stores.
+import { refuseLeadingSlash } from '@backpack/cluster-model'
 import type { Requester } from '@backpack/http-server'
-import { checkNameInBucket, ClusterError, type NamespaceKind, namespaceOf } from '@backpack/protocol'
+import { checkNameInBucket, type NamespaceKind, namespaceOf } from '@backpack/protocol'
 import type { ConsistencyContext, ConsistencyScope } from '../../consistency/consistency-context.js'
 import { bucketOf } from '../../consistency/current-bucket.js'
 import type { CoreContext } from '../../core-context.js'
@@ -45,11 +46,7 @@ export function prefixOf(scope: BucketScope, kind: NamespaceKind): string {
 export function storedNameOf(scope: BucketScope, name: string): string {
   checkNameInBucket(name)
   // No request could reach such an object. A move, or a coordinator that has missed the setting, must not store one.
-  if (name.startsWith('/') && bucketOf(scope).stripsSlashes === true)
-    throw new ClusterError(
-      'NAME_INVALID',
-      `No key of bucket ${scope.bucketName} begins with a slash: leave it out`,
-    )
+  if (name.startsWith('/')) refuseLeadingSlash(bucketOf(scope), name)
   return prefixOf(scope, 'photo') + name
 }
 
