@@ -130,7 +130,7 @@ export class StartDeclaration {
     const file = declaration.file === undefined ? 'FILE' : shellWord(declaration.file)
     const where =
       declaration.file === undefined ? 'save the declaration as JSON under the key "buckets", and ' : ''
-    const advice = `If that is intended, ${where}run: backpack bucket apply ${file} --file ${shellWord(directory)}`
+    const advice = `If that is intended, ${where}run \`backpack bucket apply ${file} --file ${shellWord(directory)}\``
     const request = { opensOnly: { names, advice } }
     const report = await applyDeclaration(tree, { ...declaration, buckets }, request, {
       actor: processActor('start'),

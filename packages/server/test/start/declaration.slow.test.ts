@@ -68,6 +68,8 @@ test('a start closes but does not open an existing bucket, and prints the comman
   expect(await reads(second)).toEqual([403, 'kept/a', 403])
   expect(await second.anonymous.get('/added/missing')).toBe(404)
   expect(second.message).toMatch(/does not open the existing bucket photos.*new\/\*.*backpack bucket apply /)
+  // The sentence's full stop must not become a part of the path.
+  expect(second.message).toMatch(/`backpack bucket apply .*data`\./)
   expect((await run('bucket', 'apply', file, '--dry-run')).stdout).toContain(
     'Opens in bucket photos: anybody may read "new/*"',
   )
