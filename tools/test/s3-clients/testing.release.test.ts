@@ -82,7 +82,7 @@ test('the example for node:test passes', async () => {
 })
 
 test('the example for Jest passes', async () => {
-  expect(await (await readGuide()).type(`${jest} jest/`)).toMatch(/Tests: +1 passed, 1 total/)
+  expect(await (await readGuide()).type(`${jest} jest/ 2>&1`)).toMatch(/Tests: +1 passed, 1 total/)
 })
 
 test('the table has a form for each framework', () => {

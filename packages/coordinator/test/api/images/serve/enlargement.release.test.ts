@@ -13,7 +13,7 @@ const refused = '403 SIZE_REFUSED'
 async function publicBucket(...options: Parameters<typeof smallImages>) {
   const server = await smallImages(...options)
   const { coordinator, tree, photos } = server
-  await photos.put('a', await jpegOf(100, 100))
+  await photos.put('a', await jpegOf(100, 100), { contentType: 'image/jpeg' })
   for (const [user, flags] of [
     ['reader', 0],
     ['*', 1],
