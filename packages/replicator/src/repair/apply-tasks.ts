@@ -68,12 +68,16 @@ export class TaskApplier {
   async #runEach(tasks: Iterable<Task>): Promise<void> {
     const { signal, tasksAtOnce } = this.#options
     const slices = new ThreadSlices()
-    // Given the signal, pMap() would reject at once instead of waiting for the tasks in flight.
-    const runOne = async (task: Task) => {
-      if (slices.isOver && !signal.aborted) await slices.next()
-      if (!signal.aborted) await this.#carryOut(task)
+    // If each task paused by itself, later tasks would overtake it.
+    async function* inSlices() {
+      for (const task of tasks) {
+        if (slices.isOver && !signal.aborted) await slices.next()
+        yield task
+      }
     }
-    await pMap(tasks, runOne, { concurrency: Math.max(1, Math.floor(tasksAtOnce)) })
+    // Given the signal, pMap() would reject at once instead of waiting for the tasks in flight.
+    const runOne = (task: Task) => (signal.aborted ? undefined : this.#carryOut(task))
+    await pMap(inSlices(), runOne, { concurrency: Math.max(1, Math.floor(tasksAtOnce)) })
   }
 
   async #carryOut(task: Task): Promise<void> {
