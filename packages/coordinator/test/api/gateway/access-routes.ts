@@ -74,6 +74,13 @@ export const accessRoutes: Readonly<Record<string, AccessRoute>> = {
     body: () => '{"bucket":"photos"}',
     contentType: 'application/json',
   },
+  'plain /-/generation/plan': {
+    path: () => '/-/generation/plan',
+    effect: 'none',
+    admin: true,
+    body: () => '{"bucket":"photos","prefix":"","variants":["w=4"]}',
+    contentType: 'application/json',
+  },
   'plain /-/queue/retry': {
     path: () => '/-/queue/retry',
     effect: 'none',

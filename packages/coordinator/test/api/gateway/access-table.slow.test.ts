@@ -65,6 +65,7 @@ plain GET,HEAD /-/queue/parked         200  200  200  200  200  200  200  200  2
 plain POST /-/queue/retry              403  403  403  403  403  403  200  403  403  403  403  403
 plain POST /-/alerts/test              403  403  403  403  403  403  200  403  403  403  403  403
 plain POST /-/events/failed            403  403  403  403  403  403  200  403  403  403  403  403
+plain POST /-/generation/plan          403  403  403  403  403  403  200  403  403  403  403  403
 plain POST /-/queue/tasks              403  403  403  403  403  403  403  403  403  403  403  403
 plain GET,HEAD /-/nothing              404  404  404  404  404  404  404  404  404  404  404  404
 plain POST,PUT,DELETE /-/nothing       403  403  403  403  403  403  404  403  403  403  403  403
