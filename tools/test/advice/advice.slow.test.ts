@@ -82,8 +82,6 @@ const exceptions: Record<string, string> = {
   'collectGarbage --expose-gc': 'It is an option of Node',
   'planBeginDrain --copies': 'Only `server drain` demands more than one copy',
   'requireCoordinators --coordinator': 'A server gets other advice',
-  'withServer --file': '`erased` gets here only with a directory that has a server',
-  'clusterAddress --file': '`erased` gets here only with a directory that has a server',
   'restore --force': 'It says how the backup was made',
   'BucketPhotos --spool': 'Only an import uses the spool',
   'judgeSpace --reserve-bytes': 'It is an option of the store that is examined',

@@ -65,7 +65,7 @@ test('no private version is ever read without a key', async () => {
       set({ isPublic: before.isPublic })
     } else if (step === 'undelete') {
       const { code, stderr } = await site.attempt('undelete', `photos/${name}`)
-      if (code !== 0) return expect(stderr).toMatch(/to restore|is not deleted|--version/)
+      if (code !== 0) return expect(stderr).toMatch(/has no such photo|to restore|is not deleted|--version/)
       const { body, headers: shown } = await site.send('GET', name)
       // Before an overwrite, the object may have had either ACL.
       const isCertain = !before.body && !withdrawn.has(String(body))

@@ -148,7 +148,7 @@ describe('is refused and changes nothing', () => {
       expect([reply.status, jsonOf(reply)['code']]).toEqual([404, 'VERSION_GONE'])
     }
     const { error } = jsonOf<{ error: string }>(await send(cluster.port, 'POST', '/-/undelete/1:never-there'))
-    expect(error).toContain('for 48 h (--keep-deleted)')
+    expect(error).toContain('are kept for 2 days')
   })
 
   test('while a node that may have the photo is unreachable', async () => {
