@@ -1,5 +1,6 @@
 // The scan of a bucket through real stores, with the client, GNU tar and raw requests.
 import { revokeKey, treePaths, writeNode } from '@backpack/cluster-model'
+import { untilSeen } from '@backpack/test-cluster/small-cluster'
 import { TcpProxy } from '@backpack/test-cluster/tcp-proxy'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { spawnSync } from 'node:child_process'
@@ -195,7 +196,8 @@ test('the client resumes a stream that is cut again and again, also inside a lar
 })
 
 test('GNU tar extracts the archive into its folder, and fails for one that has ended early', async () => {
-  const { put, ask, stored, node } = await start({ nodesPerShard: [1], limits: { scanCopyWaitMs: 0 } })
+  const site = await start({ nodesPerShard: [1], limits: { scanCopyWaitMs: 0 } })
+  const { put, ask, stored, node } = site
   const long = `${'é'.repeat(100)}/${'b'.repeat(200)}`
   for (const key of ['a/b.jpg', long, '../up', '/root', 'line\nfeed', '.backpack-scan/end'])
     await put(key, 512)
@@ -211,8 +213,11 @@ test('GNU tar extracts the archive into its folder, and fails for one that has e
   expect(readdirSync(join(folder, '.backpack-scan')).sort()).toEqual(['end', 'escaped'])
   const cursor = /cursor=(\S+)/.exec(body.toString('latin1'))![1]
   await node('11').stop()
+  await untilSeen(site, '11', 'down')
+  expect((await ask('GET /photos?scan')).outcome).toMatch(/^503/)
+  // A resumed scan reports progress while it waits for its copy, so it fails after its status is sent.
   const failed = await ask(`GET /photos?scan&cursor=${cursor}`)
-  expect(failed.outcome).toMatch(/^503/)
+  expect([failed.outcome, extract(failed.body).status]).toEqual(['200', 2])
 })
 
 test('a scan needs a key, also in a public bucket, and refuses what it does not understand', async () => {
