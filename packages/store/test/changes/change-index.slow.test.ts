@@ -211,7 +211,10 @@ test('compaction keeps a version that the index lacks, and the check runs within
   const store = await openIndexed({ path, log, keepDeletedMs: 3_600_000, eraseAfterMs: 7_000_000 })
   await store.put('garbage', Buffer.alloc(999), { expiresAtMs: 1_000 })
   expect((await store.compact()).volumes).toMatchObject([{ outcome: 'removed' }])
+  // The index must read the moved needles now. After the restart, they would repair the entry.
+  expect(await byIndex(() => trashOf(store))).toEqual(['cat'])
   await store.close()
+  expect(await withLevel(path, (database) => database.has(`N${scope}cat`))).toBe(true)
   await withLevel(path, (database) => database.del(`N${scope}cat`))
   writeFileSync(join(path, 'changes/checked.json'), JSON.stringify({ checkedAtMs: Date.now() - 3_600_000 }))
   log.warn.mockClear()
