@@ -123,7 +123,8 @@ const webhookSchema = z.strictObject(
 /** `value` has the key `buckets`. The buckets are complete only if there are no problems. */
 export function parseDeclaration(value: unknown): { buckets: ParsedBucket[]; problems: ConfigProblem[] } {
   const checker = new Checker()
-  const { buckets = {} } = checker.check([], fileSchema, value ?? {}) ?? {}
+  // Zod's result would lack a bucket named `__proto__`.
+  const { buckets = {} } = checker.check([], fileSchema, value ?? {}) ? (value as { buckets: object }) : {}
   const parsed = Object.entries(buckets).map(([name, settings]) => parseBucket(checker, name, settings ?? {}))
   return { buckets: parsed, problems: checker.problems }
 }

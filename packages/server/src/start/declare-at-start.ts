@@ -6,6 +6,7 @@ import {
   readCluster,
   treePaths,
 } from '@backpack/cluster-model'
+import { marksNamedIn } from '@backpack/coordinator/internal'
 import { codeOf, isNamespaceFor, messageOf, type Secret } from '@backpack/protocol'
 import { isDiskFull, shellWord } from '@backpack/system'
 import { existsSync } from 'node:fs'
@@ -126,7 +127,12 @@ export class StartDeclaration {
     const isEmpty = (name: string) =>
       unlistedShards.length === 0 && !namespaces.some(({ bucket }) => bucket === name)
     const names = added.map(({ name }) => name).filter(isEmpty)
-    const { directory, access, onNote } = this.#options
+    const { directory, access, onNote, images } = this.#options
+    // The marks of an image configuration file are not known yet.
+    for (const { name, variantArguments: variants } of images?.configFile === undefined ? buckets : [])
+      for (const mark of variants ? marksNamedIn(variants, snapshot.buckets.get(name)) : [])
+        if (!Object.hasOwn(images?.marks ?? {}, mark))
+          warnings.push(`Public variants of bucket ${name} fail, because the server has no watermark ${mark}`)
     const file = declaration.file === undefined ? 'FILE' : shellWord(declaration.file)
     const where =
       declaration.file === undefined ? 'save the declaration as JSON under the key "buckets", and ' : ''

@@ -84,6 +84,7 @@ test.each([
   ['photos:\n  public: true', /buckets: must have the name of each bucket/],
   ['buckets: [photos]', /buckets: must have the name of each bucket/],
   ['buckets:\n  My Photos:', /the name of a bucket must have/],
+  ['buckets:\n  photos:\n  __proto__:', /line 3: buckets.__proto__: the name of a bucket must have/],
   ['buckets:\n  photos:\n  quota: 1gb', /buckets.quota: must have settings/],
 ])('the file %j is refused with its cause', async (content, cause) => {
   await expect(read(content)).rejects.toThrow(cause)

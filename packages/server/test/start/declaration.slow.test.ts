@@ -52,6 +52,12 @@ test('startBackpack() creates the declared buckets with all their settings, and 
   ])
 })
 
+test('startBackpack() refuses a bucket named __proto__', async () => {
+  await expect(started({ buckets: { photos: {}, ['__proto__']: {} } })).rejects.toThrow(
+    /buckets.__proto__: the name of a bucket must have/,
+  )
+})
+
 test('a start closes but does not open an existing bucket, and prints the command that does', async () => {
   const { declare, run, start, file } = site()
   declare({ photos: { public: ['old/', 'kept/'], quota: '1gb' } })
@@ -78,6 +84,17 @@ test('a start closes but does not open an existing bucket, and prints the comman
   expect(await reads(second)).toEqual([403, 'kept/a', 'new/a'])
   expect((await run('bucket', 'apply', file)).stdout).toBe('The buckets match the declaration\n')
   expect((await run('bucket', 'quota', 'photos')).stdout).toContain('quota of 1 GB')
+})
+
+test('a start warns of a declared watermark that the server lacks', async () => {
+  const { declare, start } = site()
+  declare({
+    required: { variants: { widths: [4], mark: 'logo' } },
+    listed: { variants: { sizes: ['w=4&mark=seal'] } },
+  })
+  const { message } = await start()
+  expect(message).toMatch(/bucket required fail, because the server has no watermark logo/)
+  expect(message).toMatch(/bucket listed fail, because the server has no watermark seal/)
 })
 
 test('buckets whose configuration was lost get their photos back, but stay private', async () => {
