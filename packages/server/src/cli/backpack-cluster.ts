@@ -50,7 +50,7 @@ export const backpackCluster: ProgramOfCommands = {
     { heading: 'Watch and repair', names: ['status', 'doctor', 'repair', 'queue'] },
     {
       heading: 'Manage photos and access',
-      names: ['bucket', 'key', 'import', 'export', 'generate', 'undelete', 'rewind'],
+      names: ['bucket', 'key', 'import', 'export', 'undelete', 'rewind'],
     },
     {
       heading: 'Manage space and the trash',
@@ -58,7 +58,7 @@ export const backpackCluster: ProgramOfCommands = {
       isRare: true,
     },
     { heading: 'Investigate', names: ['alarm', 'audit', 'check', 'lost', 'why'], isRare: true },
-    { heading: 'Other tasks', names: ['acl', 'sign', 'model', 'nginx'], isRare: true },
+    { heading: 'Other tasks', names: ['acl', 'sign', 'generate', 'model', 'nginx'], isRare: true },
   ],
   examples: [
     ['$0 status --zookeeper one:2181 --root /backpack', 'Show the state of the cluster'],
