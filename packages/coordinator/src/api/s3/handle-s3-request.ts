@@ -207,9 +207,11 @@ async function perform(
     }
   }
   if (right === 'write' && request.requester !== undefined) {
-    request.requester.authorize = authorize
-    request.requester.keyOf = () =>
+    // V8 would put a function that is assigned directly to a property into its old generation, and the whole request would follow.
+    const keyOf = () =>
       senderOf(core.snapshot(), call.signature, core.snapshot().buckets.get(target.bucket)?.access).key
+    request.requester.authorize = authorize
+    request.requester.keyOf = keyOf
   }
   return await operation(call, perform)
 }
