@@ -1,6 +1,7 @@
 // The program of an index process. LevelDB sometimes takes a second for one write, and ends its process when a table is damaged. Neither
 // may hold up a store.
 import { messageOf } from '@backpack/protocol'
+import { lowerPriority } from '@backpack/system'
 import { IndexKeeper } from './indexes/index-keeper.js'
 import {
   batchedPerTurn,
@@ -10,7 +11,6 @@ import {
   type SentRequest,
 } from './indexes/index-messages.js'
 import type { IndexKind, IndexName } from './indexes/index-kind.js'
-import { lowerPriority } from './indexes/process-priority.js'
 import { nameKind } from './names/name-kind.js'
 import { changeKind } from './changes/change-kind.js'
 

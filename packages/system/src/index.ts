@@ -54,6 +54,7 @@ export {
   replacePrivateFile,
   syncDirectory,
 } from './private-files.js'
+export { lowerPriority } from './process-priority.js'
 export { countAsProgress, noteProgress, ProgressDeadline } from './progress-deadline.js'
 export { ProgressMeter } from './progress-meter.js'
 export { limitOverridesSchema } from './limit-overrides.js'

@@ -1,7 +1,8 @@
 // Runs commands of this workspace one after the other in one process: `node command-host-process.mjs`. Each line of standard
 // input is an order, each line of standard output an answer. Every command gets its own arguments, environment and streams.
 import { Console } from 'node:console'
-import { createRequire } from 'node:module'
+import { createRequire, syncBuiltinESMExports } from 'node:module'
+import os from 'node:os'
 import { dirname, join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { Readable, Writable } from 'node:stream'
@@ -26,6 +27,9 @@ const pollMs = 1
 const pauseMsPerRepeat = 50
 const pauseMsMax = 400
 requireFile('./shifted-clock.cjs')
+// A command that lowers its priority would slow down all later ones.
+os.setPriority = () => undefined
+syncBuiltinESMExports()
 
 /** @param {Order} order */
 async function run({ path, args, env, cwd, input }) {

@@ -11,7 +11,7 @@ import { placeTask } from './place-task.js'
 import { runTask } from './run-task.js'
 
 /** A store handles a batch without a pause, and a client's read waits for about five batches. */
-const recordsMax = 64
+const recordsMax = 32
 /** After this many consecutive failed requests, the next ones would most likely fail, too. */
 const failuresMax = 3
 

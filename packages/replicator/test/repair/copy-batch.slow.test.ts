@@ -60,7 +60,7 @@ test('a node without photos gets them in few requests', async () => {
   await expect.poll(() => putsTo(cluster, '2')).toBe(1)
 })
 
-test('a batch has at most 64 photos, because clients wait for it', async () => {
+test('a batch has at most 32 photos, because clients wait for it', async () => {
   const cluster = await LocalCluster.start()
   const { store } = cluster.store('1')
   const version = BigInt(`0x${versionOf(hourMs)}`)
@@ -69,7 +69,7 @@ test('a batch has at most 64 photos, because clients wait for it', async () => {
   const read = vi.spyOn(store.batches.reads, 'read')
   await cluster.replicate(repairsSoon)
   await untilEqual(cluster, names, '2')
-  expect(Math.max(...read.mock.calls.map(([requested]) => requested.length))).toBe(64)
+  expect(Math.max(...read.mock.calls.map(([requested]) => requested.length))).toBe(32)
 })
 
 test('photos are copied in batches if the stores require a cluster secret', async () => {

@@ -21,7 +21,7 @@ import {
   type RewindOptions,
   type RewindReport,
 } from '@backpack/coordinator/core'
-import { formatBytes, formatLocalTime } from '@backpack/system'
+import { formatBytes, formatLocalTime, lowerPriority } from '@backpack/system'
 import * as z from 'zod'
 import { type OpenSavedBucket, withSavedBucket } from '../../backup/names/saved-bucket.js'
 import { targetShape, targetWords, withTarget } from '../../backup/open-target.js'
@@ -37,6 +37,8 @@ import { coreShape } from '../cluster-options.js'
 
 /** Some objects could not be returned to their earlier state. */
 const incompleteExitCode = 3
+/** From so many changes on, the command leaves the CPU to a server on the same machine. */
+const manyChanges = 1_000
 
 const schema = z.object({
   folder: folderArgument,
@@ -220,6 +222,7 @@ async function rewind(core: Core, args: RewindArguments, { name, options, from, 
         ...options,
         onPlan: (plan) => {
           onPlan?.(plan)
+          if (changesOf(plan) >= manyChanges) lowerPriority()
           progress = new Progress({ label: 'rewinding', total: changesOf(plan), enabled: !args.json })
         },
         onProgress: ({ done, total }) => {

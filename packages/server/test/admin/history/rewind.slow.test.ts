@@ -14,7 +14,12 @@ import { startCommand } from '@backpack/test-cluster/run-command'
 import { RedisProcess } from '@backpack/test-cluster/servers/redis-process'
 import { emptyZooKeeper } from '@backpack/test-cluster/shared-servers'
 import { coordinate } from '@backpack/test-cluster/small-cluster'
+import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { until } from '@backpack/test-cluster/until'
+import { writeFileSync } from 'node:fs'
+import { getPriority } from 'node:os'
+import { join } from 'node:path'
+import pMap from 'p-map'
 import { expect, onTestFinished, test } from 'vitest'
 import { textOf } from '../../../../coordinator/test/core/bucket/bucket-cluster.js'
 import { backpackCluster } from '../backpack-cluster.js'
@@ -218,6 +223,24 @@ test('a removed bucket without a record is found in the audit log, and then rewo
   expect((await run('rewind', 'photos', '--to', time, '--yes')).stdout).toContain(
     'Rewound photos: 1 restored.',
   )
+})
+
+test('a large rewind lowers its CPU priority, and a small one does not', async () => {
+  const { place, bucket, put } = await photoCluster()
+  const names = Array.from({ length: 1_001 }, (_, at) => `${at === 0 ? 'few' : 'many'}/${at}`)
+  await pMap(names, (name) => put(name), { concurrency: 32 })
+  const time = await now()
+  await pMap(names, (name) => bucket().delete(name), { concurrency: 32 })
+  const preload = join(temporaryDirectory(), 'print-priority.cjs')
+  writeFileSync(
+    preload,
+    "process.on('exit', () => console.error('priority', require('node:os').getPriority()))",
+  )
+  const env = { NODE_OPTIONS: `--require ${JSON.stringify(preload)}` }
+  const rewind = (folder: string) =>
+    startCommand('backpack-cluster', ['rewind', folder, '--to', time, '--yes', ...place], { env }).ended()
+  expect((await rewind('photos/few/')).stderr).toContain(`priority ${getPriority()}\n`)
+  expect((await rewind('photos/many/')).stderr).toContain(`priority ${Math.max(10, getPriority())}\n`)
 })
 
 test('an interrupted rewind prints the command that completes it', async () => {

@@ -1,4 +1,4 @@
-// A large index takes minutes to verify and hours to build. On a machine with few cores, that work must not delay the reads of photos.
+// On a machine with few cores, long work in another process, such as the build of an index, must not delay the reads of photos.
 import { readdirSync } from 'node:fs'
 import { constants, getPriority, setPriority } from 'node:os'
 
@@ -15,7 +15,7 @@ export function lowerPriority(): boolean {
       hasChanged = true
     }
   } catch {
-    // A sandbox may forbid it. The index works all the same.
+    // A sandbox may forbid it. The work gets done all the same.
   }
   return hasChanged
 }
