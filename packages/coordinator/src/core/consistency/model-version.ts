@@ -126,16 +126,33 @@ export class ModelVersion {
     return (this.current ?? version) < version
   }
 
+  /**
+   * It tries both ways in turn. The tree can be lost or return at any point. A store can learn a version shortly before it gets its digests,
+   * and may never get them, for example after a migration.
+   */
   async #reach(version: number): Promise<void> {
-    const { tree, watch, limits } = this.#context
-    if (!this.#isBelow(version)) return
-    if (tree.state !== 'connected') return this.#reachUnread(version, undefined)
-    try {
-      await adoptModelVersion(tree, version)
-    } catch (cause) {
-      if (codeOf(cause) === undefined) throw cause
-      return this.#reachUnread(version, cause)
+    const { tree, limits } = this.#context
+    let untilMs: number | undefined
+    let cause: unknown
+    while (this.#isBelow(version)) {
+      try {
+        if (tree.state === 'connected') await this.#readTree(version)
+      } catch (error) {
+        if (codeOf(error) === undefined || isOutdated(error)) throw error
+        cause = error
+      }
+      untilMs ??= performance.now() + limits.modelCatchUpMs
+      if (this.#isBelow(version)) await this.#readDigests(version)
+      if (!this.#isBelow(version)) return
+      if (performance.now() >= untilMs || tree.state === 'closed') throw outdated(cause)
+      await sleep(digestsPollMs)
     }
+  }
+
+  /** Throws MODEL_OUTDATED if the tree is reachable and does not deliver the version. */
+  async #readTree(version: number): Promise<void> {
+    const { tree, watch, limits } = this.#context
+    await adoptModelVersion(tree, version)
     if (!this.#isBelow(version)) return
     await new Promise<void>((resolve) => {
       const end = () => {
@@ -146,29 +163,18 @@ export class ModelVersion {
       const timer = setTimeout(end, limits.modelCatchUpMs)
       const stopWatching = watch.onChange(() => this.#isBelow(version) || end())
     })
-    if (this.#isBelow(version)) throw outdated(undefined)
+    if (this.#isBelow(version) && tree.state === 'connected') throw outdated(undefined)
   }
 
-  /** A store can learn a version shortly before it gets its digests. */
-  async #reachUnread(version: number, cause: unknown): Promise<void> {
-    const { tree, watch, limits, fetchDigests } = this.#context
-    const untilMs = performance.now() + limits.modelCatchUpMs
-    while (true) {
-      const fetched = await fetchDigests(version)
-      if (!this.#isBelow(version)) return
-      if (fetched !== undefined) {
-        this.#unread = {
-          model: fetched.model,
-          digests: new Set(fetched.digests.match(new RegExp(`.{${bucketDigestLength}}`, 'g'))),
-          snapshotVersion: watch.snapshot.modelVersion,
-          isUnchanged: new WeakMap(),
-        }
-        return
-      }
-      // The tree was unreachable at first, and has returned. Digests may never arrive, for example after a migration.
-      if (cause === undefined && tree.state === 'connected') return this.#reach(version)
-      if (performance.now() >= untilMs || tree.state === 'closed') throw outdated(cause)
-      await sleep(digestsPollMs)
+  async #readDigests(version: number): Promise<void> {
+    const { watch, fetchDigests } = this.#context
+    const fetched = await fetchDigests(version)
+    if (fetched === undefined || !this.#isBelow(version)) return
+    this.#unread = {
+      model: fetched.model,
+      digests: new Set(fetched.digests.match(new RegExp(`.{${bucketDigestLength}}`, 'g'))),
+      snapshotVersion: watch.snapshot.modelVersion,
+      isUnchanged: new WeakMap(),
     }
   }
 }
