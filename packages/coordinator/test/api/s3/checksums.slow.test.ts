@@ -120,13 +120,23 @@ test('an overwrite does not inherit a checksum, and unknown names are refused', 
   expect(await outcome('GET /photos/a?attributes', { headers })).toBe('400 InvalidArgument')
 })
 
-test('the result of an upload that asked for no checksum has none, because minio-java 8.5 could not read it', async () => {
+test.each([
+  ['8.5.17', 0],
+  ['8.6.0', 1],
+])('minio-java %s gets %i checksums in the result, because only 8.6 can read one', async (version, count) => {
   const { ask } = await sharedS3()
   const [uploadId = ''] = (await ask('POST /photos/plain?uploads')).all('UploadId')
   const upload = `/photos/plain?uploadId=${uploadId}`
   const { headers } = await ask(`PUT ${upload}&partNumber=1`, { body: 'one' })
   const body = `<CompleteMultipartUpload>${partXml(1, headers['etag']!)}</CompleteMultipartUpload>`
-  const done = await ask(`POST ${upload}`, { body })
-  expect(['ETag', 'ChecksumType', 'ChecksumCRC32'].map((name) => done.all(name).length)).toEqual([1, 0, 0])
+  const done = await ask(`POST ${upload}`, {
+    body,
+    headers: { 'user-agent': `MinIO (Linux; amd64) minio-java/${version}` },
+  })
+  expect(['ETag', 'ChecksumType', 'ChecksumCRC32'].map((name) => done.all(name).length)).toEqual([
+    1,
+    count,
+    count,
+  ])
   expect(await checksumsOf('plain')).toEqual({ crc32: crc32Of(Buffer.from('one')), type: 'FULL_OBJECT' })
 })

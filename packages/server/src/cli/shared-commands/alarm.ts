@@ -2,7 +2,7 @@ import { jsonOption, type SharedCommand, type SharedGroup } from '@backpack/comm
 
 const testCommand: SharedCommand = {
   usage: 'test',
-  describe: 'Make the running server send a test alert to its --alert-url',
+  describe: 'Make the running server send a test alert to --alert-url',
   options: jsonOption,
   examples: [['$0 alarm test', 'Check that alerts reach you']],
 }

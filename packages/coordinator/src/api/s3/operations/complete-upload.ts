@@ -32,7 +32,6 @@ async function complete(call: Call, parts: readonly NamedPart[]): Promise<ApiRes
   const { headers } = call.request
   const { bucket, key } = call.target
   let confirmed: readonly ObjectChecksum[] = []
-  let usesChecksums = parts.some(({ checksums }) => checksums.size > 0)
   const checksumsOf = async (upload: PartsToComplete) => {
     checkSize(
       headers,
@@ -40,7 +39,6 @@ async function complete(call: Call, parts: readonly NamedPart[]): Promise<ApiRes
     )
     const checked = await checkUpload(headers, parts, upload)
     confirmed = checked.confirmed
-    usesChecksums ||= upload.planned !== undefined
     return checked
   }
   const options = {
@@ -51,8 +49,9 @@ async function complete(call: Call, parts: readonly NamedPart[]): Promise<ApiRes
     expiresAtMs: statedExpiryOf(headers),
   }
   const photo = await bucketOf(call).uploads.complete(uploadAddressOf(call), parts, options)
-  // minio-java 8.5 asks for no checksum, and drops a result with an element that it does not know.
-  const stored = usesChecksums || photo.attributes?.checksum !== undefined ? [checksumOf(photo)] : []
+  // Before 8.6, minio-java asks for no checksum, and drops a result with an element that it does not know.
+  const isStrict = /\bminio-java\/(?:[0-7]|8\.[0-5])\./.test(headers.get('user-agent') ?? '')
+  const stored = isStrict ? [] : [checksumOf(photo)]
   // A checksum that the client has declared is confirmed even if another one is stored.
   const checksums = confirmed.length === 0 ? stored : confirmed
   const result = {
