@@ -38,7 +38,10 @@ test('a multipart object is erased in time, and certified only when no disk has 
   await second.close()
   const third = await serve({ directory })
   await expect.poll(() => isOn(disks[0]), { timeout: deadlineMs - performance.now() }).toBe(false)
-  expect((await backpack('status', '--file', directory, '--json')).stdout).toContain('ERASURE_LATE')
+  // The erasure can end before the server has first judged its missing disk.
+  await expect
+    .poll(async () => (await backpack('status', '--file', directory, '--json')).stdout)
+    .toContain('ERASURE_LATE')
   expect(await erased('photos/my cat.jpg')).toMatchObject({
     code: 1,
     stdout: expect.stringContaining('is missing') as unknown,
