@@ -21,13 +21,17 @@ async function site() {
   return { server, attempt, run, cwd }
 }
 
-test('import and export mean the bucket, unless the line works for a single store', async () => {
-  const { server, run, cwd } = await site()
+test('export means the bucket, and import does with --file', async () => {
+  const { server, attempt, run, cwd } = await site()
+  expect(await attempt('import . photos')).toMatchObject({
+    code: 2,
+    stderr: expect.stringContaining('--file data'),
+  })
   await run('export photos/pets/ photos')
   await run('export photos photos')
   expect(readFileSync(join(cwd, 'photos/cat.txt'), 'utf8')).toBe('cat.txt')
   writeFileSync(join(cwd, 'photos/new.txt'), 'new')
-  await run('import photos photos')
+  await run('import photos photos --file data')
   await run('import photos/pets photos/copy --file data')
   expect(await server.keys('photos')).toEqual([
     'cat.txt',

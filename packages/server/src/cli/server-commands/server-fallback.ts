@@ -4,7 +4,7 @@ import { type Command, exitCodes, nameOf, unmarkDashes } from '@backpack/command
 import { codeOf } from '@backpack/protocol'
 import { defaultUrl } from '@backpack/transfer'
 import { existsSync } from 'node:fs'
-import { join, resolve } from 'node:path'
+import { join } from 'node:path'
 import type { Attempt, Clue } from '../../admin/fallback/attempt.js'
 import { loadOwnerWork } from './load-work.js'
 import { defaultServer, hasDefaultServer, isServer } from './server-or-store.js'
@@ -46,20 +46,17 @@ export function withServerFallback(command: Command): Command {
   }
 }
 
-/** Whether an import or export that would fail for a single store names a bucket of the default server. */
+/**
+ * Whether an export that would fail for a single store names a bucket of the default server. An import needs --file, because the same
+ * line creates a single store where there is no such bucket.
+ */
 async function meansBucket(command: Declaration, given: Given, signal: AbortSignal): Promise<boolean> {
-  const name = nameOf(command)
-  const { directory = '', source, file } = given
-  if (!['import', 'export'].includes(name) || file !== undefined || clueInPath(directory)?.kind !== 'bucket')
+  const { directory = '', file } = given
+  if (nameOf(command) !== 'export' || file !== undefined || clueInPath(directory)?.kind !== 'bucket')
     return false
   const options = Object.entries(command.options ?? {})
   if (options.some(([key, option]) => option.group === storeGroup && given[key] !== option.default))
     return false
-  // These imports create a single store.
-  const isUsable = existsSync(directory)
-    ? resolve(directory) !== resolve(source ?? '')
-    : directory.includes('/')
-  if (name === 'import' && isUsable) return false
   const work = await loadOwnerWork('find bucket').catch(ignoreMissingPackage)
   return (await work?.({ bucket: directory.split('/')[0] }, signal)) === exitCodes.done
 }

@@ -25,7 +25,7 @@ export const importCommand: Command = {
     directory: {
       type: 'string',
       describe:
-        'BUCKET, or with --file also BUCKET/FOLDER/. Otherwise the data directory of a single store, which is created if missing',
+        'With --file, BUCKET or BUCKET/FOLDER/. Otherwise the data directory of a single store, which is created if missing',
     },
   },
   options: combineOptions(storeImport, bucketImport),
@@ -34,7 +34,10 @@ export const importCommand: Command = {
     'From a directory': ['follow-links', 'exclude-hidden', 'hidden-images', 'layout', 'name-encoding'],
   },
   examples: [
-    ['$0 import ./pictures photos', 'Fill the bucket photos of the server in ./data, running or not'],
+    [
+      '$0 import ./pictures photos --file ./data',
+      'Fill the bucket photos of the server in ./data, running or not',
+    ],
     [
       '$0 import ./site photos --file ./data --exclude-hidden --verify',
       'Leave out .htaccess and the like, and compare everything afterwards',
@@ -82,7 +85,7 @@ function combineOptions(ofStore: StoreForm, ofBucket: SharedCommand): Options {
     if (!(name in bucketOptions)) return [name, { ...option, group: storeGroup }] as const
     return [name, name in (ofStore.options ?? {}) ? option : { ...option, group: bucketGroup }] as const
   })
-  const describe = 'The data directory of the server [BACKPACK_FILE, else ./data]'
+  const describe = 'The data directory of the server. Default for an export: BACKPACK_FILE, else ./data'
   return { file: { type: 'string', describe, group: bucketGroup }, ...Object.fromEntries(combined) }
 }
 
