@@ -1,0 +1,27 @@
+// The exceptions of docs/design/consistency.md that the history checker does not know, because real processes hardly ever meet them.
+// Each function weakens only the operations that its exception covers. Pure.
+import type { History, Operation } from '../../consistency/checker/history.js'
+import type { SentReplica } from './site.js'
+
+export interface SimulatedHistory extends History {
+  readonly replicas: readonly SentReplica[]
+}
+
+export function withExceptions(history: SimulatedHistory): History {
+  return { ...history, operations: history.operations.flatMap((operation) => sentTwice(operation, history)) }
+}
+
+/** "A write is sent twice": each further version may take effect too, and has another ETag. */
+function sentTwice(operation: Operation, { replicas }: SimulatedHistory): Operation[] {
+  const { key, expects, writes, coordinator, startMs, endMs } = operation
+  const countVersions = (isOwn: (replica: SentReplica) => boolean) =>
+    new Set(replicas.filter((each) => each.key === key && isOwn(each)).map(({ version }) => version)).size
+  if (expects !== undefined && 'isNot' in expects && expects.isNot !== null)
+    return countVersions(({ value }) => value === expects.isNot) > 1 ? [] : [operation]
+  if (writes === undefined || expects !== undefined) return [operation]
+  const isDuring = ({ sender, fromMs }: SentReplica) =>
+    sender === `coordinator${coordinator}` && fromMs > startMs && fromMs < endMs
+  const versions = countVersions((each) => each.value === writes && (writes !== null || isDuring(each)))
+  const again = { ...operation, label: `${operation.label} (sent again)`, isIndeterminate: true }
+  return [operation, ...Array.from({ length: Math.max(0, versions - 1) }, () => again)]
+}

@@ -1,0 +1,116 @@
+// The entry of the bundle: plays one seed, and judges it.
+import { hash } from 'node:crypto'
+import { pollUntil, sleep } from '../../../../packages/system/src/index.js'
+import { checkHistory } from '../../consistency/checker/check-history.js'
+import { Network } from '../runtime/network.js'
+import { Scheduler, scheduler } from '../runtime/scheduler.js'
+import { withExceptions } from './exceptions.js'
+import { Faults } from './faults.js'
+import { describeFault, planOf, playMs } from './plan.js'
+import { Site } from './site.js'
+import { Workload } from './workload.js'
+
+export interface Outcome {
+  /** The first line of each begins with its kind, followed by a colon. */
+  readonly problems: readonly string[]
+  readonly site: string
+  /** Those that were played. */
+  readonly faults: readonly { readonly number: number; readonly text: string }[]
+  readonly operations: number
+  readonly trace: readonly string[]
+  readonly traceHash: string
+}
+
+const startMs = 2_000
+/** After the last fault has ended: every coordinator serves every request, and later every copy is current. */
+const boundsMs = { serving: 20_000, copies: 600_000 }
+/** A fault that ended longer ago does not explain why a node is recorded as outdated. */
+const aftermathMs = 15_000
+
+/** With `faultNumbers`, the other faults of the seed are left out. Only one seed may play at a time. */
+export async function playSeed(seed: number, faultNumbers?: readonly number[]): Promise<Outcome> {
+  const plan = planOf(seed)
+  const planned = plan.faults.filter(({ number }) => faultNumbers?.includes(number) ?? true)
+  const problems: string[] = []
+  let operations = 0
+  void [new Scheduler(seed), new Network()]
+  await scheduler.play(async () => {
+    const site = await Site.start(plan)
+    const [faults, workload] = [new Faults(site), new Workload(site)]
+    await sleep(startMs)
+    const untilMs = scheduler.nowMs + playMs
+    for (const client of plan.clients) void workload.runClient(client, untilMs)
+    await Promise.all([sleep(playMs), ...planned.map((fault) => faults.play(fault))])
+    const stalls = await checkProgress(site, workload)
+    const history = {
+      operations: workload.operations,
+      replicas: site.replicas,
+      faults: faults.recorded(),
+      shards: plan.shards,
+      isStrict: plan.setup === 'machines',
+    }
+    const wrong = [...workload.problems, ...checkHistory(withExceptions(history)).violations]
+    problems.push(
+      ...wrong.map((text) => `Wrong result: ${text}`),
+      ...findFalseOutages(site, faults).map((text) => `False outage: ${text}`),
+      ...stalls.map((text) => `No progress: ${text}`),
+    )
+    operations = workload.operations.length
+  })
+  const { trace, crashes } = scheduler
+  return {
+    problems: [...crashes.slice(0, 1).map((text) => `Crash: ${text}`), ...problems],
+    site: `${plan.setup} with the shards ${JSON.stringify(plan.shards)} and the limits ${JSON.stringify(plan.limits)}`,
+    faults: planned.map((fault) => ({ number: fault.number, text: describeFault(fault) })),
+    operations,
+    trace,
+    traceHash: hash('sha256', trace.join('\n')),
+  }
+}
+
+/** Call it when the faults have ended. Its last reads also show whether a write was lost. */
+async function checkProgress(site: Site, workload: Workload): Promise<string[]> {
+  const { keys, coordinators } = site.plan
+  const serves = async () => {
+    if (workload.inFlight > 0) return false
+    for (const at of coordinators.keys()) {
+      for (const key of keys) if (!(await workload.send(at + 1, 'get', key))) return false
+      for (const request of ['list', 'put', 'conditional put', 'delete'] as const)
+        if (!(await workload.send(at + 1, request, 'probe'))) return false
+    }
+    return true
+  }
+  if (!(await pollUntil(serves, { everyMs: 500, withinMs: boundsMs.serving })))
+    return [`The site does not serve within ${boundsMs.serving} ms after the last fault`]
+  await pollUntil(() => findLags(site, workload).length === 0, { everyMs: 500, withinMs: boundsMs.copies })
+  return findLags(site, workload).map((lag) => `${lag} ${boundsMs.copies} ms after the last fault`)
+}
+
+function findLags({ plan, replicas, copies }: Site, { operations }: Workload): string[] {
+  const lags = plan.keys.flatMap((key) => {
+    const own = replicas.filter((each) => each.key === key)
+    const newest = own.reduce((most, { version }) => (version > most ? version : most), '')
+    if (!operations.some(({ version, writes }) => version === newest && writes !== undefined)) return []
+    const holders = own.flatMap(({ node, version }) => (version === newest ? node : []))
+    const shards = plan.shards.filter((nodes) => nodes.some((node) => holders.includes(node)))
+    const isComplete = shards.some((nodes) => nodes.every((node) => holders.includes(node)))
+    return isComplete ? [] : `Only store ${holders.join(' and ')} has the version ${newest} of ${key}`
+  })
+  const outdated = plan.shards.flat().filter((node) => copies.stores[node]?.state !== 'current')
+  return plan.setup === 'machines' && outdated.length > 0
+    ? [...lags, `Store ${outdated.join(' and ')} is not current`]
+    : lags
+}
+
+/** A coordinator must not take its own pause for the silence of a node. See "Pauses of a coordinator" in docs/design/protocol.md. */
+function findFalseOutages({ outdated }: Site, { played }: Faults): string[] {
+  return outdated.flatMap(({ node, by, atMs }) => {
+    const isExplained = played.some(({ planned: { kind, targets }, startMs: fromMs, endMs }) => {
+      const isHarmless = kind === 'expire session' || (kind === 'pause' && targets.join() === by)
+      return !isHarmless && fromMs <= atMs && endMs > atMs - aftermathMs
+    })
+    return isExplained
+      ? []
+      : `${by} has recorded the healthy store ${node} as outdated at ${atMs.toFixed(1)} ms`
+  })
+}
