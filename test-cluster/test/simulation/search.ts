@@ -53,12 +53,12 @@ export async function shrink(play: PlaySeed, seed: number, failure: Outcome): Pr
 
 /** The first problem, and what has happened just before it. */
 export function describeFailure({ problems: [problem = ''], site, faults, trace }: Outcome): string {
-  const [, key = '', atMs = 'Infinity'] = /^[^:]+: (key\d+)?.*? at ([\d.]+) ms/.exec(problem) ?? []
+  const [, key = '', atMs = 'Infinity'] = /^[^:]+: ((?:key|new)\d+)?.*? at ([\d.]+) ms/.exec(problem) ?? []
   const lines = trace.filter(
     (line) =>
       Number.parseFloat(line) < Number(atMs) + 0.1 &&
       notableLine.test(line) &&
-      (line.includes(key) || !/key\d/.test(line)),
+      (line.includes(key) || !/(?:key|new)\d/.test(line)),
   )
   return [
     problem,

@@ -1,5 +1,5 @@
 // Begins and ends the planned faults, and records for the history checker whom each has cut off.
-import { sleep } from '../../../../packages/system/src/index.js'
+import { sleep, within } from '../../../../packages/system/src/index.js'
 import type { Fault } from '../../consistency/checker/history.js'
 import { network, retransmitMsMax } from '../runtime/network.js'
 import { scheduler } from '../runtime/scheduler.js'
@@ -15,6 +15,7 @@ export interface PlayedFault {
 /** A coordinator asks a silent node every 100 ms. See "The only node with a write returns after a silence" in docs/design/consistency.md. */
 const silenceNoticedMs = 100 + retransmitMsMax
 const sessionTimeoutMs = 4_000
+const writeWaitMsMax = 1_000
 const usualRoundTripMs = 5
 
 export class Faults {
@@ -29,13 +30,15 @@ export class Faults {
 
   /** Resolves when the fault has ended. */
   async play(planned: PlannedFault): Promise<void> {
-    const { kind, targets, atMs, afterEvents, forMs } = planned
+    const { targets, atMs, afterWriteMs, forMs } = planned
     await sleep(atMs)
-    if ((kind === 'kill' || kind === 'pause') && afterEvents > 0) {
-      await new Promise<void>((work) => {
-        this.#site.process(targets[0] as string).countdowns.add({ events: afterEvents, work })
-        setTimeout(work, 1_000)
-      })
+    if (afterWriteMs !== undefined) {
+      await within(
+        writeWaitMsMax,
+        new Promise<void>((begin) => {
+          this.#site.afterNextWrite.push(() => scheduler.outside.run(begin, afterWriteMs))
+        }),
+      )
     }
     const startMs = scheduler.nowMs
     scheduler.note(`begins ${describeFault(planned)}`)

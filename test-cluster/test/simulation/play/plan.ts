@@ -24,12 +24,22 @@ export interface PlannedFault {
   /** Milliseconds for a delay or a slow disk, and a share for lost messages. */
   readonly amount: number
   readonly atMs: number
-  /** A kill or pause begins only after so many further events of its first target, which is often in the middle of a request. */
-  readonly afterEvents: number
+  /** If set, the fault waits for the next write to any store, and begins this long afterwards: in the middle of a request. */
+  readonly afterWriteMs: number | undefined
   readonly forMs: number
 }
 
-export type Request = 'get' | 'head' | 'list' | 'put' | 'delete' | 'conditional put' | 'conditional delete'
+type Shape = Pick<PlannedFault, 'kind' | 'targets' | 'others' | 'isOneWay' | 'amount'>
+
+export type Request =
+  | 'get'
+  | 'head'
+  | 'list'
+  | 'put'
+  | 'put new'
+  | 'delete'
+  | 'conditional put'
+  | 'conditional delete'
 
 export interface PlannedClient {
   readonly coordinator: number
@@ -72,13 +82,25 @@ export function planOf(seed: number): Plan {
   const machines = count(random.pick([2, 2, 2, 2, 3]))
   const layout: Layout = {
     setup,
-    shards: count(random.pick([1, 1, 2, 3])).map((shard) => machines.map((machine) => 10 * shard + machine)),
+    shards: count(random.pick([1, 1, 1, 2, 3])).map((shard) =>
+      machines.map((machine) => 10 * shard + machine),
+    ),
     coordinators: machines.map((machine) => `coordinator${machine}`),
     replicators: (setup === 'machines' ? machines : count(random.pick([1, 1, 2]))).map(
       (at) => `replicator${at}`,
     ),
   }
-  const faults = count(random.between(1, 6)).flatMap(() => repeatedFault(random, layout))
+  const [suspect, other] = random.pick([
+    [1, 2],
+    [2, 1],
+  ] as const)
+  const shapes = count(random.between(1, 4)).map(() =>
+    shapeOf(random, layout, random.chance(0.7) ? suspect : random.pick(machines)),
+  )
+  const faults = [
+    ...shapes.flatMap((shape) => repeatedFault(random, shape, 150)),
+    ...lastingShapesOf(random, layout, other).flatMap((shape) => repeatedFault(random, shape, 1_500)),
+  ]
   return {
     ...layout,
     limits: {
@@ -103,14 +125,17 @@ function clientsOf(random: SeededRandom, coordinators: readonly number[]): Plann
     ['put', 'delete', 'conditional put', 'conditional put', 'conditional delete'],
   ])
   const reads = random.pick<Request[]>([
-    ['get'],
     ['get', 'head'],
+    ['get', 'get', 'get', 'list'],
     ['get', 'get', 'head', 'list'],
     ['get', 'list'],
   ])
   return coordinators.flatMap((coordinator) => {
     const burstLength = random.pick([1, 1, 40])
     return [
+      ...(random.chance(0.4)
+        ? [{ coordinator, requests: ['put new'] as const, everyMs: spread(random, 150, 600), burstLength: 1 }]
+        : []),
       { coordinator, requests: writes, everyMs: spread(random, 100, 2_000), burstLength: 1 },
       {
         coordinator,
@@ -122,25 +147,51 @@ function clientsOf(random: SeededRandom, coordinators: readonly number[]): Plann
   })
 }
 
-function repeatedFault(random: SeededRandom, layout: Layout): Omit<PlannedFault, 'number'>[] {
-  const shape = shapeOf(random, layout)
-  const [usualMs, gapMs] = [spread(random, 150, 12_000), spread(random, 200, 3_000)]
+function repeatedFault(
+  random: SeededRandom,
+  shape: Shape,
+  usualMsMin: number,
+): Omit<PlannedFault, 'number'>[] {
+  const [usualMs, gapMs] = [spread(random, usualMsMin, 40 * usualMsMin), spread(random, 200, 3_000)]
   const faults = []
   for (let atMs = spread(random, 50, 3_000); atMs < playMs && faults.length < repetitionsMax; ) {
     const forMs = Math.min(spread(random, usualMs / 2, usualMs * 2), playMs - atMs)
-    faults.push({ ...shape, atMs, forMs, afterEvents: random.pick([0, random.between(1, 30)]) })
+    faults.push({ ...shape, atMs, forMs, afterWriteMs: random.chance(0.7) ? 3 * random.next() : undefined })
     atMs += forMs + spread(random, gapMs / 2, gapMs * 2)
   }
   return faults
 }
 
+/**
+ * Most of the protocol matters only while the copies differ. So the stores of this machine often miss the writes of one coordinator, while
+ * nothing replicates. A coordinator may also be so busy that all its messages are late.
+ */
+function lastingShapesOf(
+  random: SeededRandom,
+  { shards, coordinators, replicators }: Layout,
+  machine: number,
+): Shape[] {
+  const plain = { others: [], isOneWay: false, amount: 0 }
+  const stores = shards.flat().map(storeName)
+  const lagging = stores.filter((name) => name.endsWith(String(machine)))
+  const shapes: Shape[] = []
+  if (random.chance(0.7))
+    shapes.push({ ...plain, kind: 'refuse', targets: [random.pick(coordinators)], others: lagging })
+  if (shapes.length > 0 && random.chance(0.7)) shapes.push({ ...plain, kind: 'pause', targets: replicators })
+  const amount = random.between(delayMsMax / 4, delayMsMax)
+  if (random.chance(0.3))
+    shapes.push({ ...plain, kind: 'delay', targets: [random.pick(coordinators)], others: stores, amount })
+  return shapes
+}
+
+/** Most faults of stores are on the machine with this number. */
 function shapeOf(
   random: SeededRandom,
   { setup, shards, coordinators, replicators }: Layout,
-): Pick<PlannedFault, 'kind' | 'targets' | 'others' | 'isOneWay' | 'amount'> {
+  number: number,
+): Shape {
   const stores = shards.flat().map(storeName)
   const daemons = [...coordinators, ...replicators]
-  const number = random.between(1, coordinators.length)
   const onMachine = (name: string) => name.endsWith(String(number))
   const machine = [...daemons, ...stores].filter(onMachine)
   const coordinator = [random.pick(coordinators)]
@@ -149,8 +200,15 @@ function shapeOf(
     stores.filter(onMachine),
     random.pick(shards).map(storeName),
   ])
-  const disks = random.pick([[random.pick(stores)], stores.filter(onMachine)])
-  const processes = random.pick([coordinator, replicators, disks, setup === 'machines' ? machine : disks])
+  const disks = random.pick([[random.pick(stores.filter(onMachine))], stores.filter(onMachine)])
+  const processes = random.pick([
+    coordinator,
+    coordinator,
+    replicators,
+    disks,
+    disks,
+    setup === 'machines' ? machine : disks,
+  ])
   const links = random.pick<readonly [readonly string[], readonly string[]]>([
     [coordinator, someStores],
     [coordinator, disks],
@@ -182,6 +240,8 @@ function shapeOf(
       'lose',
       'delay',
       'delay',
+      'hang disk',
+      'hang disk',
       'hang disk',
       'hang disk',
       'slow disk',

@@ -6,7 +6,7 @@ import { Network } from '../runtime/network.js'
 import { Scheduler, scheduler } from '../runtime/scheduler.js'
 import { withExceptions } from './exceptions.js'
 import { Faults } from './faults.js'
-import { describeFault, planOf, playMs } from './plan.js'
+import { describeFault, type PlannedFault, planOf, playMs } from './plan.js'
 import { Site } from './site.js'
 import { Workload } from './workload.js'
 
@@ -82,12 +82,15 @@ async function checkProgress(site: Site, workload: Workload): Promise<string[]> 
   }
   if (!(await pollUntil(serves, { everyMs: 500, withinMs: boundsMs.serving })))
     return [`The site does not serve within ${boundsMs.serving} ms after the last fault`]
+  for (const key of workload.keys.slice(keys.length))
+    if (!(await workload.send(1, 'head', key)))
+      return [`${key} cannot be read, although the site serves again`]
   await pollUntil(() => findLags(site, workload).length === 0, { everyMs: 500, withinMs: boundsMs.copies })
   return findLags(site, workload).map((lag) => `${lag} ${boundsMs.copies} ms after the last fault`)
 }
 
-function findLags({ plan, replicas, copies }: Site, { operations }: Workload): string[] {
-  const lags = plan.keys.flatMap((key) => {
+function findLags({ plan, replicas, copies }: Site, { keys, operations }: Workload): string[] {
+  const lags = keys.flatMap((key) => {
     const own = replicas.filter((each) => each.key === key)
     const newest = own.reduce((most, { version }) => (version > most ? version : most), '')
     if (!operations.some(({ version, writes }) => version === newest && writes !== undefined)) return []
@@ -105,10 +108,16 @@ function findLags({ plan, replicas, copies }: Site, { operations }: Workload): s
 /** A coordinator must not take its own pause for the silence of a node. See "Pauses of a coordinator" in docs/design/protocol.md. */
 function findFalseOutages({ outdated }: Site, { played }: Faults): string[] {
   return outdated.flatMap(({ node, by, atMs }) => {
-    const isExplained = played.some(({ planned: { kind, targets }, startMs: fromMs, endMs }) => {
-      const isHarmless = kind === 'expire session' || (kind === 'pause' && targets.join() === by)
-      return !isHarmless && fromMs <= atMs && endMs > atMs - aftermathMs
-    })
+    // One change covers all silent stores of a machine. A coordinator that stops in the middle of a write leaves a store without it.
+    const mayCause = ({ kind, targets, others }: PlannedFault) =>
+      [...targets, ...others].some((name) => name.startsWith('store') && name.at(-1) === node.at(-1)) ||
+      targets.some(
+        (name) => name.startsWith('coordinator') && (kind === 'kill' || (kind === 'pause' && name !== by)),
+      )
+    const isExplained = played.some(
+      ({ planned, startMs: fromMs, endMs }) =>
+        fromMs <= atMs && endMs > atMs - aftermathMs && mayCause(planned),
+    )
     return isExplained
       ? []
       : `${by} has recorded the healthy store ${node} as outdated at ${atMs.toFixed(1)} ms`

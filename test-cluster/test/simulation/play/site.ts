@@ -35,6 +35,8 @@ export class Site {
   readonly replicas: SentReplica[] = []
   /** Each time that a node was recorded as outdated, and by whom. */
   readonly outdated: { readonly node: string; readonly by: string; readonly atMs: number }[] = []
+  /** Each is called once, when the next needle is stored. */
+  readonly afterNextWrite: (() => void)[] = []
   readonly #processes = new Map<string, SimulatedProcess>()
   #copies = model.emptyCopyRecord
 
@@ -126,6 +128,7 @@ export class Site {
         const period = { fromMs: scheduler.nowMs, toMs: Infinity }
         this.replicas.push({ key, node, version: formatVersion(version), value, sender, ...period })
         scheduler.note(`stores ${key} = ${value} as ${formatVersion(version)} from ${sender}`)
+        for (const work of this.afterNextWrite.splice(0)) work()
       },
     })
     process.onKill.add(() => store.crash(() => process.random.chance(0.5)))

@@ -27,6 +27,8 @@ export class Workload {
   readonly operations: Operation[] = []
   /** Errors that no fault explains. */
   readonly problems: string[] = []
+  /** The planned keys, and the keys that are written only once. */
+  readonly keys: string[]
   inFlight = 0
   readonly #site: Site
   readonly #lastSeen = new Map<string, { readonly etag: string; readonly value: string }>()
@@ -35,6 +37,7 @@ export class Workload {
 
   constructor(site: Site) {
     this.#site = site
+    this.keys = [...site.plan.keys]
   }
 
   /** It does not wait for responses, so requests pile up behind a fault, as those of visitors do. */
@@ -48,7 +51,9 @@ export class Workload {
       await sleep(-Math.log(1 - random.next()) * everyMs)
       for (let left = burstLength; left > 0; left--) {
         if (scheduler.nowMs >= untilMs) return
-        const [request, key] = [random.pick(requests), random.pick(this.#site.plan.keys)]
+        const request = random.pick(requests)
+        const key = request === 'put new' ? `new${this.keys.length}` : random.pick(this.#site.plan.keys)
+        if (request === 'put new') this.keys.push(key)
         if (open < requestsPerClientMax) {
           open++
           void this.send(coordinator, request, key).then(() => open--)
@@ -145,9 +150,9 @@ export class Workload {
     return [this.#seen(key, open?.photo)]
   }
 
-  /** A listing counts as a read of every key. */
+  /** A listing counts as a read of every planned key. */
   async #list(bucket: Bucket): Promise<Step[]> {
-    const { photos } = await bucket.list()
+    const { photos } = await bucket.list({ prefix: 'key' })
     return this.#site.plan.keys.map((key) =>
       this.#seen(
         key,

@@ -33,8 +33,6 @@ export class SimulatedProcess {
   readonly modules = new Map<unknown, unknown>()
   readonly onKill = new Set<() => void>()
   isAlive = true
-  /** Runs `work` after so many further events of this process. */
-  readonly countdowns = new Set<{ events: number; readonly work: () => void }>()
   readonly held: SimulatedEvent[] = []
   pauses = 0
 
@@ -143,8 +141,6 @@ export class Scheduler {
     if (owner.pauses > 0) return void owner.held.push(event)
     this.nowMs = event.dueMs
     this.current = owner
-    for (const countdown of owner.countdowns)
-      if (--countdown.events === 0 && owner.countdowns.delete(countdown)) this.outside.run(countdown.work)
     try {
       work()
     } catch (error) {
