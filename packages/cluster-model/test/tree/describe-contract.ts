@@ -4,8 +4,7 @@ import { describeNodes, describeRaces } from './tree-contract.js'
 import { describeTurns, describeWatches } from './watch-contract.js'
 
 /** The contract of every tree. */
-export function describeContract(kind: TreeKind): void {
-  const backend = useTreeBackend(kind)
+export function describeContract(kind: TreeKind, backend = useTreeBackend(kind)): void {
   describeNodes(backend)
   describeRaces(backend)
   describeEphemerals(backend)

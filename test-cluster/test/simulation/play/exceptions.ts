@@ -1,6 +1,6 @@
 // The exceptions of docs/design/consistency.md that the history checker does not know, because real processes hardly ever meet them.
 // Each function weakens only the operations that its exception covers. Pure.
-import type { History, Operation } from '../../consistency/checker/history.js'
+import { faultsDuring, type History, type Operation } from '../../consistency/checker/history.js'
 import type { SentReplica } from './site.js'
 
 export interface SimulatedHistory extends History {
@@ -8,7 +8,26 @@ export interface SimulatedHistory extends History {
 }
 
 export function withExceptions(history: SimulatedHistory): History {
-  return { ...history, operations: history.operations.flatMap((operation) => sentTwice(operation, history)) }
+  const operations = history.operations.map((operation) => competing(operation, history))
+  return { ...history, operations: operations.flatMap((operation) => sentTwice(operation, history)) }
+}
+
+/**
+ * "Conditional and unconditional writes compete for one name while nodes fail": the conditional write can overlook an unconditional one
+ * whose coordinator reaches neither ZooKeeper nor its node.
+ */
+function competing(operation: Operation, { operations, faults, isStrict }: SimulatedHistory): Operation {
+  const { key, expects, writes, startMs, endMs } = operation
+  if (expects === undefined || writes === undefined || isStrict === true) return operation
+  const isOverlooked = (other: Operation) => {
+    if (other.key !== key || other.writes === undefined || other.expects !== undefined) return false
+    const during = other.startMs < endMs && other.endMs > startMs ? faultsDuring(other, faults) : []
+    return (
+      during.some(({ zookeeper }) => zookeeper !== undefined) &&
+      during.some(({ nodes }) => nodes !== undefined)
+    )
+  }
+  return operations.some(isOverlooked) ? { ...operation, expects: undefined } : operation
 }
 
 /** "A write is sent twice": each further version may take effect too, and has another ETag. */

@@ -97,10 +97,13 @@ export function planOf(seed: number): Plan {
   const shapes = count(random.between(1, 4)).map(() =>
     shapeOf(random, layout, random.chance(0.7) ? suspect : random.pick(machines)),
   )
-  const faults = [
+  let faults = [
     ...shapes.flatMap((shape) => repeatedFault(random, shape, 150)),
     ...lastingShapesOf(random, layout, other).flatMap((shape) => repeatedFault(random, shape, 1_500)),
   ]
+  const splitting = new SeededRandom(~seed)
+  if ((setup === 'machines' || layout.shards.length > 1) && splitting.chance(0.4))
+    faults = [...faults.slice(0, splitting.between(0, 10)), ...splitFaults(splitting, layout)]
   return {
     ...layout,
     limits: {
@@ -182,6 +185,36 @@ function lastingShapesOf(
   if (random.chance(0.3))
     shapes.push({ ...plain, kind: 'delay', targets: [random.pick(coordinators)], others: stores, amount })
   return shapes
+}
+
+/** Two coordinators lose different stores, each in its own rhythm. One of them may also learn late what the other has recorded. */
+function splitFaults(random: SeededRandom, { setup, shards, coordinators, replicators }: Layout) {
+  const isByShard = shards.length > 1 && (setup === 'daemons' || random.chance(0.3))
+  const plain = { others: [], isOneWay: false, amount: delayMsMax }
+  const shapes = coordinators.slice(0, 2).map((name, at): Shape => {
+    const nodes = isByShard
+      ? shards.filter((_, each) => each % 2 === at).flat()
+      : shards.map((each) => each[at] as number)
+    return { ...plain, kind: 'refuse', targets: [name], others: nodes.map(storeName) }
+  })
+  const targets = [random.pick(coordinators)]
+  const lateness = random.pick<Shape[]>([
+    [{ ...plain, kind: 'lose majority', targets }],
+    [{ ...plain, kind: 'delay', targets, others: ['zookeeper'] }],
+    [
+      {
+        ...plain,
+        kind: 'delay',
+        targets: [...targets, ...replicators],
+        others: shards.flat().map(storeName),
+      },
+    ],
+    [{ ...plain, kind: 'pause', targets: replicators }],
+  ])
+  return [
+    ...shapes.flatMap((shape) => repeatedFault(random, shape, isByShard ? 500 : 50)),
+    ...lateness.flatMap((shape) => repeatedFault(random, shape, 500)),
+  ]
 }
 
 /** Most faults of stores are on the machine with this number. */

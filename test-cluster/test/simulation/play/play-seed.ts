@@ -71,8 +71,11 @@ export async function playSeed(seed: number, faultNumbers?: readonly number[]): 
 /** Call it when the faults have ended. Its last reads also show whether a write was lost. */
 async function checkProgress(site: Site, workload: Workload): Promise<string[]> {
   const { keys, coordinators } = site.plan
+  const unread = workload.keys.slice(keys.length)
   const serves = async () => {
     if (workload.inFlight > 0) return false
+    for (; unread.length > 0; unread.shift())
+      if (!(await workload.send(1, 'head', unread[0] as string))) return false
     for (const at of coordinators.keys()) {
       for (const key of keys) if (!(await workload.send(at + 1, 'get', key))) return false
       for (const request of ['list', 'put', 'conditional put', 'delete'] as const)
@@ -82,9 +85,6 @@ async function checkProgress(site: Site, workload: Workload): Promise<string[]> 
   }
   if (!(await pollUntil(serves, { everyMs: 500, withinMs: boundsMs.serving })))
     return [`The site does not serve within ${boundsMs.serving} ms after the last fault`]
-  for (const key of workload.keys.slice(keys.length))
-    if (!(await workload.send(1, 'head', key)))
-      return [`${key} cannot be read, although the site serves again`]
   await pollUntil(() => findLags(site, workload).length === 0, { everyMs: 500, withinMs: boundsMs.copies })
   return findLags(site, workload).map((lag) => `${lag} ${boundsMs.copies} ms after the last fault`)
 }

@@ -1,5 +1,6 @@
 // The bundler puts these in place of the globals of the same names: the clocks, the timers and chance of the current process.
 import { type Phase, scheduler, type SimulatedEvent } from '../runtime/scheduler.js'
+import { randomUUID } from './crypto.js'
 
 /** Far from midnight, when the stores change their sums. */
 const epochMs = Date.UTC(2027, 0, 1, 12)
@@ -94,6 +95,7 @@ export {
   now as 'Date.now',
   pid as 'process.pid',
   random as 'Math.random',
+  randomUUID as 'crypto.randomUUID',
   timeoutSignal as 'AbortSignal.timeout',
   uptime as 'process.uptime',
 }
