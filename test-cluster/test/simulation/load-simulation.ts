@@ -1,5 +1,5 @@
 // Bundles the real daemons with simulated clocks, chance, sockets and files, and loads the bundle. The product has no seam for this.
-import { build, type Plugin } from 'esbuild'
+import { build, type Plugin, stop } from 'esbuild'
 import { randomUUID } from 'node:crypto'
 import { mkdirSync, readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
@@ -52,7 +52,7 @@ export async function loadSimulation(mutant?: Omit<Mutant, 'suite'>): Promise<Pl
     define: { 'process.env': JSON.stringify({ BACKPACK_ZOOKEEPER_CLIENT: 'javascript' }) },
     plugins: [simulationPlugin(mutant)],
     logLevel: 'error',
-  })
+  }).finally(stop)
   try {
     return ((await import(pathToFileURL(outfile).href)) as { playSeed: PlaySeed }).playSeed
   } finally {

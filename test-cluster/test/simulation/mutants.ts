@@ -87,3 +87,21 @@ export function mutantOf(title: string): SimulatedMutant {
     `There is no mutant "${title}". These exist:\n${mutants.map((each) => each.title).join('\n')}`,
   )
 }
+
+/**
+ * By title: a seed of a search that has found the mutant. A change of the product's timing can make it miss, and a test then searches on
+ * from there. README.md says why the other mutants are missing.
+ */
+export const findingSeeds: Readonly<Record<string, number>> = {
+  'rechecks nodes only before the first attempt': 334,
+  'lists without a disk that has just begun to hang': 280,
+  'takes a late refusal for silence': 4366,
+  'takes its own pause for the silence of a node': 28,
+  'ignores the fences of writes': 1,
+  'reads from one replica without checking its siblings': 5,
+  'ignores a node whose disk is slow': 35,
+  'acknowledges writes before the leases have expired': 9,
+  'uses leases after they have expired': 5,
+  'ignores the intents of conditional writes': 10,
+  'trusts incomplete shards': 77,
+}

@@ -67,7 +67,10 @@ function callsOf(random: SeededRandom, versionOf: () => string): Record<string, 
   const version = versionOf()
   const fence = { expected: random.pick([undefined, undefined, noVersion, versionOf()]) }
   const put = (client: HttpNodeClient, node: Node, each: string) => {
-    const [body, metadata] = [Buffer.from(version + each), { headers: { [attributeHeaders.etag]: version } }]
+    const [body, metadata] = [
+      Buffer.from(version + each),
+      { headers: { [attributeHeaders.etag]: version }, expiresAtMs: undefined },
+    ]
     const options = { sizeBytes: body.length, contentType: 'text/plain', version, metadata, fence }
     return client.put(node, pathOfName(each), body, options)
   }

@@ -63,7 +63,6 @@ const closing = Symbol('closing')
 
 export class ConnectionEnd<Message = unknown> {
   readonly peerName: string
-  onMessage: (message: Message) => void = () => undefined
   /** Not called after close(). */
   onClose: (error: Error) => void = () => undefined
   readonly #process: SimulatedProcess
@@ -79,6 +78,9 @@ export class ConnectionEnd<Message = unknown> {
     this.#process = process
     process.onKill.add(this.#closeOnKill)
   }
+
+  /** The owner replaces it. */
+  onMessage(_message: Message): void {}
 
   send(message: unknown): void {
     if (this.#isClosed) return
@@ -122,7 +124,7 @@ export class ConnectionEnd<Message = unknown> {
     const listener = network.listeners.get(this.peerName)
     if (listener === undefined) return undefined
     const peer = new ConnectionEnd(this.#process.name, listener.process)
-    peer.#peer = this as ConnectionEnd
+    peer.#peer = this
     listener.accept(peer)
     return (this.#peer = peer)
   }

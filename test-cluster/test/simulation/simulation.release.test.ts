@@ -1,0 +1,54 @@
+import { expect, inject, test } from 'vitest'
+import { printedRandom } from '../../src/helpers/seeded-random.js'
+import { loadSimulation } from './load-simulation.js'
+import { findingSeeds, mutantOf } from './mutants.js'
+import { describeFailure, search, shrink } from './search.js'
+
+/** The rarest mutant fails about one seed in 4,000. */
+const seedsPerMutantMax = 3_000
+
+test('100 seeds each give the same trace twice', async () => {
+  const [one, other] = [await loadSimulation(), await loadSimulation()]
+  const seeds = Array.from({ length: 100 }, (_, at) => at + 1)
+  const hashes = new Map<number, string>()
+  for (const seed of seeds) hashes.set(seed, (await one(seed)).traceHash)
+  for (const seed of seeds.toReversed())
+    expect((await other(seed)).traceHash, `seed ${seed}`).toBe(hashes.get(seed))
+  expect(new Set(hashes.values()).size).toBe(seeds.length)
+})
+
+test('further seeds pass', async () => {
+  const play = await loadSimulation()
+  const firstSeed = printedRandom('simulation').between(1, 10 ** 9 / 2)
+  const count = inject('isGate') ? 100 : 1_500
+  const { failedSeed } = await search(play, firstSeed, (played) => played < count)
+  if (failedSeed === undefined) return
+  const failure = describeFailure(await shrink(play, failedSeed, await play(failedSeed)))
+  expect.unreachable(`${failure}\nTo repeat it: npm run simulate -- --seed ${failedSeed}`)
+})
+
+test.each(Object.entries(findingSeeds))('a seed finds the mutant that %s', async (title, firstSeed) => {
+  const [mutated, intact] = [await loadSimulation(mutantOf(title)), await loadSimulation()]
+  const { failedSeed = Number.NaN } = await search(mutated, firstSeed, (played) => played < seedsPerMutantMax)
+  expect(failedSeed).not.toBeNaN()
+  expect((await intact(failedSeed)).problems).toEqual([])
+})
+
+test('a failure is shrunk to faults that repeat it', async () => {
+  const title = 'takes its own pause for the silence of a node'
+  const play = await loadSimulation(mutantOf(title))
+  const { failedSeed = 0 } = await search(
+    play,
+    findingSeeds[title] ?? 1,
+    (played) => played < seedsPerMutantMax,
+  )
+  const failure = await play(failedSeed)
+  const shrunk = await shrink(play, failedSeed, failure)
+  expect(shrunk.faults.length).toBeLessThan(failure.faults.length / 2)
+  const repeated = await play(
+    failedSeed,
+    shrunk.faults.map(({ number }) => number),
+  )
+  expect(describeFailure(repeated)).toMatch(/^False outage: .*The faults that matter:.*pause coordinator/s)
+  expect(repeated.traceHash).toBe(shrunk.traceHash)
+})
