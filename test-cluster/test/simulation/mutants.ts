@@ -78,7 +78,14 @@ const revertedFixes: readonly SimulatedMutant[] = [
   },
 ]
 
-export const mutants: readonly SimulatedMutant[] = [...revertedFixes, ...ofHistories, ...ofPackages]
+const foundBySimulation: readonly SimulatedMutant[] = [
+  {
+    title: 'overlooks a conditional write whose intent another one has removed',
+    edits: [{ file: `${consistency}/unconditional-write.ts`, text: ' || isConditional(expected)', replacement: '' }],
+  },
+]
+
+export const mutants: readonly SimulatedMutant[] = [...revertedFixes, ...foundBySimulation, ...ofHistories, ...ofPackages]
 
 export function mutantOf(title: string): SimulatedMutant {
   const mutant = mutants.find((each) => each.title === title)
@@ -97,7 +104,8 @@ export const findingSeeds: Readonly<Record<string, number>> = {
   'lists without a disk that has just begun to hang': 280,
   'takes a late refusal for silence': 4366,
   'takes its own pause for the silence of a node': 28,
-  'ignores the fences of writes': 1,
+  'overlooks a conditional write whose intent another one has removed': 1_000_260,
+  'ignores the fences of writes': 197,
   'reads from one replica without checking its siblings': 5,
   'ignores a node whose disk is slow': 35,
   'acknowledges writes before the leases have expired': 9,

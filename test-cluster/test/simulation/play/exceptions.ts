@@ -1,6 +1,6 @@
 // The exceptions of docs/design/consistency.md that the history checker does not know, because real processes hardly ever meet them.
 // Each function weakens only the operations that its exception covers. Pure.
-import { faultsDuring, type History, type Operation } from '../../consistency/checker/history.js'
+import { faultsDuring, type History, type Operation, type Value } from '../../consistency/checker/history.js'
 import type { SentReplica } from './site.js'
 
 export interface SimulatedHistory extends History {
@@ -8,7 +8,9 @@ export interface SimulatedHistory extends History {
 }
 
 export function withExceptions(history: SimulatedHistory): History {
-  const operations = history.operations.map((operation) => competing(operation, history))
+  const operations = history.operations.map((operation) =>
+    mayOverlookRival(operation, history) || mayOverlookMove(operation, history) ? { ...operation, expects: undefined } : operation,
+  )
   return { ...history, operations: operations.flatMap((operation) => sentTwice(operation, history)) }
 }
 
@@ -16,9 +18,9 @@ export function withExceptions(history: SimulatedHistory): History {
  * "Conditional and unconditional writes compete for one name while nodes fail": the conditional write can overlook an unconditional one
  * whose coordinator reaches neither ZooKeeper nor its node.
  */
-function competing(operation: Operation, { operations, faults, isStrict }: SimulatedHistory): Operation {
+function mayOverlookRival(operation: Operation, { operations, faults, isStrict }: SimulatedHistory): boolean {
   const { key, expects, writes, startMs, endMs } = operation
-  if (expects === undefined || writes === undefined || isStrict === true) return operation
+  if (expects === undefined || writes === undefined || isStrict === true) return false
   const isOverlooked = (other: Operation) => {
     if (other.key !== key || other.writes === undefined || other.expects !== undefined) return false
     const during = other.startMs < endMs && other.endMs > startMs ? faultsDuring(other, faults) : []
@@ -27,7 +29,25 @@ function competing(operation: Operation, { operations, faults, isStrict }: Simul
       during.some(({ nodes }) => nodes !== undefined)
     )
   }
-  return operations.some(isOverlooked) ? { ...operation, expects: undefined } : operation
+  return operations.some(isOverlooked)
+}
+
+/**
+ * "A write fails, and a copy fails too": a request can find the previous object while an unacknowledged write has moved it to a shard that
+ * this request cannot reach.
+ */
+function mayOverlookMove(operation: Operation, { operations, replicas, faults, shards = [] }: SimulatedHistory): boolean {
+  const { key, expects, startMs, endMs } = operation
+  const unreachable = shards.length > 1 ? faultsDuring(operation, faults).flatMap(({ nodes = [] }) => nodes) : []
+  const hidden = shards.filter((nodes) => nodes.every((node) => unreachable.includes(node))).flat()
+  if (expects === undefined || hidden.length === 0) return false
+  const isUnacknowledged = (value: Value) =>
+    operations.some((each) => each.writes === value && (each.isIndeterminate === true || each.endMs > startMs))
+  const own = replicas.filter((each) => each.key === key && each.value !== null && each.fromMs < endMs)
+  const found = own.findLast(({ node, value }) => !hidden.includes(node) && ('isNot' in expects || value === expects.is))
+  return own.some(
+    ({ node, value, version }) => hidden.includes(node) && version > (found?.version ?? version) && isUnacknowledged(value),
+  )
 }
 
 /** "A write is sent twice": each further version may take effect too, and has another ETag. */

@@ -14,6 +14,7 @@ import { isConditional } from '../clock/version-clock.js'
 import type { ConsistencyScope } from './consistency-context.js'
 import { bucketOf, withShards } from './current-bucket.js'
 import { findIn, type NameLookup } from './find-name.js'
+import type { WriteIntent } from './intent-reader.js'
 import type { LeaseUse } from './read-leases.js'
 
 /** A write that at least one node has stored. */
@@ -65,7 +66,9 @@ export class UnconditionalWrite {
     // A conditional write that has no intent yet looks the name up later, and finds this write.
     const intents = await this.#scope.context.intents.read(this.#name)
     if (intents === undefined) return newer
-    return intents.findLast((intent) => intent.expected < version && version < intent.version)?.version
+    // A conditional write removes the intent of the conditional write that it has seen, and that one may have overlooked this write.
+    const mayHaveOverlooked = ({ expected }: WriteIntent) => expected < version || isConditional(expected)
+    return intents.findLast((intent) => version < intent.version && mayHaveOverlooked(intent))?.version
   }
 
   /** Otherwise a newer version on a node may have been acknowledged before this write began. */
