@@ -100,7 +100,7 @@ async function visit(site: Site, machine: TestServer, keyOf: (name: string) => s
     open.add(probe)
     if (probe.kind === 'original') labels.set(probe.name, status === 200 ? labelOf(body) : undefined)
     // The next probe is the same variant without a watermark.
-    if (probe.kind === 'variant' && status === 200 && !(await isMarked(body)))
+    if (probe.kind === 'variant' && status === 200 && !(await hasWatermark(body)))
       open.add(probes[probes.indexOf(probe) + 1]!)
   }
   await Promise.all(probes.filter(({ kind }) => kind !== 'unmarked variant').map(tryProbe))
@@ -156,7 +156,7 @@ async function verdictOf(url: string, request: Request): Promise<BufferedRespons
   return response
 }
 
-async function isMarked(image: Buffer): Promise<boolean> {
+async function hasWatermark(image: Buffer): Promise<boolean> {
   const id = image.toString('base64')
   if (!markedImages.has(id))
     markedImages.set(

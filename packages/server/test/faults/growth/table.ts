@@ -5,7 +5,7 @@
 // - names: it may scan the index logs or list a bucket.
 // - bytes: it may read or write every photo.
 //
-// An operation of the first two classes has a task, or the reason why it cannot be measured. See "The growth test" in CONTRIBUTING.md.
+// An operation of the first two classes has a task, or the reason why it cannot be measured. See "The growth test" in ../README.md.
 import * as tasks from './tasks.js'
 
 interface Entry {

@@ -1,4 +1,4 @@
-// The model test of an owner's years: uploads, accidents and commands in generated orders. CONTRIBUTING.md says how to repeat a failure.
+// The model test of an owner's years: uploads, accidents and commands in generated orders. ../README.md says how to repeat a failure.
 import { faultCount, fullFaults } from '@backpack/test-cluster/fault-count'
 import { afterAll, expect, test } from 'vitest'
 import { play } from './play.js'
