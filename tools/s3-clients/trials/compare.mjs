@@ -1,5 +1,5 @@
 // Usage: node compare.mjs ENDPOINT BUCKET fill|run. `run` makes the ordinary requests of minio-js and the AWS SDK, and prints the outcome
-// of each, and the message of each refusal. It leaves the objects of `fill` as they are. The names are those in docs/applications/minio.md.
+// of each, and the message of each refusal. It leaves the objects of `fill` as they are. The names are those in docs/reference/minio.md.
 import * as sdk from '@aws-sdk/client-s3'
 import { Upload } from '@aws-sdk/lib-storage'
 import { createPresignedPost } from '@aws-sdk/s3-presigned-post'

@@ -1,4 +1,4 @@
-// Sends the same requests to a real MinIO and to Backpack, before and after a move. The tables of docs/applications/minio.md must have
+// Sends the same requests to a real MinIO and to Backpack, before and after a move. The tables of docs/reference/minio.md must have
 // exactly the differences.
 // @module-tag chromium
 // @module-tag mc
@@ -27,7 +27,7 @@ const page = 'applications/minio.md'
 
 /** The cells of the table under a heading, by request: MinIO, Backpack, and the advice. */
 function tableOf(heading: string): Record<string, string[]> {
-  const sections = readFileSync(join(workspaceRoot, 'docs', page), 'utf8').split(/^#+ /m)
+  const sections = readFileSync(join(workspaceRoot, 'docs/reference/minio.md'), 'utf8').split(/^#+ /m)
   const lines = sections.find((section) => section.startsWith(`${heading}\n`))?.match(/^\| .* \|$/gm) ?? []
   const rows = lines.slice(2).map((line) => line.slice(2, -2).split(' | '))
   return Object.fromEntries(rows.map(([request = '', ...cells]) => [request, cells]))
@@ -107,7 +107,7 @@ test('the guide lists every difference from MinIO, in a new bucket and after a m
   const lasting = tableOf('Lasting differences')
   expectDifferences(expected, await trial(backpack, 'fresh'), {
     ...lasting,
-    ...tableOf("Matching MinIO's defaults"),
+    ...tableOf('Defaults that differ'),
   })
 
   reader.here.set('--dry-run', '--dry-run 2>&1')
