@@ -36,14 +36,20 @@ export const procedurePages = [
   'server/off-site.md',
   'server/recovery.md',
   'server/disks.md',
-  'server/upgrades.md',
   'machines/replica.md',
   'machines/operations.md',
   'machines/recovery.md',
   'appendix/daemons-operations.md',
   'appendix/daemons-backup.md',
   'appendix/single-store.md',
-  'appendix/older-upgrades.md',
+  'upgrades/README.md',
+  'upgrades/1.1.0.md',
+  'upgrades/1.2.0.md',
+  'upgrades/1.3.0.md',
+  'upgrades/1.4.0.md',
+  'upgrades/1.5.0.md',
+  'upgrades/1.6.0.md',
+  'upgrades/1.7.0.md',
 ]
 
 /** Like readPage(), for all of `procedurePages`. */
