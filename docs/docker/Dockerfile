@@ -1,4 +1,4 @@
-# An image for `backpack start`; see docs/server/deployment.md. Build it at the top of the repository:
+# An image for `backpack start`; see docs/server/docker.md. Build it at the top of the repository:
 #   docker build -f docs/docker/Dockerfile -t backpack .
 
 FROM node:26-slim AS build

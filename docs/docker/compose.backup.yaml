@@ -1,4 +1,4 @@
-# Gives the server the backup disk; docs/server/deployment.md says how to schedule the backups:
+# Gives the server the backup disk; docs/server/docker.md says how to schedule the backups:
 #   docker compose -f docs/docker/compose.yaml -f docs/docker/compose.backup.yaml up --detach
 services:
   backpack:

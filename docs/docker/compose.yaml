@@ -1,13 +1,13 @@
-# `backpack start` for production; docs/server/deployment.md says how to create the key files. After `docker load`:
+# `backpack start` for production; docs/server/docker.md says how to create the key files. With the image built or loaded:
 #   docker compose -f docs/docker/compose.yaml up --detach
 name: backpack
 
 services:
   backpack:
     image: backpack
-    # The image comes from a release's file. No registry has it.
+    # No registry has the image.
     pull_policy: never
-    # In a clone, `up --build` builds the image instead.
+    # In a clone, `up --build` builds it.
     build:
       context: ../..
       dockerfile: docs/docker/Dockerfile

@@ -36,6 +36,8 @@ export const procedurePages = [
   'server/off-site.md',
   'server/recovery.md',
   'server/disks.md',
+  'troubleshooting/disks.md',
+  'troubleshooting/photos.md',
   'machines/replica.md',
   'machines/operations.md',
   'machines/recovery.md',

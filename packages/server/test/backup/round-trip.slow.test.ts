@@ -214,19 +214,22 @@ async function serverOfManual() {
 }
 
 test('the commands of the manual back up, and restore a server and a folder', async () => {
-  const { server, follow, objectsIn } = await serverOfManual()
+  const { root, server, follow, objectsIn } = await serverOfManual()
   expect(await follow('Backing up a server')).toMatch(/^Backed up /)
-  expect(await follow('Listing the backups')).toContain('It keeps 7 daily and 4 weekly generations.')
   expect(await follow('Restoring a server')).toMatch(/^Restored the backup of /)
   expect(await objectsIn('var/lib/restored')).toEqual({ '2026/cat': 'cat' })
   expect(await follow('Testing a restore')).toContain('This is a drill.')
 
-  const time = new Date().toISOString()
-  await until(() => Date.now() > Date.parse(time), 'that time has passed')
   await server.send('DELETE', '2026/cat')
-  const rewind = (options: string) => follow('Restoring a folder', new Map([['--to 20d', options]]))
-  expect(await rewind(`--to ${time}`)).toMatch(/1 restored[^]*Nothing was changed/)
-  await rewind(`--to ${time} --yes`)
+  await follow('Backing up a server')
+  const [list = '', plan = '', rewind = ''] = readProcedures().get('Restoring a deleted folder')!
+  const listed = await runAsTyped(list, { root })
+  expect(listed).toContain('It keeps 7 daily and 4 weekly generations.')
+  const [, time = ''] = /^(\S+) +1 /m.exec(listed) ?? []
+  const here = new Map([['2026-03-09T03:15:00.398+01:00', time]])
+  expect(await runAsTyped(plan, { root, here })).toMatch(/1 restored[^]*Nothing was changed/)
+  expect(await server.objects()).toEqual({})
+  expect(await runAsTyped(rewind, { root, here })).toContain('Rewound photos/2026/: 1 restored.')
   expect(await server.objects()).toEqual({ '2026/cat': 'cat' })
 })
 
