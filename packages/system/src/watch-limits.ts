@@ -1,5 +1,5 @@
 // Warns before a process runs out of open files or memory. See docs/design/formats/alerts.md#open-files-and-memory.
-import { getHeapStatistics } from 'node:v8'
+import { getHeapSpaceStatistics, getHeapStatistics } from 'node:v8'
 import { countDescriptors, descriptorLimit, descriptorsToWarnAt } from './descriptors.js'
 import { formatBytes, formatCount } from './format.js'
 import type { Jobs, PeriodicJob } from './periodic-job.js'
@@ -10,7 +10,7 @@ const everyMs = 10_000
 const checks = { begin: 3, end: 6 }
 /** A warning lasts until the use is below this fraction of the use at which it began. */
 const endRatio = 0.9
-/** The limit of the heap includes the young generation, and V8 spends most of its time collecting well before it. */
+/** V8 spends most of its time collecting well before the heap is full. */
 const warningRatios = { heap: 0.7, memory: 0.9 }
 /** A slow count of the descriptors is repeated only after this many times its duration. */
 const countRestFactor = 500
@@ -76,8 +76,8 @@ function openFilesReader(daemonName: string): () => Reading {
     if (startedAtMs >= countAtMs && Number.isFinite(limit)) {
       open = countDescriptors()
       // The process may have been paused meanwhile, so the rest is at most a millisecond for each descriptor.
-      const restMs = Math.min(countRestFactor * (performance.now() - startedAtMs), open)
-      countAtMs = Number.isFinite(open) ? startedAtMs + restMs : 0
+      const pauseMs = Math.min(countRestFactor * (performance.now() - startedAtMs), open)
+      countAtMs = Number.isFinite(open) ? startedAtMs + pauseMs : 0
     }
     if (limit === undefined || !Number.isFinite(open))
       return {
@@ -97,11 +97,24 @@ function readMemory(daemonName: string): Reading {
     level: use.usedBytes / (ratio * use.limitBytes),
     message: `The ${subject} of ${daemonName} uses ${formatBytes(use.usedBytes)} of its ${formatBytes(use.limitBytes)} of memory`,
   })
-  const { used_heap_size: usedBytes, heap_size_limit: limitBytes } = getHeapStatistics()
   const machine = machineMemory()
   return [
-    reading('heap', warningRatios.heap, { usedBytes, limitBytes }),
+    reading('heap', warningRatios.heap, oldGeneration()),
     ...memoryGroups().map((group) => reading('container or unit', warningRatios.memory, group)),
     ...(machine === undefined ? [] : [reading('machine', warningRatios.memory, machine)]),
   ].reduce((highest, each) => (each.level > highest.level ? each : highest))
+}
+
+/**
+ * The part of the heap that can run out. V8's limit also includes the young generation, which takes up to 192 MiB on Node 24. That matters
+ * only beside a small limit from the command line.
+ */
+export function oldGeneration(): MemoryUse {
+  const options = [process.env['NODE_OPTIONS'], ...process.execArgv].join(' ')
+  const mebibytes = Number([...options.matchAll(/--max[-_]old[-_]space[-_]size=(\d+)/g)].at(-1)?.[1])
+  const spaces = getHeapSpaceStatistics().filter(({ space_name: name }) => !name.startsWith('new_'))
+  return {
+    usedBytes: spaces.reduce((sum, space) => sum + space.space_used_size, 0),
+    limitBytes: mebibytes > 0 ? mebibytes * 2 ** 20 : getHeapStatistics().heap_size_limit,
+  }
 }
