@@ -1,8 +1,8 @@
-// Each project is a stage of a test command, and the stages run one after the other. CONTRIBUTING.md says which command runs what.
+// Each project is a stage of a test command, and the stages run one after the other. tools/testing/README.md says which command runs what.
 import { execFileSync } from 'node:child_process'
 import { join } from 'node:path'
 import { defaultExclude, defineConfig, type TestUserConfig } from 'vitest/config'
-import './tools/setup/optimise-later.cjs'
+import { optimiseLater } from './tools/setup/optimise-later.cjs'
 import { catalogue } from './tools/setup/programs.mjs'
 import { internalEntries, sourceOf } from './tools/setup/workspace.mjs'
 import { FileOrder } from './tools/testing/file-order.js'
@@ -29,7 +29,8 @@ const passedEarlier = record?.passedEarlier ?? []
 const unsupported =
   Number.parseInt(process.versions.node, 10) >= 26 ? testFilesWith('^// @module-tag zookeeper-native') : []
 
-const optimiseLater = join(import.meta.dirname, 'tools/setup/optimise-later.cjs')
+optimiseLater()
+const optimiseLaterFile = join(import.meta.dirname, 'tools/setup/optimise-later.cjs')
 /** Saves CPU time in the workers and in the processes that they start. The other stages run V8 as users do. */
 const tunedV8 = {
   // A worker returns to the same code after minutes, and has no spare core for its garbage collector.
@@ -41,7 +42,7 @@ const tunedV8 = {
   ],
   env: {
     BACKPACK_TEST_SEED: chosenSeed ?? '1',
-    NODE_OPTIONS: `--require ${JSON.stringify(optimiseLater)} ${process.env['NODE_OPTIONS'] ?? ''}`,
+    NODE_OPTIONS: `--require ${JSON.stringify(optimiseLaterFile)} ${process.env['NODE_OPTIONS'] ?? ''}`,
   },
 }
 
