@@ -8,15 +8,8 @@ import { listPackages, readManifest } from './workspace.mjs'
 /** npm adds these to the `files` of a package.json by itself. */
 const alwaysPacked = ['README.md', 'LICENSE']
 const workspaceFields = ['scripts', 'devDependencies', 'overrides', 'packageManager']
-/** With these files, a deployment needs no clone. The rest of docs/docker stays out, because it may have a private .env. */
-const deploymentFiles = [
-  'docs/alerts.yaml',
-  'docs/cluster',
-  'docs/docker/compose.yaml',
-  'docs/docker/compose.backup.yaml',
-  'docs/docker/compose.tls.yaml',
-  'docs/systemd',
-]
+/** The root's `files` name the manual's parts one by one, because docs/docker may have a private .env. */
+const manualFiles = (readManifest(workspaceRoot).files ?? []).filter((name) => name.startsWith('docs/'))
 
 /**
  * @typedef {{ folder: string, manifest: import('./workspace.mjs').Manifest }} Source
@@ -54,7 +47,6 @@ export async function packRelease(folder) {
   const { zookeeper, ...optionalDependencies } = root.optionalDependencies ?? {}
   const manifest = {
     ...root,
-    files: [...(root.files ?? []), ...deploymentFiles],
     optionalDependencies,
     // npm would compile this addon as an optional dependency, but does not install an optional peer.
     peerDependencies: { zookeeper },
@@ -90,7 +82,13 @@ function stage({ folder, manifest }, stagingFolder) {
     const path = join(folder, name)
     if (existsSync(path)) cpSync(path, join(copy, name), { recursive: true })
   }
-  const fields = Object.entries(manifest).filter(([name]) => !workspaceFields.includes(name))
+  // Its messages name pages of the manual.
+  const added = manifest.name === '@backpack/coordinator' ? manualFiles : []
+  for (const name of added.filter((each) => existsSync(join(workspaceRoot, each))))
+    cpSync(join(workspaceRoot, name), join(copy, name), { recursive: true })
+  const fields = Object.entries({ ...manifest, files: [...(manifest.files ?? []), ...added] }).filter(
+    ([name]) => !workspaceFields.includes(name),
+  )
   writeFileSync(join(copy, 'package.json'), `${JSON.stringify(Object.fromEntries(fields), null, 2)}\n`)
   return copy
 }

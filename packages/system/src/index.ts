@@ -1,7 +1,7 @@
 export { anySignal } from './any-signal.js'
 export { appendLines } from './append-lines.js'
 export { escapeControls, jsonLine } from './escape-controls.js'
-export { childDirectory, findBuiltFile, forkWorker, versionOf } from './package-files.js'
+export { childDirectory, findBuiltFile, forkWorker, manualPage, versionOf } from './package-files.js'
 export {
   CrashCount,
   type CrashCountOptions,

@@ -23,6 +23,11 @@ export function findBuiltFile(fileName: string, moduleUrl: string): string | und
   return undefined
 }
 
+/** For messages: the installed file of a page such as `server/recovery.md`. A bundled copy of the package has no manual. */
+export function manualPage(page: string): string {
+  return findBuiltFile(`docs/${page}`, import.meta.url) ?? `docs/${page} in Backpack's package`
+}
+
 /**
  * The `cwd` for a child process that runs Node, which cannot start a thread or resolve a path in a directory that was removed. Undefined
  * while the working directory exists, so that relative paths keep their meaning.

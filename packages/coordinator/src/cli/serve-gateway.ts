@@ -1,6 +1,7 @@
 // The gateway part of the daemon: its output at the start, and SIGHUP.
 import { isReachable, codeOf, detailOf, showAddress } from '@backpack/protocol'
 import { CliError, exitCodes, listenError, printLine, printNote } from '@backpack/command-line'
+import { manualPage } from '@backpack/system'
 import type { Coordinator } from '../coordinator.js'
 import type { GatewayListening } from '../api/gateway/start-gateway.js'
 import { isOverlapping } from '../api/common/listen-address.js'
@@ -40,7 +41,7 @@ export class GatewayCommand {
 
   #configurationError(problems: readonly string[], cause?: unknown): CliError {
     return new CliError([`Invalid configuration in ${this.#configFile}:`, ...problems].join('\n  '), {
-      advice: 'docs/reference/configuration.md explains every key.',
+      advice: `${manualPage('reference/configuration.md')} explains every key.`,
       exitCode: exitCodes.usage,
       cause,
     })

@@ -1,5 +1,6 @@
 // Keeps a start from treating the files of another server, store or backup as its own.
 import { readModelCopy } from '@backpack/store-client'
+import { manualPage } from '@backpack/system'
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import {
@@ -57,7 +58,7 @@ export async function refuseForeignCopy(path: string, others: readonly string[] 
   const advice =
     successor === undefined
       ? `If that server's data directory is not mounted, mount it. If it is lost: ${takeoverCommand}`
-      : `${successor} has taken over, and is now the data directory. To reuse the other disks, see docs/server/recovery.md.`
+      : `${successor} has taken over, and is now the data directory. To reuse the other disks, see ${manualPage('server/recovery.md')}.`
   refuseStart(describeForeignCopy(path), `${keepFilesAdvice}\n${advice}`)
 }
 

@@ -1,7 +1,7 @@
 // What a machine says after it was removed from its cluster. If that was forced, its disks may have the only copy of some photos.
 import { FileTree, readCluster } from '@backpack/cluster-model'
 import { codeOf } from '@backpack/protocol'
-import { shellWord } from '@backpack/system'
+import { manualPage, shellWord } from '@backpack/system'
 import { existsSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { dataFiles, readMember } from '../directory/data-directory.js'
@@ -13,7 +13,7 @@ export async function adviseRemovedMachine(directory: string): Promise<string> {
     ...(disks.length === 0 ? ['DISK'] : disks).map(
       (disk) => `  backpack export ${shellWord(disk)} ./rescued`,
     ),
-    'For multipart objects, and for the way back into the cluster, see "Rescuing the photos of a removed machine" in docs/machines/recovery.md.',
+    `For multipart objects, and for the way back into the cluster, see "Rescuing the photos of a removed machine" in ${manualPage('machines/recovery.md')}.`,
   ].join('\n')
 }
 

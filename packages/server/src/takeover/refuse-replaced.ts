@@ -1,7 +1,7 @@
 // Keeps a server that was replaced by a takeover away from the stores of its successor.
 import { type ClusterTree, readCluster, type ServerNode } from '@backpack/cluster-model'
 import { ClusterError, detailOf, messageOf, type Secret } from '@backpack/protocol'
-import { type Jobs, type PeriodicJob, replacePrivateFile } from '@backpack/system'
+import { type Jobs, manualPage, type PeriodicJob, replacePrivateFile } from '@backpack/system'
 import {
   compareVersions,
   isRetiredSecret,
@@ -110,8 +110,7 @@ export async function markSuperseded(directory: string, place: string): Promise<
 }
 
 function supersededError(directory: string, evidence: string): ClusterError {
-  const advice =
-    'Disable this service. To make this machine a replica of the new server, see docs/machines/replica.md.'
+  const advice = `Disable this service. To make this machine a replica of the new server, see ${manualPage('machines/replica.md')}.`
   const message = `The server of ${directory} was replaced by \`backpack takeover\`, as ${evidence} records.\n${advice}`
   return new ClusterError('START_REFUSED', message)
 }

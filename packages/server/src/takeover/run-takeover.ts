@@ -28,7 +28,7 @@ import {
   writeModelCopy,
 } from '@backpack/store-client'
 import { Store } from '@backpack/store/internal'
-import { formatTime } from '@backpack/system'
+import { formatTime, manualPage } from '@backpack/system'
 import { randomBytes, randomUUID } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { join, resolve } from 'node:path'
@@ -109,7 +109,7 @@ export async function runTakeover(given: unknown, signal: AbortSignal): Promise<
       .map(({ place }) => place)
     for (const place of unmergedStores)
       printNote(
-        `Warning: ${place} is unmerged after a promotion, so it may have the only copy of some photos. The new server does not use it. To merge it, see "Reusing the other disks" in docs/server/recovery.md.`,
+        `Warning: ${place} is unmerged after a promotion, so it may have the only copy of some photos. The new server does not use it. To merge it, see "Reusing the other disks" in ${manualPage('server/recovery.md')}.`,
       )
     const publicBuckets = publicBucketsOf(copy.nodes)
     for (const { bucket, rights } of publicBuckets)
@@ -136,7 +136,7 @@ export async function runTakeover(given: unknown, signal: AbortSignal): Promise<
     if (survey.unseen.length > 0)
       printLine(`These stores could not be checked, and may be more recent: ${survey.unseen.join(', ')}.`)
     printLine(
-      'Keep the files of any other disk of the old server. To reuse such a disk, see docs/server/recovery.md.',
+      `Keep the files of any other disk of the old server. To reuse such a disk, see ${manualPage('server/recovery.md')}.`,
     )
     if (dryRun) for (const note of advice.startNotes) printLine(note)
     else printStartAdvice(advice)
@@ -315,7 +315,7 @@ async function requireCopy(directory: string): Promise<UsableCopy> {
   if (nodes === null)
     refuse(
       `The server of ${directory} has moved to ZooKeeper`,
-      'A cluster needs no takeover: its other machines keep serving. To bring this one back, see docs/machines/recovery.md.',
+      `A cluster needs no takeover: its other machines keep serving. To bring this one back, see ${manualPage('machines/recovery.md')}.`,
     )
   return { ...copy, nodes }
 }

@@ -9,7 +9,7 @@ import {
 } from '@backpack/cluster-model'
 import type { Finding } from '@backpack/command-line'
 import { type HostAndPort, messageOf, showAddress } from '@backpack/protocol'
-import { countOf, type RedisAccess } from '@backpack/system'
+import { countOf, manualPage, type RedisAccess } from '@backpack/system'
 
 const check = 'zookeeper'
 /** A daemon's session expires after a few seconds without contact. */
@@ -56,8 +56,7 @@ function judgeVersion(server: QueriedServer): Finding[] {
   if (!isEarlier && !['3.9.0', '3.9.1', '3.9.3'].includes(version)) return []
   const defect = version === '3.9.3' ? 'ZOOKEEPER-4925' : 'ZOOKEEPER-4785'
   const says = `${name} runs ZooKeeper ${version}, which can lose committed changes (${defect}). An outdated copy may then count as current`
-  const remedy =
-    'Upgrade one server at a time, to 3.9.4 or later, or to a 3.8 release from 3.8.4. See docs/machines/cluster.md'
+  const remedy = `Upgrade one server at a time, to 3.9.4 or later, or to a 3.8 release from 3.8.4. See ${manualPage('machines/cluster.md')}`
   return [{ check: 'zookeeper version', state: 'warn', says, remedy }]
 }
 
