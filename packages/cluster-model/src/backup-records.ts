@@ -42,7 +42,7 @@ const recordSchema = z.object({
     .optional(),
   /** The verification in progress: the share of the target, from 0 to 1, that it has done since it began. */
   verifying: z.object({ sinceMs: z.number(), share: z.number() }).optional(),
-  /** Of the run that is copying, as it last reported at `atMs`. */
+  /** The progress of the run that is copying, as it last reported at `atMs`. */
   progress: z
     .object({
       doneBytes: z.number(),

@@ -136,7 +136,7 @@ export interface AcceptedImages {
   /** Media types, such as `image/jpeg`. */
   readonly types: readonly string[]
   readonly bytesMax: number
-  /** Of all frames together. */
+  /** The pixels of all frames together. */
   readonly pixelsMax: number
 }
 
@@ -193,7 +193,7 @@ export interface BucketOrigin {
   readonly versionMs: number
   /** When the command was last run, perhaps with other credentials. */
   readonly changedAtMs: number
-  /** Of the copy in the background. */
+  /** The rate of the copy in the background. */
   readonly bytesPerSecond: number
   readonly allowsPartialListings: boolean
   /** @internal How many files the origin has according to the last command. It replaces the highest count so far. */
@@ -206,7 +206,7 @@ export interface BucketOrigin {
 
 /** Which changes of a bucket are reported. The URL and the secret are not in the snapshot. */
 export interface BucketEvents {
-  /** Of the target in the queue of events. It stays the same when the URL changes. */
+  /** The id of the target in the queue of events. It stays the same when the URL changes. */
   readonly id: string
   /** The scheme, host and port of the URL. */
   readonly receiver: string

@@ -27,7 +27,7 @@ export function startOptionsPathOf({
   return `${machine === undefined ? '' : `${treePaths.machines}/${machine.id}`}${treePaths.startOptions}`
 }
 
-/** Of this machine. Throws the errors of the tree. */
+/** The dropped options of this machine. Throws the errors of the tree. */
 export async function readDroppedOptions(tree: ClusterTree): Promise<DroppedOption[]> {
   return (await readIfValid(tree, startOptionsPathOf(tree), codec))?.dropped ?? []
 }

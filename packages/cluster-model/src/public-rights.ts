@@ -6,7 +6,7 @@ import { describePublicVariants } from './private-originals.js'
 /** Something that needs no secret. docs/server/access.md has a table of the kinds. */
 export interface PublicRight {
   readonly kind: 'write' | 'read' | 'list' | 'location' | 'acl' | 'kept' | 'origin' | 'variants'
-  /** Of the keys, or of the prefixes of listings. A pattern is an exact text, or a prefix followed by `*`. */
+  /** The patterns of the keys, or of the prefixes of listings. A pattern is an exact text, or a prefix followed by `*`. */
   readonly patterns: readonly string[]
   /** Only for `variants`, like `mark`. */
   readonly allowed?: Omit<PublicVariants, 'prefixes'> | undefined

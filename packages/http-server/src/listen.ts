@@ -44,7 +44,7 @@ export interface ListenerOptions extends Pick<OverloadContext, 'onRefused' | 'is
 }
 
 export interface Listener {
-  /** Of the first endpoint: `http://host:port/` or `https://host:port/`. */
+  /** The URL of the first endpoint: `http://host:port/` or `https://host:port/`. */
   readonly url: string
   readonly port: number
   /** In the order of the endpoints. */

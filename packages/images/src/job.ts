@@ -57,7 +57,7 @@ export interface Capture {
 export interface Header {
   /** The true media type. */
   readonly type: string
-  /** Of one frame, upright. */
+  /** The width of one frame, upright. */
   readonly width: number
   readonly height: number
   readonly frames: number

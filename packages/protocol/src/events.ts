@@ -34,7 +34,7 @@ export interface EventRecord {
   }
 }
 
-/** That of a removal has only `key` and `sequencer`. */
+/** The object of a removal has only `key` and `sequencer`. */
 export interface EventObject {
   /** Encoded as in a form, with `+` for a space. */
   readonly key: string

@@ -28,7 +28,7 @@ export const supportedFeatures = [
 
 export type Feature = (typeof supportedFeatures)[number]
 
-/** Those of `required` that this version does not support. */
+/** The features of `required` that this version does not support. */
 export function unsupportedAmong(required: readonly string[] = []): string[] {
   return required.filter((feature) => !(supportedFeatures as readonly string[]).includes(feature))
 }

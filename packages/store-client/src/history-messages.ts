@@ -21,7 +21,7 @@ export interface HistorySelection {
 }
 
 export interface HistoryQuery extends HistorySelection {
-  /** Of the names in the store, like `after`. */
+  /** A prefix of the names in the store, like `after`. */
   readonly prefix: string
   readonly after?: string | undefined
   readonly sinceMs: number

@@ -40,9 +40,9 @@ export interface NodeBlob {
 }
 
 export interface VariantAddress {
-  /** Of the original, as the store knows it. */
+  /** The name of the original, as the store knows it. */
   readonly name: string
-  /** Of the original: 16 hex digits. */
+  /** The version of the original: 16 hex digits. */
   readonly version: string
   /** Distinguishes the variants of one photo. See variantKeyPattern. */
   readonly key: string

@@ -48,11 +48,11 @@ export interface VolumeStats {
   readonly sealed: boolean
   /** Whether new blobs may still be written to this volume. */
   readonly writable: boolean
-  /** Of blobs that are still there, and of tombstones. Undefined before the volume was measured, which compaction and the scrub do. */
+  /** The size of blobs that are still there, and of tombstones. Undefined before the volume was measured, which compaction and the scrub do. */
   readonly liveBytes: number | undefined
   /** Deleted names that must be remembered. Undefined like `liveBytes`. */
   readonly tombstones: number | undefined
-  /** Of blobs that were deleted or replaced. Undefined like `liveBytes`. */
+  /** The size of blobs that were deleted or replaced. Undefined like `liveBytes`. */
   readonly garbageBytes: number | undefined
   readonly damagedRegions: number
   readonly damagedBytes: number

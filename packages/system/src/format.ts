@@ -9,7 +9,7 @@ const minuteMs = 60 * secondMs
 const hourMs = 60 * minuteMs
 const dayMs = 24 * hourMs
 /** A longer estimate means that the work has nearly stopped. */
-const restMsMax = 3_650 * dayMs
+const remainingMsMax = 3_650 * dayMs
 
 export const localOffset: ZoneOffset = (timeMs) => -new Date(timeMs).getTimezoneOffset()
 
@@ -53,9 +53,9 @@ export function describeWork(
 }
 
 /** The end of such a line, with its comma. Empty if the time is unknown. */
-export function describeRest(restMs: number | undefined, nowMs: number): string {
-  if (restMs === undefined || restMs < 0 || restMs > restMsMax) return ''
-  return `, about ${describeAge(restMs)} left, until ${formatTime(nowMs + restMs)}`
+export function describeRest(remainingMs: number | undefined, nowMs: number): string {
+  if (remainingMs === undefined || remainingMs < 0 || remainingMs > remainingMsMax) return ''
+  return `, about ${describeAge(remainingMs)} left, until ${formatTime(nowMs + remainingMs)}`
 }
 
 /** `1 blob`, `2 blobs`. */

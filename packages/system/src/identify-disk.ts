@@ -6,7 +6,7 @@ import { basename, dirname, join } from 'node:path'
 import { type DiskIdentity, identityOfDevice, poolPrefixes } from './disk-identity.js'
 import { ifMissing } from './read-regular-file.js'
 
-/** Of devices that are stacked on each other. */
+/** The maximum number of devices that are stacked on each other. */
 const depthMax = 16
 /** Devices can be added to a file system that is mounted. */
 const refreshMs = 60_000

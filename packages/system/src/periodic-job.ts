@@ -107,7 +107,7 @@ export class PeriodicJob {
   #lastError: JobStatus['lastError']
   /** The times of the first and the latest error since the last success, as in performance.now(). */
   #failed: { readonly firstMs: number; readonly lastMs: number } | undefined
-  /** Of the current run. */
+  /** The deadline of the current run. */
   #deadline: ProgressDeadline | undefined
 
   constructor(options: JobOptions, log: JobLog, onClose: () => void) {

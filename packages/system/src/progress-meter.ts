@@ -41,7 +41,7 @@ export class ProgressMeter {
   }
 
   /** The expected time until the end. Undefined while the work does not move. */
-  get restMs(): number | undefined {
+  get remainingMs(): number | undefined {
     if (this.#last === undefined || this.speed === 0) return undefined
     return Math.round(Math.max(0, this.#last.total - this.#last.done) / this.speed)
   }

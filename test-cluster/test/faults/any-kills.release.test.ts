@@ -22,7 +22,7 @@ const clients = 6
 const kinds = ['server', 'ZooKeeper', 'Redis', 'store', 'replicator', 'coordinator']
 const wholeServerEvery = 25
 /** While a process starts, it needs the CPU more than the clients do. */
-const restMs = 300
+const pauseMs = 300
 
 test('no kill loses an acknowledged write, and all copies converge', { timeout: limitMs }, async () => {
   const random = printedRandom('any kills')
@@ -51,7 +51,7 @@ test('no kill loses an acknowledged write, and all copies converge', { timeout: 
       return { compacting }
     }
     const { compacting } = await repeatDuring(killAmidChanges(), clients, () => photos.step())
-    await repeatDuring(victim.restart(), 1, () => photos.step().then(() => passed(restMs)))
+    await repeatDuring(victim.restart(), 1, () => photos.step().then(() => passed(pauseMs)))
     compactions[await compacting]++
     killed[kind] = (killed[kind] ?? 0) + 1
     expect(photos.problems).toEqual([])

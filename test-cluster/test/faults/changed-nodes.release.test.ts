@@ -21,7 +21,7 @@ const copyAgeMs = 1_100
 const missedPhotoBytes = fullFaults ? 20_000 : 100_000
 const [deletedCount, keptCount] = fullFaults ? [20, 40] : [4, 4]
 /** Pause between two requests of a client, so that starting processes get CPU time. */
-const restMs = fullFaults ? 5 : 100
+const pauseMs = fullFaults ? 5 : 100
 
 describe('a store of a cluster in use', () => {
   let cluster: TestCluster
@@ -107,7 +107,7 @@ describe('a store of a cluster in use', () => {
             const { status } = await cluster.read(shardId, name, { through })
             if (status !== 200) wrong.add(`a photo: ${status}`)
             await uploads.one()
-            await delay(restMs)
+            await delay(pauseMs)
           }
           for (const { shardId, name } of deleted) {
             const { status } = await cluster.read(shardId, name, { through })

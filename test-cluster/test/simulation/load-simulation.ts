@@ -52,7 +52,9 @@ export async function loadSimulation(mutant?: Omit<Mutant, 'suite'>): Promise<Pl
     define: { 'process.env': JSON.stringify({ BACKPACK_ZOOKEEPER_CLIENT: 'javascript' }) },
     plugins: [simulationPlugin(mutant)],
     logLevel: 'error',
-  }).finally(stop)
+  })
+  // Otherwise the bundler's process would stay.
+  await stop()
   try {
     return ((await import(pathToFileURL(outfile).href)) as { playSeed: PlaySeed }).playSeed
   } finally {

@@ -81,11 +81,18 @@ const revertedFixes: readonly SimulatedMutant[] = [
 const foundBySimulation: readonly SimulatedMutant[] = [
   {
     title: 'overlooks a conditional write whose intent another one has removed',
-    edits: [{ file: `${consistency}/unconditional-write.ts`, text: ' || isConditional(expected)', replacement: '' }],
+    edits: [
+      { file: `${consistency}/unconditional-write.ts`, text: ' || isConditional(expected)', replacement: '' },
+    ],
   },
 ]
 
-export const mutants: readonly SimulatedMutant[] = [...revertedFixes, ...foundBySimulation, ...ofHistories, ...ofPackages]
+export const mutants: readonly SimulatedMutant[] = [
+  ...revertedFixes,
+  ...foundBySimulation,
+  ...ofHistories,
+  ...ofPackages,
+]
 
 export function mutantOf(title: string): SimulatedMutant {
   const mutant = mutants.find((each) => each.title === title)

@@ -21,15 +21,12 @@ function simulate(...args: string[]): Promise<{ code: unknown; lines: string[]; 
   })
 }
 
-test.each([...Array.from({ length: 8 }, (_, at) => at + 1), ...keptSeeds])(
-  'seed %i passes',
-  async (seed) => {
-    const outcome = await play(seed)
-    expect(outcome.problems, describeFailure(outcome)).toEqual([])
-    expect(outcome.faults).not.toEqual([])
-    expect(outcome.operations).toBeGreaterThan(50)
-  },
-)
+test.each([...Array.from({ length: 8 }, (_, at) => at + 1), ...keptSeeds])('seed %i passes', async (seed) => {
+  const outcome = await play(seed)
+  expect(outcome.problems, describeFailure(outcome)).toEqual([])
+  expect(outcome.faults).not.toEqual([])
+  expect(outcome.operations).toBeGreaterThan(50)
+})
 
 test('a new process prints the same hash of the trace as one that has played other seeds', async () => {
   const { code, lines } = await simulate('--seed', '3')

@@ -15,7 +15,7 @@ import { bodyOf, isDeleted, isForSteps, keyOf, uploadCount } from './photos.mjs'
 
 export const readsPerSecond = 500
 const uploadEveryMs = 500
-const sparse = { seconds: 10, restMs: 110_000 }
+const sparse = { seconds: 10, pauseMs: 110_000 }
 const daySeconds = 86_400
 
 /** Returns a function that stops them. @param {Order} clients @returns {Promise<() => Promise<Outcome>>} */
@@ -40,16 +40,16 @@ async function useSite({ port, shape, isSparse, perSecond = readsPerSecond }, si
     const status = isDeleted(number) ? 404 : 200
     return { name: `photos/${keyOf(number)}`, status, body: bodyOf(shape, number), latenciesMs }
   }
-  /** @param {number} restMs @param {() => Promise<void>} work */
-  const repeat = async (restMs, work) => {
+  /** @param {number} pauseMs @param {() => Promise<void>} work */
+  const repeat = async (pauseMs, work) => {
     while (!signal.aborted) {
       await work().catch((error) => failures.push(String(error)))
-      await delay(restMs, undefined, { signal }).catch(() => undefined)
+      await delay(pauseMs, undefined, { signal }).catch(() => undefined)
     }
   }
-  const { seconds, restMs } = isSparse ? sparse : { seconds: daySeconds, restMs: 1_000 }
+  const { seconds, pauseMs } = isSparse ? sparse : { seconds: daySeconds, pauseMs: 1_000 }
   await Promise.all([
-    repeat(restMs, () => runPacedLoad(port, seconds, next, { perSecond, signal })),
+    repeat(pauseMs, () => runPacedLoad(port, seconds, next, { perSecond, signal })),
     repeat(uploadEveryMs, () => upload(port)),
   ])
   return { reads: latenciesMs.length, ...percentiles(latenciesMs), failures }

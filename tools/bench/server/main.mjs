@@ -11,7 +11,7 @@ import { processTree, readCpu } from '../store/measure/process-cpu.mjs'
 const starts = 11
 /** V8 gives back the memory of the start within this time. */
 const settleMs = 60_000
-const restMs = 60_000
+const pauseMs = 60_000
 
 const program = `
   const beganMs = performance.now()
@@ -45,8 +45,8 @@ console.log(`ready, with the import: ${median(readyMs).toFixed(0)} ms (median of
 const { pid, stop } = await start()
 await setTimeout(settleMs)
 const before = readCpu([pid]).totalUs
-await setTimeout(restMs)
-console.log(`CPU at rest: ${((readCpu([pid]).totalUs - before) / restMs / 10).toFixed(2)} % of a core`)
+await setTimeout(pauseMs)
+console.log(`CPU at rest: ${((readCpu([pid]).totalUs - before) / pauseMs / 10).toFixed(2)} % of a core`)
 const pids = processTree([pid])
 for (const field of ['VmRSS', 'RssAnon']) {
   const mebibytes = pids.map((each) => readProcBytes(`${each}/status`, field) / 2 ** 20)

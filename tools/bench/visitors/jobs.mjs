@@ -18,7 +18,7 @@ import { whileDeleted } from '../scale/year.mjs'
  * @typedef {{ isNew?: boolean, run(site: Site, measure: Measure): Promise<void> }} Job
  */
 
-const restMs = 10_000
+const pauseMs = 10_000
 const deletedRatio = 0.02
 const gallery = { folder: 'photos/gallery/', photos: 40, variants: 6 }
 /** An entry has at least an extended header, its own header and its data. */
@@ -26,7 +26,7 @@ const entryBytesMin = 4 * 512
 
 /** @type {Record<string, Job>} */
 export const jobs = {
-  none: { isNew: true, run: (_, measure) => measure('no job', () => delay(restMs)) },
+  none: { isNew: true, run: (_, measure) => measure('no job', () => delay(pauseMs)) },
 
   scan: { isNew: true, run: (site, measure) => measure('a scan', () => scan(site)) },
 

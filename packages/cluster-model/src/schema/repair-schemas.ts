@@ -58,7 +58,7 @@ export const repairStateSchema = z.looseObject({
   phase: z.enum(['comparing', 'copying', 'done']),
   /** Who repairs the shard, or did so last. */
   by: processSchema,
-  /** Of the current repair, or the last one. Times are in ms since 1970. */
+  /** The start of the current repair, or the last one. Times are in ms since 1970. */
   startedAtMs: z.number(),
   updatedAtMs: z.number(),
   /** Whether the current repair only compares. */

@@ -28,9 +28,9 @@ import {
 } from '../schema/znode-schemas.js'
 
 export interface ModelContent {
-  /** Of the file that holds the tree, if it is in one. */
+  /** The directory of the file that holds the tree, if it is in one. */
   readonly directory?: string | undefined
-  /** Of the member that reads the tree. */
+  /** The id of the member that reads the tree. */
   readonly machineId?: string | undefined
   readonly servers: ServersMap
   readonly shards: ShardsMap

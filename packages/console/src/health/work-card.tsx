@@ -4,11 +4,11 @@ import { formatDuration, formatTime } from '../format.js'
 import type { Health } from '../server/responses.js'
 
 /** A longer estimate means that the work has nearly stopped. */
-const restMsMax = 3_650 * 86_400_000
+const remainingMsMax = 3_650 * 86_400_000
 
 export function WorkCard({ health: { work, atMs } }: { health: Health }): VNode {
   const describeEnd = (endsAtMs = Number.POSITIVE_INFINITY) =>
-    endsAtMs - atMs > restMsMax
+    endsAtMs - atMs > remainingMsMax
       ? 'the end is unknown'
       : `about ${formatDuration(endsAtMs - atMs)} left, until ${formatTime(endsAtMs)}`
   return (

@@ -8,7 +8,7 @@ export interface Place {
 }
 
 export interface Surroundings {
-  /** Those that the user may list. */
+  /** The buckets that the user may list. */
   readonly buckets: readonly string[]
   /** Undefined on the list of buckets. */
   readonly bucket?: string | undefined

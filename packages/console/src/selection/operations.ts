@@ -11,7 +11,7 @@ import { startTask, type Task } from './tasks.js'
 export interface Target {
   readonly bucket: string
   readonly folder: string
-  /** Those without an `object` stand for everything that begins with their key. */
+  /** Entries without an `object` stand for everything that begins with their key. */
   readonly entries: readonly Entry[]
 }
 

@@ -464,7 +464,7 @@ export interface TrafficOfBucket extends TrafficCounts {
 /** The response to `GET traffic`. The parameter `bucket` selects the figures of `days`, and `from` and `to` the period of `buckets`. */
 export interface TrafficReport {
   readonly atMs: number
-  /** Of the last 90 days, oldest first. A day without figures is left out. The total includes requests outside of buckets. */
+  /** The figures of the last 90 days, oldest first. A day without figures is left out. The total includes requests outside of buckets. */
   readonly days: readonly TrafficDay[]
   /** In order of name. */
   readonly buckets: readonly TrafficOfBucket[]

@@ -14,12 +14,12 @@ export function SpaceChart({
 }: Pick<TrafficReport, 'space'>): VNode {
   const now = samples.at(-1)
   if (now === undefined) return <p class="card soft">The used space is unknown at the moment.</p>
-  const restMs = Math.max(0, (fullAtMs ?? 0) - now.atMs)
-  const ahead = Array.from({ length: Math.min(aheadDaysMax, Math.ceil(restMs / dayMs)) }, (_, at) => {
-    const afterMs = Math.min(restMs, (at + 1) * dayMs)
+  const remainingMs = Math.max(0, (fullAtMs ?? 0) - now.atMs)
+  const ahead = Array.from({ length: Math.min(aheadDaysMax, Math.ceil(remainingMs / dayMs)) }, (_, at) => {
+    const afterMs = Math.min(remainingMs, (at + 1) * dayMs)
     return {
       atMs: now.atMs + afterMs,
-      usedBytes: now.usedBytes + ((capacityBytes - now.usedBytes) * afterMs) / restMs,
+      usedBytes: now.usedBytes + ((capacityBytes - now.usedBytes) * afterMs) / remainingMs,
     }
   })
   const points = [...samples, ...ahead]

@@ -16,7 +16,7 @@ import * as z from 'zod'
 export interface ResponsivePhoto {
   /** Not encoded. */
   readonly key: string
-  /** Of the upright original, in pixels. */
+  /** The width of the upright original, in pixels. */
   readonly width: number
   readonly height: number
   /** In Base64. With it, the result has a `placeholder`. */
@@ -84,7 +84,7 @@ export interface ResponsiveImage {
   /** The largest variant. Like `srcset`, it is not escaped for HTML. */
   readonly src: string
   readonly srcset: string
-  /** Of the largest variant, in pixels. */
+  /** The width of the largest variant, in pixels. */
   readonly width: number
   readonly height: number
   /** A blurred preview of the whole photo as a `data:` URL of up to 6 KB. Undefined without a valid `thumbhash`. */

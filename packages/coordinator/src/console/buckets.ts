@@ -67,7 +67,7 @@ export async function describeUsage(call: ConsoleCall): Promise<Usage[]> {
   return usages
 }
 
-/** Those of ListBuckets. */
+/** The buckets of ListBuckets. */
 function visibleBuckets(call: ConsoleCall): NamedBucket[] {
   const snapshot = call.core.snapshot()
   const seesAll = isAdmin(snapshot, call.signature)

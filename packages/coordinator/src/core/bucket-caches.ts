@@ -13,7 +13,7 @@ export interface KnownPlace {
 export interface PlacedPart {
   readonly id: string
   readonly shardId: string
-  /** Of its first byte in the photo. */
+  /** The position of its first byte in the photo. */
   readonly offset: number
   readonly sizeBytes: number
   /** For S3, in Base64. */

@@ -42,7 +42,7 @@ export const generationPlanSchema = z.object({
 })
 
 const progressSchema = z.object({
-  /** Of the scan. Every object before it has been counted. */
+  /** The cursor of the scan. Every object before it has been counted. */
   cursor: z.string().optional(),
   /** An object that has got at least one variant, has had all of them already, or was deleted or replaced meanwhile. */
   generated: count,

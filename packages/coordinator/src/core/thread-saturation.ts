@@ -10,11 +10,11 @@ const idleMin = { share: 1 / 8, cores: 1.5 }
 /** All are totals since some start. */
 export interface CpuSample {
   readonly atMs: number
-  /** Of the event loop. */
+  /** The active time of the event loop. */
   readonly activeMs: number
-  /** Of all threads of this process. */
+  /** The CPU time of all threads of this process. */
   readonly cpuMs: number
-  /** Of all cores of the machine. */
+  /** The idle time of all cores of the machine. */
   readonly idleMs: number
 }
 

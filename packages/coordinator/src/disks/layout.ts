@@ -37,7 +37,7 @@ export function withShard(layout: Layout, id: string, copies: readonly Place[]):
   return new Map([...layout, [id, copies]])
 }
 
-/** Of the weakest shard. */
+/** The copies of the weakest shard. */
 export function copiesIn(layout: Layout): number {
   return layout.size === 0 ? 0 : Math.min(...[...layout.values()].map((copies) => copies.length))
 }

@@ -10,7 +10,7 @@ import { allKeysOf } from '../core/index.js'
 import { keysOf } from './describe-access.js'
 
 export interface Grant {
-  /** Of a bucket, or the id of a shard. */
+  /** The name of a bucket, or the id of a shard. */
   readonly name: string
   readonly write: boolean
 }

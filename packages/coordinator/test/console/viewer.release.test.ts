@@ -41,9 +41,11 @@ test('on a phone, a mark is picked with a preview, each link says whether it has
       const { href, searchParams } = new URL(await field.getByRole('textbox').inputValue())
       const response = await fetch(href)
       const clean = await ask('GET', `/photos/${key}?w=${searchParams.get('w')}`)
-      const isMarked = !clean.body.equals(Buffer.from(await response.arrayBuffer())) && response.ok
-      expect(await field.textContent()).toContain(isMarked ? 'With the watermark' : 'Without the watermark')
-      served.push(response.ok ? isMarked : response.status)
+      const hasWatermark = !clean.body.equals(Buffer.from(await response.arrayBuffer())) && response.ok
+      expect(await field.textContent()).toContain(
+        hasWatermark ? 'With the watermark' : 'Without the watermark',
+      )
+      served.push(response.ok ? hasWatermark : response.status)
     }
     expect(served).toEqual(key === 'b' ? [true, false, 403] : [true, false])
   }

@@ -25,7 +25,7 @@ interface Candidate extends Size {
 /** Thumbnails have 160, 256 or 320 pixels. */
 const thumbnailSideMax = 320
 const segmentsMax = 256
-/** Of starts of a JPEG. Sensor data has a few by chance. */
+/** The number of starts of a JPEG. Sensor data has a few by chance. */
 const attemptsMax = 10_000
 const jpegStart = Buffer.of(0xff, 0xd8, 0xff)
 const jpegEnd = Buffer.of(0xff, 0xd9)

@@ -31,7 +31,7 @@ const valuesMax = 16
 const valueBytes: Readonly<Record<number, number>> = { 1: 1, 2: 1, 3: 2, 4: 4, 13: 4 }
 /** A colour filter array, and linear raw. */
 const sensorPhotometrics = [32_803, 34_892]
-/** Those of Sony, Samsung, Nikon and Pentax. */
+/** The compressions of Sony, Samsung, Nikon and Pentax. */
 const sensorCompressions = [32_767, 32_770, 32_772, 34_713, 65_535]
 
 /** The first directory comes first, followed by the rest of the chain and the subdirectories. Omits what lies outside `tiff`. */

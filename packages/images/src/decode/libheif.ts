@@ -19,7 +19,7 @@ export interface HeifPixels extends HeifSize {
   readonly rowAt: (y: number) => Uint8Array
 }
 
-/** Of the upright image. `width` and `height` are those of a tile. */
+/** The tiling of the upright image. `width` and `height` are those of a tile. */
 export interface HeifTiling extends HeifSize {
   readonly columns: number
   readonly rows: number

@@ -37,7 +37,7 @@ export interface Editing {
   readonly decoded: Box
   /** Applied to each frame. */
   readonly steps: readonly Step[]
-  /** Of the largest intermediate frame. */
+  /** The pixels of the largest intermediate frame. */
   readonly pixels: number
 }
 

@@ -163,9 +163,9 @@ export class RepairLoop {
   /** If the shard is resting, it brings the next check forward to the end of the rest. */
   #mayCatchUp(leadership: ShardLeadership): boolean {
     if (!leadership.mayRetry() || !leadership.epochs.isAnyReachable()) return false
-    const { restMs } = leadership.absence
-    if (restMs > 0) this.#job.runWithin(restMs)
-    return restMs === 0
+    const { pauseMs } = leadership.absence
+    if (pauseMs > 0) this.#job.runWithin(pauseMs)
+    return pauseMs === 0
   }
 
   /** The shards that this process leads now. */

@@ -119,7 +119,7 @@ const ofCurrentCopies: readonly Mutant[] = [
     edits: [
       {
         file: 'coordinator/src/core/consistency/current-copies.ts',
-        text: 'if (restMs > 0) await sleep(restMs)',
+        text: 'if (remainingMs > 0) await sleep(remainingMs)',
         replacement: '',
       },
     ],

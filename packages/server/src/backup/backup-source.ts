@@ -50,7 +50,7 @@ export interface Source {
   readonly erases?: boolean | undefined
   /** What earlier runs have recorded in the server. */
   readonly records?: readonly BackupRecord[] | undefined
-  /** Of the buckets that were removed, as far as they have a record. */
+  /** The namespaces of the buckets that were removed, as far as they have a record. */
   readonly removedNamespaces?: ReadonlySet<string> | undefined
   /** Sentences about the buckets whose objects may be only in their origins. */
   readonly originNotes?: readonly string[] | undefined

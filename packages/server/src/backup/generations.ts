@@ -10,7 +10,7 @@ const folder = 'generations'
 const pathPattern = /^generations\/(\d{4}-\d\d-\d\dT\d\d)(\d\d)(\d\d\.\d{3}Z)\.json$/
 
 export interface Generation {
-  /** Of its manifest. */
+  /** The path of its manifest. */
   readonly path: string
   readonly createdAtMs: number
   readonly lossAtMs?: number | undefined

@@ -19,9 +19,9 @@ import {
 import { segmentsSchema } from './volumes/segment-list.js'
 
 const format = 1
-/** Of a generation with vanished objects. Version 1.3.0 would remove it, and refuses the target because of this number. */
+/** The format of a generation with vanished objects. Version 1.3.0 would remove it, and refuses the target because of this number. */
 const heldFormat = 2
-/** Of a state whose volumes have lists. Releases up to 1.3.0 would take it for empty, and remove its segments. */
+/** The format of a state whose volumes have lists. Releases up to 1.3.0 would take it for empty, and remove its segments. */
 const splitFormat = 3
 /** Without a manifest the segments are useless, so there are two. */
 export const spareManifest = 'backup.spare.json'

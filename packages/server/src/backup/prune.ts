@@ -41,12 +41,12 @@ export class Pruner {
     return this.#earlier
   }
 
-  /** Those before a large loss. */
+  /** The generations before a large loss. */
   get protected(): Generation[] {
     return this.#earlier.filter((generation) => this.#isProtected(generation))
   }
 
-  /** Those with objects that have vanished from the server. They stay until these are back, or the owner releases them. */
+  /** The generations with objects that have vanished from the server. They stay until these are back, or the owner releases them. */
   get held(): Generation[] {
     return this.#earlier.filter(isHeld)
   }

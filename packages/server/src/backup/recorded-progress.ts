@@ -51,10 +51,10 @@ export class RecordedProgress implements AsyncDisposable {
   #report(): void {
     const leftBytes = Math.max(0, this.#totalBytes - this.#doneBytes)
     this.#meter.note(this.#doneBytes, this.#totalBytes)
-    const { restMs } = this.#meter
+    const { remainingMs } = this.#meter
     const doneBytes = this.resumedBytes + this.#doneBytes
     const atMs = Date.now()
-    const endsAtMs = restMs === undefined ? undefined : atMs + restMs
+    const endsAtMs = remainingMs === undefined ? undefined : atMs + remainingMs
     const progress = { doneBytes, totalBytes: doneBytes + leftBytes, atMs, endsAtMs }
     this.#saving = (this.#saving ?? Promise.resolve()).then(() => this.#save(progress))
     this.#timer = setTimeout(() => this.#report(), everyMs).unref()

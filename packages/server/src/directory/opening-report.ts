@@ -91,8 +91,8 @@ export class OpeningReport {
     const atMs = Date.now()
     const work = [...this.#work].map(([title, { amount, meter }]) => {
       meter.note(amount.done, amount.total)
-      const { restMs } = meter
-      const endsAtMs = restMs === undefined ? undefined : atMs + restMs
+      const { remainingMs } = meter
+      const endsAtMs = remainingMs === undefined ? undefined : atMs + remainingMs
       return { title, progress: amount.total === 0 ? 0 : amount.done / amount.total, endsAtMs }
     })
     if (++this.#ticks % printTicks.every === printTicks.first)

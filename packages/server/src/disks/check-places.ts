@@ -24,7 +24,7 @@ export interface PlaceContext {
 }
 
 export interface CheckedPlace extends Place {
-  /** Of a replica. */
+  /** The UUID of a replica. */
   readonly storeUuid?: string | undefined
   /** Set if an interrupted command has already registered the place. */
   readonly id?: string | undefined

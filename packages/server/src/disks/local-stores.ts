@@ -60,7 +60,7 @@ export interface LocalStoresOptions {
   readonly tree: ClusterTree
   readonly watch: ClusterWatch
   readonly settings: StoreSettings & { readonly ballast: boolean }
-  /** That of store 1. 0 picks free ports. */
+  /** The port of store 1. 0 picks free ports. */
   readonly firstPort: number
   readonly clusterSecret: Secret | undefined
   readonly isDevelopment: boolean
@@ -124,7 +124,7 @@ export class LocalStores {
     return this.#direct
   }
 
-  /** Those of the stores that run, in the text format of Prometheus. A store that fails meanwhile is left out. */
+  /** The metrics of the stores that run, in the text format of Prometheus. A store that fails meanwhile is left out. */
   async metrics(): Promise<string[]> {
     const results = await Promise.allSettled(
       [...this.#running.values()].map(({ id, daemon }) => daemon.metrics(id)),

@@ -9,7 +9,7 @@ import { startOptionTable } from './option-table.js'
 
 export interface StartOptions {
   readonly format: 1
-  /** Those that differ from their defaults, with absolute paths. A flag has no value. */
+  /** The options that differ from their defaults, with absolute paths. A flag has no value. */
   readonly options: readonly { readonly name: string; readonly value?: string | undefined }[]
   /** BACKPACK_BUCKET. */
   readonly bucket?: string | undefined
@@ -59,7 +59,7 @@ export function optionIn(
   return record?.options.find((option) => option.name === name)
 }
 
-/** Of an option that may be repeated. */
+/** The values of an option that may be repeated. */
 export function valuesIn(record: StartOptions | undefined, name: string): string[] {
   return (record?.options ?? []).flatMap((option) => (option.name === name ? (option.value ?? []) : []))
 }

@@ -1,4 +1,4 @@
-// Before a start serves anything, it takes back what the record of current copies says wrongly after the time in which it was stopped.
+// Before a start serves anything, it corrects the record of current copies for stores that were wiped, restored or run by an older release.
 import {
   changeCopyRecord,
   type ClusterSnapshot,

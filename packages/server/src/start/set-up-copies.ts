@@ -41,7 +41,7 @@ export interface CopyOptions extends PlaceContext {
   /** The places of each further shard. */
   readonly growth: readonly (readonly string[])[]
   readonly storePort: number
-  /** Of a new shard. Undefined: it follows the disks. */
+  /** The capacity of a new shard. Undefined: it follows the disks. */
   readonly capacityBytes?: number | undefined
   readonly isDevelopment: boolean
 }

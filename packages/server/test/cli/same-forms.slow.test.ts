@@ -23,10 +23,9 @@ async function site() {
 
 test('export means the bucket, and import does with --file', async () => {
   const { server, attempt, run, cwd } = await site()
-  expect(await attempt('import . photos')).toMatchObject({
-    code: 2,
-    stderr: expect.stringContaining('--file data'),
-  })
+  const { code, stderr } = await attempt('import . photos')
+  expect(stderr).toContain('--file data')
+  expect(code).toBe(2)
   await run('export photos/pets/ photos')
   await run('export photos photos')
   expect(readFileSync(join(cwd, 'photos/cat.txt'), 'utf8')).toBe('cat.txt')

@@ -139,7 +139,7 @@ export class WholeHandler implements ResponseHandler, WholeResponse {
   readonly #bytesMax: number
   #controller: RequestController | undefined
   #reused: Buffer | undefined
-  /** Of a body whose size is unknown or too large. */
+  /** The chunks of a body whose size is unknown or too large. */
   #chunks: Buffer[] | undefined
   #receivedBytes = 0
 

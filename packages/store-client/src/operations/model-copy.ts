@@ -19,7 +19,7 @@ export const modelVersionSchema = z.object({
   history: z.array(z.uuid()).min(1),
   /** Increases with every change. */
   sequence: z.int().min(0),
-  /** Of the content. It tells apart two copies with the same sequence number. */
+  /** The digest of the content. It tells apart two copies with the same sequence number. */
   digest: z.string(),
 })
 

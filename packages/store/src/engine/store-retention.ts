@@ -23,7 +23,7 @@ export interface StoreRetentionContext {
 }
 
 export interface RetentionStats extends EffectiveRetention {
-  /** Of the setting that is durable in the store. 0 if there is none. */
+  /** The revision of the setting that is durable in the store. 0 if there is none. */
   readonly revision: number
   /** Whether the store asks for an offer: its setting is not confirmed, or could not be saved. */
   readonly isAwaited: boolean

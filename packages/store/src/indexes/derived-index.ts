@@ -67,12 +67,12 @@ export class DerivedIndex<Query, Result> {
   #worker: IndexWorker | undefined
   /** Set while the index moves to a new process. Queries and releases wait for it. It never rejects. */
   #moving: Promise<void> | undefined
-  /** Those in flight. */
+  /** The queries in flight. */
   readonly #queries = new Set<Promise<unknown>>()
   readonly #releases = new Set<Promise<unknown>>()
   /** The length of each index log that the worker knows. */
   readonly #reportedLogBytes = new Map<number, number>()
-  /** Those that are about to be removed. A worker that starts now must not look for them. */
+  /** The volumes that are about to be removed. A worker that starts now must not look for them. */
   readonly #released = new WeakSet<Volume>()
   /** The volumes that were copied here. */
   #copies: Readonly<Record<string, string>> = {}

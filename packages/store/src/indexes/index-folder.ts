@@ -33,7 +33,7 @@ export interface KnownVolume {
 export interface IndexFolder {
   /** Such as `DIR/names`. */
   readonly path: string
-  /** Of the store. */
+  /** The UUID of the store. */
   readonly uuid: string
 }
 

@@ -28,8 +28,8 @@ const longWorkBytesMin = 64 * 1024 * 1024
 /** After an error. */
 const retryMs = 10_000
 /** A page of folders takes a thousand steps, and each would wait for a table check. So the check rests while a query takes long. */
-const longQuery = { afterMs: 100, restMs: 250 }
-/** Of all indexes of this process, the oldest first. */
+const longQuery = { afterMs: 100, pauseMs: 250 }
+/** The running queries of all indexes of this process, the oldest first. */
 const runningQueries = new Set<{ readonly sinceMs: number }>()
 
 export interface IndexStatus {
@@ -299,7 +299,7 @@ export class IndexKeeper<Query, Result> {
     const isReleasing = this.#waiters.some(({ leavingUntilMs }) => leavingUntilMs !== undefined)
     if (next !== undefined) await follower.read(next, () => !this.#isCalled && !isReleasing)
     else table.checkpoints.seenNames = undefined
-    if (this.#waiters.length === 0 && !check.isDone && hasLongQuery()) await sleep(longQuery.restMs)
+    if (this.#waiters.length === 0 && !check.isDone && hasLongQuery()) await sleep(longQuery.pauseMs)
     if (this.#waiters.length === 0) await check.verify(1)
     return next === undefined && !isReleasing && table.sweeper?.hasWork !== true && check.isDone
   }

@@ -15,7 +15,7 @@ import type { VolumeSet } from '../engine/volume/volume-set.js'
 import { StoreError } from '../errors.js'
 import { copiedVolumes, type VolumeFiles } from './epochs/volume-files.js'
 
-/** Of `missed` and of `restored`. Beyond this, the oldest period raises `keptSinceMs` instead. */
+/** The maximum length of `missed` and of `restored`. Beyond this, the oldest period raises `keptSinceMs` instead. */
 const periodsMax = 64
 /** The clocks of a cluster count as equal within this. */
 const clockToleranceMs = 5_000

@@ -11,7 +11,7 @@ import type { KeyMap, Publication } from '../engine/key-map/key-map.js'
 import { hyphen, type SumsContext, sumsFromMs, VersionSums } from './version-sums.js'
 
 const changesMax = 8_192
-const restMsMin = 60_000
+const pauseMsMin = 60_000
 /** A scan of a large store takes minutes, and compaction or many writes can end every one of them. */
 const restFactor = 20
 
@@ -148,8 +148,8 @@ export class LeaseGrants {
       this.#context.log.info({ err }, 'the version sums were not computed, so first reads query this store')
     }
     const nowMs = performance.now()
-    const restMs = Math.max(restMsMin, restFactor * (nowMs - startedAtMs))
-    this.#nextScanAtMs = Math.max(this.#nextScanAtMs, nowMs + restMs)
+    const pauseMs = Math.max(pauseMsMin, restFactor * (nowMs - startedAtMs))
+    this.#nextScanAtMs = Math.max(this.#nextScanAtMs, nowMs + pauseMs)
     this.#scan = undefined
   }
 

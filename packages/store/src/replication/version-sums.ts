@@ -93,7 +93,7 @@ export class VersionSums {
     return Array.from(this.#sums)
   }
 
-  /** Of all groups. */
+  /** The sum of all groups. */
   get total(): number {
     return this.#total
   }

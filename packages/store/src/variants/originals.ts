@@ -21,7 +21,7 @@ export interface Originals {
 /** Marks that are not locations. Negative ones never become a location again. */
 export const marks = { unknown: 0, dead: -1, erased: -2 } as const
 
-export function markOf({ volumeId, offsetBytes }: Place): number {
+export function packedLocationOf({ volumeId, offsetBytes }: Place): number {
   return volumeId * 2 ** 32 + offsetBytes
 }
 
@@ -39,7 +39,7 @@ export function presumedMark(keyMap: KeyMap, cursor: IndexCursor): number {
   if (hasExpired(cursor.expirySeconds)) return marks.dead
   if (!(keyMap instanceof TableKeyMap)) return marks.unknown
   const entry = keyMap.findBytes(cursor.bytes, cursor.nameStart, cursor.nameEnd)
-  return entry === undefined || entry.tombstone ? marks.dead : markOf(entry)
+  return entry === undefined || entry.tombstone ? marks.dead : packedLocationOf(entry)
 }
 
 /** Returns the current marks of variants that had the marks `before`. Throws KEY_MAP_AWAY, STORE_CLOSED and the reason of the signal. */
@@ -57,7 +57,7 @@ export async function markAnew(
     }),
   )
   const after = entries.map((entry): number =>
-    entry === undefined || entry.tombstone ? marks.dead : markOf(entry),
+    entry === undefined || entry.tombstone ? marks.dead : packedLocationOf(entry),
   )
   const changed = [...records.entries()].filter(
     ([at]) => after[at] !== marks.dead && after[at] !== before[at],
@@ -79,7 +79,7 @@ export async function markAnew(
 async function readMark(finder: BlobFinder, { name, version }: IndexRecord): Promise<number> {
   try {
     const found = await finder.find(name, { withData: false })
-    return found !== undefined && isLiveIn(found, version) ? markOf(found.entry) : marks.dead
+    return found !== undefined && isLiveIn(found, version) ? packedLocationOf(found.entry) : marks.dead
   } catch (error) {
     if (isUnreadable(error)) return marks.dead
     throw error

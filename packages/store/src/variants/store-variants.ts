@@ -17,7 +17,7 @@ import { variantsDirectory } from '../engine/recovery/open-directory.js'
 import type { StoreState } from '../store-state.js'
 import { encodeName } from '../engine/volume/blob-name.js'
 import { contentTypeOf, type NeedleRead } from '../engine/volume/needle-reader.js'
-import { isLiveIn, isUnreadable, markOf } from './originals.js'
+import { isLiveIn, isUnreadable, packedLocationOf } from './originals.js'
 import { fullnessOf, roomOf } from './variant-fullness.js'
 import { lastingCountMax, memorySharers, variantLimits } from './variant-limits.js'
 import { VariantRing } from './variant-ring.js'
@@ -130,7 +130,7 @@ export class StoreVariants implements Sizes {
       if (original === undefined) return false
       state.requireWritable()
       const isStored = await (this.#ring ?? this.#start())
-        .add(draftOf(body, { original: original.needle, key, contentType }), markOf(original.entry))
+        .add(draftOf(body, { original: original.needle, key, contentType }), packedLocationOf(original.entry))
         .catch((cause: unknown) => Promise.reject(writeError(cause, 'A variant could not be written')))
       if (!isStored)
         throw new StoreError(

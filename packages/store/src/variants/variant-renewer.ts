@@ -7,7 +7,7 @@ import { isSamePlace } from '../engine/volume/needle-location.js'
 import type { NeedleRead } from '../engine/volume/needle-reader.js'
 import type { StoreContext } from '../open-context.js'
 import type { StoreState } from '../store-state.js'
-import { markOf } from './originals.js'
+import { packedLocationOf } from './originals.js'
 import { chunkChecksumsOf, dataOf, draftOf } from './variant-needles.js'
 import type { VariantRing } from './variant-ring.js'
 
@@ -74,6 +74,8 @@ export class VariantRenewer {
     const seed = entry?.tombstone === false ? volumes.get(entry.volumeId)?.file.seed : undefined
     if (entry === undefined || seed === undefined) return undefined
     const header = readNeedleHeader(prefix, 0, { seed, offsetBytes: entry.offsetBytes })
-    return typeof header === 'object' && !hasExpired(header.expirySeconds) ? markOf(entry) : undefined
+    return typeof header === 'object' && !hasExpired(header.expirySeconds)
+      ? packedLocationOf(entry)
+      : undefined
   }
 }

@@ -73,7 +73,7 @@ export interface Sizes {
    */
   read(original: NeedleRead, key: string, memory: VariantMemory): Promise<VariantData | 'later' | undefined>
   put(address: VariantAddress, source: BodySource, options?: PutSizeOptions): Promise<boolean>
-  /** Of the disk, as photos can use it. */
+  /** The space of the disk, as photos can use it. */
   space(): Promise<{ freeBytes: number; totalBytes: number }>
   /** Returns the bytes that it reclaimed. */
   compact(options: CompactOptions): Promise<number>

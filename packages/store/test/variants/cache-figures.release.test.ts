@@ -108,14 +108,14 @@ test('the start, the memory and a miss with millions of variants', async () => {
   const before = await usedMemory()
   const store = await openStore({ path, sizesBytesMax })
   const readyMs = await cpuMsOf(() => store.sizes.open({ name: 'none', version: 1n, key: 'a' }))
-  const restMs = await cpuMsOf(() => until(() => store.sizes.stats(0).count === count, 'all are loaded'))
+  const remainingMs = await cpuMsOf(() => until(() => store.sizes.stats(0).count === count, 'all are loaded'))
   const after = await usedMemory()
   const heapEach = (after.heapUsed - before.heapUsed) / count
   const otherEach = (after.arrayBuffers - before.arrayBuffers) / count
   const missesMs = await cpuMsOf(async () => {
     for (let at = 0; at < 5_000; at++) await store.variants.readWithOriginal(String(at), 'a', memory)
   })
-  console.log({ readyMs, restMs, heapEach, otherEach, missUs: missesMs / 5 })
+  console.log({ readyMs, remainingMs, heapEach, otherEach, missUs: missesMs / 5 })
   expect(heapEach).toBeLessThan(2)
   expect(otherEach).toBeLessThan(28)
 })

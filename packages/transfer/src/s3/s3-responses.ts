@@ -25,7 +25,7 @@ import { TransferError } from '../transfer-error.js'
 const noType = 'binary/octet-stream'
 const busyStatuses = new Set([408, 429, 500, 502, 503, 504])
 const busyCodes = new Set(['RequestTimeout', 'SlowDown'])
-/** Those of MinIO and Ceph, among others. */
+/** The codes of MinIO and Ceph, among others. */
 const fullCodes = /Quota|StorageFull|^InsufficientStorage$|^storage_cap_exceeded$/i
 /** Garage and Backblaze B2 respond with AccessDenied, and give the reason only in the message. */
 const fullMessages = /quota is reached|quota exceeded|storage (?:cap|quota)/i

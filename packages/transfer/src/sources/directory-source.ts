@@ -16,7 +16,7 @@ import { type ExportedInfo, type ListedPhoto, timeStepMs } from '../export-forma
 import { ownFolder, partPrefix, replacedFolder } from '../export-format/own-folder.js'
 import { TransferError } from '../transfer-error.js'
 import { contentTypeOf, isImage, readStart } from './file-content.js'
-import { FileTree, type FoundFile, ignoreAbsence, type Obstacle } from './file-tree.js'
+import { SourceFolder, type FoundFile, ignoreAbsence, type Obstacle } from './source-folder.js'
 import { stampOf } from './folder-spellings.js'
 import { HiddenFiles, isHidden, isKnownSetting } from './hidden-files.js'
 import { decodePath, type NameDecoder, nameDecoder, showBytes, suggestEncodings } from './name-encoding.js'
@@ -82,7 +82,7 @@ export class DirectorySource implements Source {
   readonly #root: string
   readonly #options: DirectorySourceOptions
   readonly #decodeName: NameDecoder | undefined
-  readonly #tree: FileTree
+  readonly #tree: SourceFolder
   /** Lookups share the list of an export for as long as its file is unchanged. */
   #shared: { readonly stamp: string | undefined; readonly opening: Promise<ExportList> } | undefined
   #isClosed = false
@@ -92,7 +92,7 @@ export class DirectorySource implements Source {
     this.#root = root
     this.#options = options
     this.#decodeName = nameEncoding === undefined ? undefined : nameDecoder(nameEncoding)
-    this.#tree = new FileTree(root, { followLinks, neverBlocks: isOrigin, decodeName: this.#decodeName })
+    this.#tree = new SourceFolder(root, { followLinks, neverBlocks: isOrigin, decodeName: this.#decodeName })
   }
 
   async measure(signal: AbortSignal): Promise<number> {

@@ -2,7 +2,7 @@
 
 /** Only the administrator can read these folders of ext4 and NTFS. In lower case. */
 const fileSystemNames = ['lost+found', 'system volume information']
-/** Of Windows, of ZIP files from a Mac, and of Synology. In lower case. */
+/** The files of Windows, of ZIP files from a Mac, and of Synology. In lower case. */
 const systemNames = new Set(['thumbs.db', 'desktop.ini', '__macosx', '@eadir', ...fileSystemNames])
 const examplesMax = 3
 

@@ -72,7 +72,7 @@ export async function runServerHistory(options: RunOptions<ServerFaultKind>): Pr
   await using faulty = await FaultyServer.start(new SeededRandom(options.seed))
   const workload = new Workload(faulty, new SeededRandom(options.seed + 1))
   const album = new Album(workload, new SeededRandom(options.seed + 3))
-  const pace = { timeoutMsMax: 16 * clientTimeoutMs, restMsMax: 1_000 }
+  const pace = { timeoutMsMax: 16 * clientTimeoutMs, pauseMsMax: 1_000 }
   return await runWith({ faulty, workload, album, nemesis: faulty, ...pace, isStrict: true }, options)
 }
 
@@ -94,11 +94,19 @@ interface Target<Kind> extends Pick<History, 'isStrict'> {
   /** Clients wait up to this long after timeouts, so that the requests that they abandon do not pile up on a busy machine. */
   readonly timeoutMsMax?: number
   /** Clients rest for up to this long after a slow request. */
-  readonly restMsMax?: number
+  readonly pauseMsMax?: number
 }
 
 async function runWith<Kind>(
-  { faulty, workload, album, nemesis, isStrict, restMsMax = 0, timeoutMsMax = clientTimeoutMs }: Target<Kind>,
+  {
+    faulty,
+    workload,
+    album,
+    nemesis,
+    isStrict,
+    pauseMsMax = 0,
+    timeoutMsMax = clientTimeoutMs,
+  }: Target<Kind>,
   options: RunOptions<Kind>,
 ): Promise<RunReport> {
   const { seed } = options
@@ -112,7 +120,7 @@ async function runWith<Kind>(
       await load.step({ coordinator, bucket: nemesis.bucket, timeoutMs })
       const tookMs = performance.now() - startMs
       // The stores of a server share one process. If that is starved, workers that never rest keep it from catching up.
-      if (restMsMax > 0) await passed(Math.min(restMsMax, 2 * tookMs))
+      if (pauseMsMax > 0) await passed(Math.min(pauseMsMax, 2 * tookMs))
       const factor = tookMs >= timeoutMs ? 2 : 0.9
       timeoutMs = Math.min(timeoutMsMax, Math.max(clientTimeoutMs, Math.round(factor * timeoutMs)))
     }

@@ -9,7 +9,9 @@ export interface SimulatedHistory extends History {
 
 export function withExceptions(history: SimulatedHistory): History {
   const operations = history.operations.map((operation) =>
-    mayOverlookRival(operation, history) || mayOverlookMove(operation, history) ? { ...operation, expects: undefined } : operation,
+    mayOverlookRival(operation, history) || mayOverlookMove(operation, history)
+      ? { ...operation, expects: undefined }
+      : operation,
   )
   return { ...history, operations: operations.flatMap((operation) => sentTwice(operation, history)) }
 }
@@ -36,17 +38,26 @@ function mayOverlookRival(operation: Operation, { operations, faults, isStrict }
  * "A write fails, and a copy fails too": a request can find the previous object while an unacknowledged write has moved it to a shard that
  * this request cannot reach.
  */
-function mayOverlookMove(operation: Operation, { operations, replicas, faults, shards = [] }: SimulatedHistory): boolean {
+function mayOverlookMove(
+  operation: Operation,
+  { operations, replicas, faults, shards = [] }: SimulatedHistory,
+): boolean {
   const { key, expects, startMs, endMs } = operation
-  const unreachable = shards.length > 1 ? faultsDuring(operation, faults).flatMap(({ nodes = [] }) => nodes) : []
+  const unreachable =
+    shards.length > 1 ? faultsDuring(operation, faults).flatMap(({ nodes = [] }) => nodes) : []
   const hidden = shards.filter((nodes) => nodes.every((node) => unreachable.includes(node))).flat()
   if (expects === undefined || hidden.length === 0) return false
   const isUnacknowledged = (value: Value) =>
-    operations.some((each) => each.writes === value && (each.isIndeterminate === true || each.endMs > startMs))
+    operations.some(
+      (each) => each.writes === value && (each.isIndeterminate === true || each.endMs > startMs),
+    )
   const own = replicas.filter((each) => each.key === key && each.value !== null && each.fromMs < endMs)
-  const found = own.findLast(({ node, value }) => !hidden.includes(node) && ('isNot' in expects || value === expects.is))
+  const found = own.findLast(
+    ({ node, value }) => !hidden.includes(node) && ('isNot' in expects || value === expects.is),
+  )
   return own.some(
-    ({ node, value, version }) => hidden.includes(node) && version > (found?.version ?? version) && isUnacknowledged(value),
+    ({ node, value, version }) =>
+      hidden.includes(node) && version > (found?.version ?? version) && isUnacknowledged(value),
   )
 }
 

@@ -106,9 +106,9 @@ export class TaskLog {
       }
       const opened = new TaskLog(options, file, { sizeBytes: read.validBytes, records: read.records })
       const isWhole = read.damaged === 0 && (await file.stat()).size === read.validBytes
-      const isMarked = !isWhole && afterDamage !== undefined
-      if (isMarked) apply(afterDamage)
-      if (read.validBytes < logHeading.length || read.damaged > 0 || isMarked) {
+      const recordsDamage = !isWhole && afterDamage !== undefined
+      if (recordsDamage) apply(afterDamage)
+      if (read.validBytes < logHeading.length || read.damaged > 0 || recordsDamage) {
         await opened.#rewrite()
       } else {
         opened.wasIntact = isWhole

@@ -11,7 +11,7 @@ export interface Signature {
     readonly user: string
     readonly isLink: boolean
     readonly payloadHash: string
-    /** Of a presigned S3 URL. */
+    /** The expiry of a presigned S3 URL. */
     readonly endsAtMs?: number
   }
   isMadeWith(token: Secret): boolean

@@ -116,7 +116,7 @@ function refuseUnsigned({ parameters, query }: Target, isHarmless: (name: string
   }
 }
 
-/** Those of the request and of its query, by lower-case name. */
+/** The signed headers of the request and of its query, by lower-case name. */
 function signedHeadersOf(headers: RequestHeaders, { query }: Target): Map<string, string> {
   const signed = new Map<string, string>()
   for (const [name, value] of headers) {

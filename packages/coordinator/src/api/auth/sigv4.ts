@@ -44,7 +44,7 @@ export interface Claim {
   readonly signedHeaders: readonly string[]
   readonly payloadHash: string
   readonly signature: string
-  /** Of a link. */
+  /** The expiry of a link. */
   readonly endsAtMs?: number
 }
 
@@ -62,7 +62,7 @@ export class SignatureV4 implements Signature {
     this.#target = target
   }
 
-  /** Those of the request. For a link, they include the signed headers that only its query contains. */
+  /** The headers of the request. For a link, they include the signed headers that only its query contains. */
   get headers(): RequestHeaders {
     return this.#request.headers
   }

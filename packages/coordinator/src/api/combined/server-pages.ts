@@ -33,7 +33,7 @@ export interface ConsoleContext {
 export type PagesContext = Omit<ConsoleContext, 'setupCode'>
 
 interface PagesParts {
-  /** Of the stores and the replicator in this process, in the text format of Prometheus. */
+  /** The metrics of the stores and the replicator in this process, in the text format of Prometheus. */
   readonly otherMetrics: () => Promise<readonly string[]>
   readonly respondForConsole: (context: ConsoleContext, request: ApiRequest) => Promise<ApiResponse>
 }

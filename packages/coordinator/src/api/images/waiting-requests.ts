@@ -5,7 +5,7 @@ import type { Priority, Waiter } from '@backpack/images'
 import { ClusterError } from '@backpack/protocol'
 import type { Core } from '../../core/index.js'
 
-/** Of the connections of the process. */
+/** A share of the connections of the process. */
 const connectionRatio = 1 / 2
 /** The places that remain for other clients when one client has all it can get, as a fraction of those. */
 const spareRatio = 1 / 4

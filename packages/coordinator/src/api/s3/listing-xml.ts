@@ -7,7 +7,7 @@ export interface ListingLayout {
   /** The XML before and after the objects. */
   readonly before: string
   readonly after: string
-  /** Of an object's element, which ends with the XML in `more`. */
+  /** The name of an object's element, which ends with the XML in `more`. */
   readonly elementName: string
   readonly more: string
   readonly encodeKey: ((key: string) => string) | undefined

@@ -7,7 +7,7 @@ export async function describeCluster({ status, served }: Core) {
     ...(await status.describe()),
     allowsAnyVariant: served.allowsAnyVariant,
     marks: served.marks,
-    /** Of this coordinator. */
+    /** The load of this coordinator. */
     load: {
       workers: served.workers?.count ?? 1,
       saturatedSeconds: status.saturatedSeconds,

@@ -103,7 +103,7 @@ export interface ClusterFacts {
   readonly keyActivity?: KeyActivity | undefined
   /** Set if a command judges a server that is not running. */
   readonly isStopped?: boolean | undefined
-  /** Of this coordinator. */
+  /** A fact of this coordinator. */
   readonly isSpoolFull?: boolean | undefined
   /** See PartsMaintenance.isOverdue. */
   readonly arePartsOverdue?: boolean | undefined

@@ -35,7 +35,7 @@ interface About {
 }
 
 export interface DiskSetting {
-  /** Of the store, at the beginning of a sentence. */
+  /** The name of the store, at the beginning of a sentence. */
   readonly name: string
   /** Whether the store belongs to a one-process server. */
   readonly isServer: boolean

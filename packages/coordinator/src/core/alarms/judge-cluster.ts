@@ -266,7 +266,7 @@ function alarmsOfModel(facts: ClusterFacts): RaisedAlarm[] {
   ]
 }
 
-/** Of the capacity that the model gives the shards, not of their disks. */
+/** The alarms of the capacity that the model gives the shards, not of their disks. */
 function alarmsOfRoom({ model }: ClusterFacts): RaisedAlarm[] {
   const writable = [...model.shards.values()].filter(({ readOnly }) => !readOnly)
   if (writable.length === 0) return [raise('NO_WRITABLE_SHARD', 'No shard accepts uploads')]

@@ -49,7 +49,7 @@ interface Judged {
   readonly alarm?: RaisedAlarm | undefined
 }
 
-/** Of a scrub, since it fell behind its schedule. */
+/** The progress of a scrub, since it fell behind its schedule. */
 interface Lag {
   /** The position skips garbage, and the bytes that were read also grow within a large blob. The faster one counts. */
   readonly position: ProgressMeter
@@ -92,7 +92,7 @@ export class WorkWatch {
     if (periodMs === undefined || totalBytes === undefined) return { work }
     const ageMs = Math.max(0, (facts.node(node).figures?.clockMs ?? facts.atMs) - startedAtMs)
     const leftMs = periodMs - ageMs
-    const endingIn = (restMs: number) => ({ ...work, endsAtMs: Math.round(facts.atMs + restMs) })
+    const endingIn = (remainingMs: number) => ({ ...work, endsAtMs: Math.round(facts.atMs + remainingMs) })
     if (progress >= Math.min(1, ageMs / periodMs - scrubRatios.behind)) {
       this.#lags.delete(node)
       return { work: endingIn(leftMs > 0 ? leftMs : (1 - progress) * ageMs) }
@@ -109,8 +109,8 @@ export class WorkWatch {
     const { observedMs } = lag.read
     const seenSpeed = Math.max(lag.position.speed, lag.read.speed)
     const speed = seenSpeed + scrubSliceBytes / Math.min(observedMs, windowMs)
-    const restMs = ((1 - progress) * totalBytes) / speed
-    const shown = restMs < leftMs ? endingIn(leftMs) : seenSpeed > 0 ? endingIn(restMs) : work
+    const remainingMs = ((1 - progress) * totalBytes) / speed
+    const shown = remainingMs < leftMs ? endingIn(leftMs) : seenSpeed > 0 ? endingIn(remainingMs) : work
     const passMs = Math.min(totalBytes, lag.totalBytes) / speed
     if (observedMs < scrubRatios.observed * periodMs || passMs <= periodMs) return { work: shown }
     const days = (ms: number) => countOf(Math.ceil(ms / dayMs), 'day')
@@ -123,10 +123,12 @@ export class WorkWatch {
 
 function judge({ done, total, endsAtMs, ...about }: Counted, meter: ProgressMeter, atMs: number): Judged {
   meter.note(done, total)
-  const { restMs, stalledMs } = meter
+  const { remainingMs, stalledMs } = meter
   const work = { ...about, progress: done / total }
   if (stalledMs < stalledMsMax)
-    return { work: { ...work, endsAtMs: endsAtMs ?? (restMs === undefined ? undefined : atMs + restMs) } }
+    return {
+      work: { ...work, endsAtMs: endsAtMs ?? (remainingMs === undefined ? undefined : atMs + remainingMs) },
+    }
   const { kind, title, ...subject } = about
   if (!judgedKinds.includes(kind)) return { work }
   const message = `${title} makes no progress: it stands at ${Math.floor(100 * work.progress)} %`

@@ -51,7 +51,7 @@ export class ConditionalWrite {
   #lookup: NameLookup | undefined
   /** The newest version that the last check saw. */
   #seen = noVersion
-  /** Of earlier writers, oldest first. */
+  /** The intents of earlier writers, oldest first. */
   #earlier: readonly WriteIntent[] = []
   /** One for each shard that may have the write, oldest first. */
   readonly #own: WriteIntent[] = []

@@ -179,8 +179,8 @@ export class CurrentCopies {
     for (let changes = 0; changes < 2 && !this.#isRecorded(shard, holders); changes++)
       await this.#share(key, () => this.#change(shard, holders))
     if (this.awaitsOwner(shard)) throw noCurrentCopy(shard, this.of(shard))
-    const restMs = this.#reducedAtMs + this.#leaseMs - performance.now()
-    if (restMs > 0) await sleep(restMs)
+    const remainingMs = this.#reducedAtMs + this.#leaseMs - performance.now()
+    if (remainingMs > 0) await sleep(remainingMs)
   }
 
   /** Like recordHolders(), for the tasks of one write. */

@@ -5,7 +5,7 @@ import { within } from '@backpack/system'
 import { hash } from 'node:crypto'
 
 export interface WriteIntent {
-  /** Of its znode. It is never used twice. */
+  /** The path of its znode. It is never used twice. */
   readonly path: string
   readonly version: string
   /** The version that its condition was checked against. */
@@ -40,7 +40,7 @@ export class IntentReader {
     this.#tree = tree
   }
 
-  /** Those of a stored name that were recorded before the call, oldest first. Undefined if the tree is unreachable or slow. */
+  /** The intents of a stored name that were recorded before the call, oldest first. Undefined if the tree is unreachable or slow. */
   async read(name: string): Promise<WriteIntent[] | undefined> {
     if (this.#tree.state !== 'connected') return undefined
     const { folder, prefix } = placeOf(name)

@@ -38,7 +38,7 @@ const leaseMs = 15_000
 /** Fewer failures in a row may be the fault of single events, and do not hold up the others. */
 const failuresBeforeRest = 3
 /** A receiver that responds may be rejecting only some events, so the others must get their turn soon. */
-const restMsMax = { rejecting: 100, unavailable: 1_000, unreachable: 10_000 }
+const pauseMsMax = { rejecting: 100, unavailable: 1_000, unreachable: 10_000 }
 const unavailableCodes = new Set(['HTTP_429', 'HTTP_502', 'HTTP_503', 'HTTP_504'])
 
 export class EventSender {
@@ -217,9 +217,9 @@ export class EventSender {
     if (receiver.failures === failuresBeforeRest)
       log.warn({ bucket, reason: messageOf(error) }, 'events cannot be delivered, and will be sent again')
     const rounds = Math.floor(receiver.failures / claimsMax)
-    const restMs = backoffMs(rounds, { firstMs: pollMs, mostMs: restMsMaxAfter(error) })
-    receiver.restsUntilMs = Math.max(performance.now() + restMs, receiver.retriesAtMs)
-    this.#job?.runWithin(restMs)
+    const pauseMs = backoffMs(rounds, { firstMs: pollMs, mostMs: pauseMsMaxAfter(error) })
+    receiver.restsUntilMs = Math.max(performance.now() + pauseMs, receiver.retriesAtMs)
+    this.#job?.runWithin(pauseMs)
   }
 
   /** The notice is queued after events are accepted again, so a receiver that lists the bucket when it gets it misses nothing. */
@@ -271,8 +271,8 @@ function webhookCodeOf(error: unknown): string {
   return error instanceof WebhookError ? error.code : ''
 }
 
-function restMsMaxAfter(error: unknown): number {
+function pauseMsMaxAfter(error: unknown): number {
   const code = webhookCodeOf(error)
-  if (!code.startsWith('HTTP_')) return restMsMax.unreachable
-  return unavailableCodes.has(code) ? restMsMax.unavailable : restMsMax.rejecting
+  if (!code.startsWith('HTTP_')) return pauseMsMax.unreachable
+  return unavailableCodes.has(code) ? pauseMsMax.unavailable : pauseMsMax.rejecting
 }

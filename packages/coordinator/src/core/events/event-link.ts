@@ -17,7 +17,7 @@ export interface EventBacklog {
   /** Null if the queue does not respond. */
   readonly waiting: number | null
   readonly waitingMax: number
-  /** Of the oldest event of any bucket. */
+  /** The age of the oldest event of any bucket. */
   readonly oldestAgeMs: number
   /** Set while new events are dropped. */
   readonly droppedSinceMs?: number | undefined

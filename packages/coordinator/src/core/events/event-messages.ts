@@ -15,7 +15,7 @@ export interface ObjectChange {
   readonly eventName: EventName
   /** The name in the bucket. */
   readonly name: string
-  /** Of the new object or the tombstone. */
+  /** The version of the new object or the tombstone. */
   readonly version: string
   /** Undefined for a removal. */
   readonly created?: CreatedObject | undefined

@@ -26,7 +26,7 @@ const remainingRatio = 0.25
 /** Within so many rounds, the other coordinators and their workers have recorded who has deleted. */
 const recordingRounds = 3
 /** The longest rest of a bucket that may have had a mass deletion. */
-const restMsMax = 30_000
+const pauseMsMax = 30_000
 /** A write may reach its stores this long after the time of its version. */
 const overlapMs = 10_000
 
@@ -50,7 +50,7 @@ interface Reading extends Verdict {
   /** See occasionOf(). */
   readonly occasion: string
   readonly endedAtMs: number
-  readonly restMs: number
+  readonly pauseMs: number
   /** Until this time, the whole day is read only if the later changes may have made a mass deletion. */
   readonly wholeAtMs: number
 }
@@ -158,9 +158,9 @@ export class MassDeletionJob {
   #mayRead({ shards, namespace }: NamedBucket, record: MassDeletion | undefined): boolean {
     // A shard without a reachable node has an alarm of its own.
     if (!shards.every(({ nodes }) => nodes.some(this.#context.isUp))) return false
-    const { endedAtMs = 0, restMs = 0 } = this.#readings.get(namespace) ?? {}
+    const { endedAtMs = 0, pauseMs = 0 } = this.#readings.get(namespace) ?? {}
     return (
-      performance.now() >= endedAtMs + (record?.found === undefined ? Math.min(restMs, restMsMax) : restMs)
+      performance.now() >= endedAtMs + (record?.found === undefined ? Math.min(pauseMs, pauseMsMax) : pauseMs)
     )
   }
 
@@ -210,9 +210,10 @@ export class MassDeletionJob {
       this.#dueSinceMs.delete(bucket.namespace)
     } finally {
       const endedAtMs = performance.now()
-      const restMs = limits.massDeletionRestFactor * (endedAtMs - startedAtMs - (verdict.waitedMs ?? 0))
-      const wholeAtMs = verdict.isPartial === true && last !== undefined ? last.wholeAtMs : endedAtMs + restMs
-      this.#readings.set(bucket.namespace, { ...before, ...verdict, occasion, endedAtMs, restMs, wholeAtMs })
+      const pauseMs = limits.massDeletionRestFactor * (endedAtMs - startedAtMs - (verdict.waitedMs ?? 0))
+      const wholeAtMs =
+        verdict.isPartial === true && last !== undefined ? last.wholeAtMs : endedAtMs + pauseMs
+      this.#readings.set(bucket.namespace, { ...before, ...verdict, occasion, endedAtMs, pauseMs, wholeAtMs })
     }
   }
 

@@ -28,7 +28,7 @@ export class ReadRepair {
   readonly #context: ReadRepairContext
   /** By node and path. */
   #waiting = new Map<string, Task>()
-  /** Those of the last round. Each read of a popular photo would queue them again. */
+  /** The tasks of the last round. Each read of a popular photo would queue them again. */
   #queued: ReadonlyMap<string, Task> = new Map()
   #timer: NodeJS.Timeout | undefined
 

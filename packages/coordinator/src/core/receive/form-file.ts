@@ -18,7 +18,7 @@ export interface FormRules {
 }
 
 export interface FormFile {
-  /** Those before the file. Later ones, such as the name of a button, are left out. */
+  /** The fields before the file. Later ones, such as the name of a button, are left out. */
   readonly fields: readonly (readonly [name: string, value: string])[]
   /** Without folders. Undefined if the part has none. */
   readonly name: string | undefined

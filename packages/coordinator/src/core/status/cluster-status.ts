@@ -294,7 +294,7 @@ async function describeCluster({
     variantRequests: { hits: variantHits, misses: variantMisses },
     imageProblems: describeImageProblems(snapshot, served.imageProblems.recent()),
     problems: snapshot.problems,
-    /** Of this process. */
+    /** The jobs of this process. */
     jobs: jobs.status(),
     /** By bucket. Only the leading coordinator counts them. */
     orphanedUploads: Object.fromEntries(orphanedUploads),

@@ -30,7 +30,7 @@ export async function gatherTraffic(context: TrafficContext, query: TrafficQuery
   return { summary, machines: { counted, missing } }
 }
 
-/** Of this machine, up to this moment. Throws COORDINATOR_BUSY. */
+/** The traffic of this machine, up to this moment. Throws COORDINATOR_BUSY. */
 export async function summarizeTraffic(
   { served, dailyTraffic }: TrafficContext,
   query: TrafficQuery,

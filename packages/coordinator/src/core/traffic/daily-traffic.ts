@@ -108,7 +108,7 @@ export class DailyTraffic {
     return sizes
   }
 
-  /** Of this machine. Never rejects. */
+  /** The traffic of this machine. Never rejects. */
   async summarize(query: TrafficQuery): Promise<TrafficSummary> {
     this.update()
     const summary = new TrafficSummary(query)

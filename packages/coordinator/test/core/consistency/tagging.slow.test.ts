@@ -78,8 +78,9 @@ test('a multipart object in a read-only shard is tagged in another, and keeps it
   expect([moved?.shardId === shardId, moved?.modifiedAtMs]).toEqual([false, modifiedAtMs])
   expect(await stores.get(shardId === '1' ? 'a' : 'b')?.read('-/b/photos/film')).toBeUndefined()
   const marker = `-/p/photos/${upload.uploadId}/list.state.completed.${moved?.version}`
-  const isMarked = async () => (await stores.get(shardId === '1' ? 'b' : 'a')?.read(marker)) !== undefined
-  await until(isMarked, 'cleanup has checked the parts')
+  const hasUploadMarker = async () =>
+    (await stores.get(shardId === '1' ? 'b' : 'a')?.read(marker)) !== undefined
+  await until(hasUploadMarker, 'cleanup has checked the parts')
   expect(await ask('GET film')).toEqual(before)
 })
 

@@ -1,5 +1,5 @@
 // Finds the groups of needles in which the nodes may differ, with one scan of each node. Name groups narrow down a few differences
-// wherever they are, also among photos that share one version. Buckets narrow down many differences from a short period.
+// wherever they are, also among photos that share one version. Groups by hour narrow down many differences from a short period.
 import type { ServerNode } from '@backpack/cluster-model'
 import { codeOf, msOfVersion } from '@backpack/protocol'
 import { anySignal, sleep, ThreadSlices } from '@backpack/system'

@@ -79,7 +79,7 @@ export class RepairProgress {
       phase: this.#phase,
       done,
       total: Math.max(done, total),
-      restMs: this.#meter.restMs,
+      restMs: this.#meter.remainingMs,
       nodes: Object.fromEntries([...this.#nodes].map(([id, found]) => [id, this.#withDamage(id, found)])),
     }
   }

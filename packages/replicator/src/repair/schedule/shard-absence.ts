@@ -5,8 +5,8 @@
 const marginMs = 10 * 60_000
 /** For each ms of a repair, the stores get this many ms without one, even if a coordinator keeps missing the shard. */
 const restPerMs = 4
-const restMsMin = 1_000
-const restMsMax = 60_000
+const pauseMsMin = 1_000
+const pauseMsMax = 60_000
 
 export class ShardAbsence {
   /** In ms since 1970. */
@@ -21,7 +21,7 @@ export class ShardAbsence {
   }
 
   /** How long the next repair must wait. */
-  get restMs(): number {
+  get pauseMs(): number {
     return Math.max(0, this.#restUntilMs - performance.now())
   }
 
@@ -40,6 +40,6 @@ export class ShardAbsence {
   }
 
   restAfter(repairMs: number): void {
-    this.#restUntilMs = performance.now() + Math.min(restMsMax, Math.max(restMsMin, repairMs * restPerMs))
+    this.#restUntilMs = performance.now() + Math.min(pauseMsMax, Math.max(pauseMsMin, repairMs * restPerMs))
   }
 }

@@ -146,7 +146,7 @@ export async function whenRunning(
 export interface LayoutSummary {
   readonly usedBytes: number
   readonly capacityBytes: number
-  /** Of the weakest shard. */
+  /** The copies of the weakest shard. */
   readonly copies: number
   /** The machines that can take over. */
   readonly takeoverHosts: readonly string[]

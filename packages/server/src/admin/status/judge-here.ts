@@ -23,7 +23,7 @@ export interface SeenCluster {
   readonly tree: ClusterTree
   readonly model: ClusterSnapshot
   readonly states: ReadonlyMap<string, NodeState>
-  /** Of the stores that responded, by server id. */
+  /** The figures of the stores that responded, by server id. */
   readonly figures: ReadonlyMap<string, NodeFigures>
   readonly queue: QueueFigures | undefined
   readonly backups: readonly BackupRecord[] | undefined

@@ -126,12 +126,14 @@ async function compareNames(
     const after = ifLive(newest)
     const isLostToOrigin = previous !== undefined && lostToOrigin(previous, newest)
     // A loss marker replaces nothing, and proves that the name was not deleted.
-    const isMarked = newest?.isMarker === true
-    const stored = isMarked ? needles.find(({ file, isMarker }) => ofLater.has(file) && !isMarker) : newest
+    const hasLossMarker = newest?.isMarker === true
+    const stored = hasLossMarker
+      ? needles.find(({ file, isMarker }) => ofLater.has(file) && !isMarker)
+      : newest
     const hasVanished =
       before !== undefined &&
       ((stored?.version ?? '') < before.version || isLostToOrigin) &&
-      (isMarked || !mayBeDeleted(before))
+      (hasLossMarker || !mayBeDeleted(before))
     if (!isObject(name)) {
       const [, uploadId = '', id = ''] = (hasVanished && partPattern.exec(name)) || []
       if (uploadId !== '' && after === undefined) incomplete.add(uploadId)
@@ -142,7 +144,7 @@ async function compareNames(
     const [, uploadId, listId] = pointerPattern.exec(after?.metadata ?? '') ?? []
     if (uploadId !== undefined && listId !== undefined && uploads?.has(uploadId)) lists.set(uploadId, listId)
     if (after !== undefined) counts.after++
-    if (isMarked) counts.marked++
+    if (hasLossMarker) counts.marked++
     firstExpirySeconds = Math.min(firstExpirySeconds, after?.expirySeconds || neverSeconds)
     if (isLostToOrigin && before === undefined) await vanished.add(previous, name)
     if (before === undefined) continue

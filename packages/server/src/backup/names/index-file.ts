@@ -106,7 +106,7 @@ export interface BlockQuery {
 interface BlockRead {
   readonly offsetBytes: number
   endBytes: number
-  /** Of its blocks. */
+  /** The sizes of its blocks. */
   readonly sizes: number[]
 }
 

@@ -35,7 +35,7 @@ export interface WantedBucket {
 
 export interface OpenSavedBucket extends SavedBucket {
   readonly namespace: string
-  /** Of the last generation until the time. */
+  /** The time of the last generation until the time. */
   readonly createdAtMs: number
   /** The times of the intact generations before that one, the newest first. */
   readonly earlierMs: readonly number[]

@@ -29,7 +29,7 @@ export type SegmentFile = Pick<Segment, 'sha256' | 'sizeBytes'>
 /** A range of a volume that begins and ends at a needle boundary. The first one follows the superblock, and there are no gaps. */
 export interface Segment {
   readonly sizeBytes: number
-  /** Of its bytes, in hex. Also the name of its file. */
+  /** The hash of its bytes, in hex. Also the name of its file. */
   readonly sha256: string
   /** CRC-32 of the versions and lengths of its needles. Erasure does not change it. */
   readonly needlesChecksum: number
@@ -76,7 +76,7 @@ export interface ComparedSource {
 export interface SegmentList {
   /** Two copies, because the segments are useless without one. */
   readonly files: readonly [SegmentFile, SegmentFile]
-  /** Of all segments. */
+  /** The size of all segments. */
   readonly sizeBytes: number
   readonly damagedBytes: number
   readonly indexes: readonly IndexFile[]

@@ -69,7 +69,7 @@ export function listIdOf({ list }: VolumeBackup): string | undefined {
   return list?.files[0].sha256
 }
 
-/** Those with a list, each once. */
+/** The volumes with a list, each once. */
 export function withDistinctLists(volumes: readonly VolumeBackup[]): VolumeBackup[] {
   const listed = volumes.filter(({ list }) => list !== undefined)
   return [...new Map(listed.map((volume) => [listIdOf(volume), volume])).values()]

@@ -51,7 +51,7 @@ export interface SegmentNeedle {
   readonly kind: 'blob' | 'tombstone' | 'lost'
   /** The store has written it in place of a version that it has lost. */
   readonly isMarker?: boolean
-  /** Of its data, from the start of the segment. */
+  /** The offset of its data, from the start of the segment. */
   readonly offsetBytes: number
   readonly sizeBytes: number
   readonly checksum: number

@@ -30,7 +30,7 @@ interface Places {
   readonly directories: readonly string[]
   /** The disks and replicas of a server that cannot be read here. */
   readonly unread: readonly string[]
-  /** Of a server's buckets. Undefined for a single store. */
+  /** The namespaces of a server's buckets. Undefined for a single store. */
   readonly namespaces?: readonly string[]
   /** The names of the buckets that strip leading slashes. */
   readonly stripping?: readonly string[]

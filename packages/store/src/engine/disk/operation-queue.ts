@@ -35,7 +35,7 @@ export class OperationQueue {
     this.#options = options
   }
 
-  /** Those in flight and those that wait. */
+  /** The operations that are in flight or wait. */
   get size(): number {
     return this.#running.size + this.waiting
   }

@@ -21,7 +21,7 @@ export interface LogScan {
 interface Progress {
   /** How many records the log had when its scan began. */
   readonly recordCount: number
-  /** Of the last record that was visited. */
+  /** The offset of the last record that was visited. */
   offsetBytes: number
 }
 

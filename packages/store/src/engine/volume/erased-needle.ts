@@ -30,7 +30,7 @@ export const erasingBytes = 8
 export interface ErasedFields {
   readonly version: bigint
   readonly name: Uint8Array
-  /** Of the whole needle. */
+  /** The length of the whole needle. */
   readonly lengthBytes: number
 }
 

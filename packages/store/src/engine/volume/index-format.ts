@@ -48,8 +48,8 @@ export interface IndexRecord {
 /** Whether only a newer release can serve the needle. This one writes zero bytes only in the names of buckets. */
 export function needsNewerRelease(record: IndexRecord): boolean {
   const { kind, name } = record
-  const isMarked = name.includes(0) && namespaceInName(name.toString('utf8')) === undefined
-  return !isErased(record) && kind !== needleKinds.lost && (kind !== needleKinds.blob || isMarked)
+  const hasZeroByte = name.includes(0) && namespaceInName(name.toString('utf8')) === undefined
+  return !isErased(record) && kind !== needleKinds.lost && (kind !== needleKinds.blob || hasZeroByte)
 }
 
 /** Whether the needle was erased. It ranks below any other. Its data length is 0, or the amount that is still to be overwritten. */

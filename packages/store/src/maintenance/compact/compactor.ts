@@ -53,7 +53,7 @@ export interface CompactOptions {
 export interface CompactProgress {
   readonly volumeId: number
   readonly movedBytes: number
-  /** Of all volumes that are going to be moved. */
+  /** The size of all volumes that are going to be moved. */
   readonly totalBytes: number
 }
 

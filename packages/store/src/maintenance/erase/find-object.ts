@@ -13,7 +13,7 @@ const pointerPattern = /backpack-parts\W*([0-9a-f]{32})/
 export interface ObjectOnDisk extends NameOnDisk {
   /** In parts whose object can no longer be told. */
   readonly unownedBytes: number
-  /** Of all buckets that have needles on these disks. */
+  /** The namespaces of all buckets that have needles on these disks. */
   readonly namespaces: readonly string[]
 }
 

@@ -16,7 +16,7 @@ export interface WrittenFigures {
   readonly writtenBytes: number
   /** See RemovedBytes. */
   readonly lostBytes: number
-  /** Of the newest volumes that clients have written to. */
+  /** The ends of the newest volumes that clients have written to. */
   readonly ends: VolumeEnds
 }
 

@@ -119,7 +119,11 @@ export class GenerationRun {
   }
 
   #save(changes: Partial<Generation>): Promise<void> {
-    const state = { reason: undefined, restMs: this.#meter.restMs, progress: structuredClone(this.#progress) }
+    const state = {
+      reason: undefined,
+      restMs: this.#meter.remainingMs,
+      progress: structuredClone(this.#progress),
+    }
     return saveGeneration(this.#context.core.tree, { ...this.#generation, ...state, ...changes })
   }
 

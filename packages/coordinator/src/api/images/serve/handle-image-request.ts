@@ -164,7 +164,7 @@ async function readAs(
       version: target.query.get('v'),
       requested: asked?.headers,
       downloadName: asked?.downloadName,
-      isMarked: choice?.usual.mark !== undefined,
+      hasWatermark: choice?.usual.mark !== undefined,
     }
     const isStillThere = async () =>
       (await core.variants.findOriginal(reading)).photo.etag === original.photo.etag

@@ -43,7 +43,7 @@ export interface ResponseContext<Right extends Reading = Reading> {
   /** The `dl` of the query. */
   readonly downloadName: string | undefined
   /** Whether the variant has a watermark. */
-  readonly isMarked: boolean
+  readonly hasWatermark: boolean
 }
 
 export type ImageResponse = ApiResponse & Pick<TrafficSubject, 'variant'>
@@ -57,7 +57,7 @@ export function variantResponse(
   const { photo } = responseContext.original
   const etag = `"${photo.version}-${formatChecksum(checksum)}"`
   const headers = Object.assign(commonHeaders(responseContext, etag), responseContext.requested)
-  const { downloadName, isMarked } = responseContext
+  const { downloadName, hasWatermark } = responseContext
   if (downloadName !== undefined)
     headers['content-disposition'] ??= attachmentNamed(downloadName, contentType)
   if (negotiates) headers['Vary'] = 'Accept'
@@ -72,7 +72,7 @@ export function variantResponse(
   let conditions = readConditionsOf(responseContext.request.headers)
   // The date is that of the original, so it would also validate a cached variant that has the original's EXIF thumbnail, or
   // another watermark.
-  if (conditions['if-modified-since'] !== undefined && (isMarked || mayHaveExif(picture)))
+  if (conditions['if-modified-since'] !== undefined && (hasWatermark || mayHaveExif(picture)))
     conditions = { ...conditions, 'if-modified-since': undefined }
   const variant = isNew ? 'miss' : 'hit'
   if (isUnchanged(conditions, validatorsOf(photo, etag))) return { status: 304, headers, variant }

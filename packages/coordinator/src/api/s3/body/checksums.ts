@@ -13,7 +13,7 @@ export interface Digester {
 
 interface ChecksumKind {
   readonly sizeBytes: number
-  /** Of a CRC, with its bits reversed. */
+  /** The polynomial of a CRC, with its bits reversed. */
   readonly polynomial?: bigint
   readonly begin?: () => Digester | Promise<Digester>
 }

@@ -20,7 +20,7 @@ const headPattern = /^([0-9a-fA-F]{1,12})(?:;chunk-signature=([0-9a-f]{64}))?\r\
 const trailerSignature = 'x-amz-trailer-signature'
 
 export interface Framing {
-  /** Of the data alone. Undefined if the client does not declare it. */
+  /** The size of the data alone. Undefined if the client does not declare it. */
   readonly sizeBytes: number | undefined
   /** Undefined if the chunks are not signed, or the token is not known. */
   readonly chain: SignatureChain | undefined

@@ -128,7 +128,7 @@ class Payload {
   /** One for each algorithm, however many headers use it. CRC-32 needs none. */
   readonly #digesters = new Map<string, Digester>()
   readonly #bytesMax: number
-  /** Of the checksum that is stored. */
+  /** The algorithm of the checksum that is stored. */
   #algorithm: string | undefined
   #trailers = noTrailers
   #receivedBytes = 0

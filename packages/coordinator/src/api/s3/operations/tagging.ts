@@ -14,7 +14,7 @@ import { element, xmlResponse } from '../xml.js'
 /** Enough for the most tags, even if every character is a numeric reference. */
 const documentBytesMax = 256 * 1024
 
-/** Those who may list a bucket may see its tags. The readers of a public bucket or folder may not. */
+/** Clients who may list a bucket may see its tags. The readers of a public bucket or folder may not. */
 export function maySeeTags({ core, signature, target }: Call, object = target): boolean {
   const bucket = core.snapshot().buckets.get(object.bucket)
   if (bucket === undefined) return false

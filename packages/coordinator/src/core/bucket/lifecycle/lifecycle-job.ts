@@ -21,7 +21,7 @@ interface Pass {
   readonly rules: readonly LifecycleRule[]
   /** In ms since 1970. 0 if an earlier leader began it, perhaps with other rules: then the next pass follows at once. */
   readonly startedAtMs: number
-  /** Those that are left. */
+  /** The prefixes that are left. */
   readonly prefixes: string[]
   /** The last stored name that was examined under the first of them. */
   after: string

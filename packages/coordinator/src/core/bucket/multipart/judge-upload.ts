@@ -32,12 +32,12 @@ export interface KnownUpload {
 
 export type Verdict = { readonly name: string | undefined } & (
   | { readonly kind: 'open' }
-  /** `ids` are the needles of the folder that stay. `isMarked`: a marker has the version of the photo. */
+  /** `ids` are the needles of the folder that stay. `hasUploadMarker`: a marker has the version of the photo. */
   | {
       readonly kind: 'used'
       readonly ids: Set<string>
       readonly photo: LiveNeedle
-      readonly isMarked: boolean
+      readonly hasUploadMarker: boolean
     }
   /** A photo uses it, but its part list is missing. Or a needle that would decide is lost. */
   | { readonly kind: 'damaged' }
@@ -128,7 +128,7 @@ async function usedBy(
     const { parts } = await readPartList(scope, { uploadId, listId: list.slice(listPrefix.length) })
     for (const { id } of parts) ids.add(id)
   }
-  return { name, kind: 'used', ids, photo, isMarked: folder.has(marker) }
+  return { name, kind: 'used', ids, photo, hasUploadMarker: folder.has(marker) }
 }
 
 /** The last version of the upload's photo, if `newest` proves that it is gone. */

@@ -9,7 +9,7 @@ import { removeParts, uploadIdsOf } from './remove-parts.js'
 
 export interface OrphanedUpload {
   readonly uploadId: string
-  /** Of the photo. Undefined if nothing in the folder has it. */
+  /** The name of the photo. Undefined if nothing in the folder has it. */
   readonly name: string | undefined
   readonly startedAtMs: number
   readonly parts: number

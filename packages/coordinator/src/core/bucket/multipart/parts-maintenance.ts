@@ -292,7 +292,7 @@ export class PartsMaintenance {
         tries: 0,
       })
     // The photo was undeleted, its completion was interrupted, or 1.1.0 wrote it.
-    if (kind === 'used' && !verdict.isMarked) {
+    if (kind === 'used' && !verdict.hasUploadMarker) {
       const { shard, version, blob } = verdict.photo
       await markCompleted(
         scope,

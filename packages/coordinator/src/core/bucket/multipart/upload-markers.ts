@@ -18,11 +18,11 @@ export const abortedMarker = `${markerPrefix}aborted`
 export const completedPrefix = `${markerPrefix}completed.`
 
 const markerSchema = z.object({
-  /** Of the photo. */
+  /** The name of the photo. */
   name: z.string(),
   /** Only in the marker `begun`. */
   recordVersion: z.string().optional(),
-  /** Of the record in the marker `begun`, and of the photo in a marker `completed`. */
+  /** The expiry of the record in the marker `begun`, and of the photo in a marker `completed`. */
   expiresAtMs: z.number().optional(),
 })
 

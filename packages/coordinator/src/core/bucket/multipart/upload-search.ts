@@ -86,7 +86,7 @@ export class UploadSearch {
     try {
       const verdict = await this.#source.check(uploadId)
       this.#followed.delete(uploadId)
-      const isSettled = verdict?.kind === 'used' && verdict.isMarked
+      const isSettled = verdict?.kind === 'used' && verdict.hasUploadMarker
       const dueAtMs = isSettled ? verdict.photo.blob.expiresAtMs : verdict && 0
       if (dueAtMs !== undefined) this.#follow(uploadId, dueAtMs)
       if (verdict?.kind === 'orphan' && this.#followed.has(uploadId)) this.#orphans.add(detached(uploadId))

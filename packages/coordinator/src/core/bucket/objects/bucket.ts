@@ -70,7 +70,7 @@ export interface BodyOptions {
 
 /** What writes accept inside the coordinator, but not from callers of the library. */
 export interface InternalOptions {
-  /** Those of complete() are added to those of begin(). What a `receive` function supplies takes precedence. */
+  /** The attributes of complete() are added to those of begin(). What a `receive` function supplies takes precedence. */
   readonly attributes?: ObjectAttributes | undefined
   /** If `ifNoneMatch` does not hold, the call throws ACCESS_DENIED with this message. */
   readonly overwriteRefusal?: string | undefined

@@ -32,7 +32,7 @@ interface ObjectDelete {
 
 interface Deletion {
   readonly existed: boolean
-  /** Of the tombstone, which an earlier delete may have written. Undefined if the name is unknown. */
+  /** The version of the tombstone, which an earlier delete may have written. Undefined if the name is unknown. */
   readonly version: string | undefined
 }
 

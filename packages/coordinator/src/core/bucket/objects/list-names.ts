@@ -40,7 +40,7 @@ const lookupsMax = 8_000
 const pendingLookupsMax = 4
 /** The rest of background work after such a lookup, as a multiple of its duration. */
 const restFactor = 9
-const restMsMax = 200
+const pauseMsMax = 200
 
 /** A prefix, delimiter or name in the options of a call. */
 export const textSchema = z
@@ -169,8 +169,8 @@ async function verifyAll(
   for (const line of lines) {
     const startedAtMs = performance.now()
     verified.push(await verify(line))
-    const restMs = Math.min(restMsMax, restFactor * (performance.now() - startedAtMs))
-    if (isUnread(line.entry)) await sleep(restMs, { signal: attributes.backgroundSignal })
+    const pauseMs = Math.min(pauseMsMax, restFactor * (performance.now() - startedAtMs))
+    if (isUnread(line.entry)) await sleep(pauseMs, { signal: attributes.backgroundSignal })
   }
   return verified
 }

@@ -16,9 +16,9 @@ export const listPrefix = 'list.'
 
 const listSchema = z.object({
   format: z.literal(1),
-  /** Of the photo. */
+  /** The name of the photo. */
   name: z.string(),
-  /** Of the checksums of the parts, as S3 names it. */
+  /** The algorithm of the checksums of the parts, as S3 names it. */
   checksumAlgorithm: z.string().optional(),
   /** The ids are names in the folder of the upload. */
   parts: z.array(

@@ -60,7 +60,7 @@ export interface Survey extends Tallies {
   replacedCount: number
   /** Conflicts whose replacement has failed. */
   unreplacedCount: number
-  /** Of the entries that the background copy has yet to store. */
+  /** The size of the entries that the background copy has yet to store. */
   uncopiedBytes: number
   /** The same with an upper estimate for their names and metadata. */
   neededBytes: number

@@ -90,8 +90,8 @@ export class UsageJob {
   /** Like read(), for callers that return all day. With `mayCount`, small servers are counted more often than they would be. */
   async readCheaply({ mayCount }: { readonly mayCount: boolean }): Promise<ReadonlyMap<string, BucketUsage>> {
     const { watch } = this.#context
-    const restMs = Math.max(backgroundMs, cheapRestFactor * this.#listingMsMax())
-    if (mayCount && performance.now() - this.#checkedAtMs >= restMs) await this.read()
+    const pauseMs = Math.max(backgroundMs, cheapRestFactor * this.#listingMsMax())
+    if (mayCount && performance.now() - this.#checkedAtMs >= pauseMs) await this.read()
     if (!this.#ownsCounts) await within(waitMsMax, this.#followSaved())
     return usageOf(watch.snapshot.buckets.values(), this.#counts)
   }

@@ -34,7 +34,7 @@ import {
 const lookupsAtOnce = 256
 
 export interface SavedBucket {
-  /** Of the newest generation until the time of the rewind. */
+  /** The time of the newest generation until the time of the rewind. */
   readonly createdAtMs?: number
   /** The time of the rewind if the backup has exactly that state, or else Infinity. */
   readonly completeSinceMs: number

@@ -50,7 +50,7 @@ export async function undeleteObject(
   if (likely !== undefined && isPublic(likely)) return undeletePublic(scope, photoName, likely.version)
   /** The chosen photo and the one that it replaces. Whatever happens, one of them needs its parts no longer. */
   const touched: ShardVersion[] = []
-  /** Those that may be the photo now, under a new version. */
+  /** The versions that may be the photo now, under a new version. */
   const restored = new Set<string>()
   /** By the id of the upload. */
   const listVersions = new Map<string, string>()

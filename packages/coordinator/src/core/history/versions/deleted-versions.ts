@@ -16,7 +16,7 @@ interface NodeResponse {
 export interface DeletedVersionsReport extends ShardVersions {
   /** The unreachable nodes. The library returns this field, so its name stays. */
   readonly away: readonly ServerNode[]
-  /** Those that run 1.0.0, which cannot restore photos. */
+  /** The nodes that run 1.0.0, which cannot restore photos. */
   readonly earlier: readonly ServerNode[]
 }
 

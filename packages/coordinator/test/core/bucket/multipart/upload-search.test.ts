@@ -5,7 +5,7 @@ import { UploadSearch } from '../../../../src/core/bucket/multipart/upload-searc
 import { advanceClock } from '../../../helpers/advance-clock.js'
 
 const used = (expiresAtMs?: number) =>
-  ({ kind: 'used', isMarked: true, photo: { blob: { expiresAtMs } } }) as Verdict
+  ({ kind: 'used', hasUploadMarker: true, photo: { blob: { expiresAtMs } } }) as Verdict
 const away = new ClusterError('NODES_AWAY', 'A shard is unreachable')
 
 /** The uploads have the ids 1000 to 1999. */

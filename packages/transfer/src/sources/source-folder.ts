@@ -41,19 +41,19 @@ export interface Obstacle extends Place {
   readonly error: Error
 }
 
-interface FileTreeOptions {
+interface SourceFolderOptions {
   readonly followLinks: boolean
   readonly neverBlocks: boolean
   readonly decodeName: NameDecoder | undefined
 }
 
-export class FileTree {
+export class SourceFolder {
   readonly #root: Buffer
-  readonly #options: FileTreeOptions
+  readonly #options: SourceFolderOptions
   readonly #legacyNames: FolderSpellings | undefined
   readonly #exactNames = FolderSpellings.inUtf8()
 
-  constructor(root: string, options: FileTreeOptions) {
+  constructor(root: string, options: SourceFolderOptions) {
     this.#root = Buffer.from(root)
     this.#options = options
     this.#legacyNames = options.decodeName && FolderSpellings.inEncoding(options.decodeName)
