@@ -1,5 +1,5 @@
-// The files of docs/server/deployment.md, without a Docker engine or systemd: the steps of the Dockerfile run in a scratch directory, and the
-// commands of the Compose files and of the unit run in its result, on loopback.
+// docs/server/deployment.md and docker.md, without a Docker engine or systemd. The lines of the first page and the steps of the Dockerfile
+// run in scratch directories. The commands of the unit and of the Compose files run in their results, on loopback.
 // @module-tag curl
 // @module-tag linux
 // @module-tag openssl
@@ -13,6 +13,7 @@ import { delimiter, dirname, join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { parse } from 'yaml'
 import { workspaceRoot } from '../../setup/commands.mjs'
+import { ProductionMachine } from './production-machine.js'
 import { compilers, installNode, programsWithout } from './program-path.js'
 import { below, buildImage, type ScratchImage } from './scratch-image.js'
 import { photo } from './server-round-trip.js'
@@ -44,6 +45,48 @@ test('the unit may write to every directory of the examples', () => {
   const examples = fs.readFileSync(join(workspaceRoot, 'docs', 'systemd', 'backpack.default'), 'utf8')
   const roots = new Set(examples.match(/(?<=--(?:disk|backup-to) )\/\w+/g))
   expect(/^ReadWritePaths=(.*)$/m.exec(unit)?.[1]?.split(' ')).toEqual([...roots].map((root) => `-${root}`))
+})
+
+test('the production page gives a server with a key, two copies, HTTPS, a backup and alerts', async () => {
+  const machine = await ProductionMachine.create()
+  const { receiver } = machine
+  await machine.install()
+  for (const heading of ['The admin key', 'The disks', 'The certificate', 'The URLs for alerts'])
+    await machine.follow(heading)
+  await machine.follow('Starting the server')
+  const server = await machine.startService()
+  await server.printed(/Backup: Backed up /)
+  await expect.poll(() => machine.type('backpack status --check --file /var/lib/backpack')).toBe('')
+  const checked = await machine.follow('Checking the server')
+  const created = await machine.follow('A key for your application')
+  expect(machine.sectionsNotFollowed).toEqual([])
+  expect(checked).toMatch(/^Healthy[^]*^Copies +2 copies[^]*^Backups +\S+\/backup\/photos: last backup/m)
+  await receiver.untilLine(/TEST/)
+  await expect.poll(() => receiver.heartbeats).toBeGreaterThan(0)
+  const small = fs.readFileSync(machine.path('/root/small.jpg'))
+  expect(small.subarray(0, 2).toString('hex')).toBe('ffd8')
+
+  const sample = fs.readFileSync(join(workspaceRoot, 'docs', 'sample.jpg'))
+  const hasSample = (directory: string) =>
+    filesBelow(machine.path(directory)).some(({ name }) => fs.readFileSync(name).includes(sample))
+  for (const disk of ['a', 'b'])
+    await expect.poll(() => hasSample(`/mnt/${disk}/backpack/volumes`)).toBe(true)
+  expect(small.length).toBeLessThan(sample.length)
+  expect(fs.readdirSync(machine.path('/backup/photos'))).toContain('backup.json')
+
+  const url = 'https://photos.example.com/photos/sample.jpg'
+  const get = (user = '') => {
+    const signing = `--aws-sigv4 aws:amz:us-east-1:s3 -u ${user} -H 'x-amz-content-sha256: UNSIGNED-PAYLOAD'`
+    return machine.type(`curl -s -o ~/response -w '%{http_code}' ${user && signing} ${url} || true`)
+  }
+  const app = `app:${/^Secret key: (\S+)/m.exec(created)?.[1]}`
+  expect([await get(), await get('admin:wrong'), await get(app)]).toEqual(['403', '403', '200'])
+  await machine.renewCertificate()
+  await expect.poll(() => get(app)).toBe('200')
+
+  fs.renameSync(machine.path('/mnt/b'), machine.path('/mnt/failed'))
+  await receiver.untilLine(/WARNING: Disk \S+\/mnt\/b\/backpack is unreachable/)
+  expect(await get(app)).toBe('200')
 })
 
 // One test, because the build takes longer than everything else.

@@ -48,13 +48,15 @@ test('a global installation lists and resizes a photo', async () => {
 test('it has the program of the unit, and every file that the deployment guides use', async () => {
   const project = await projectWithDownload(npm11)
   const page = 'server/deployment.md'
-  await project.type(findCommand(page, 'tar -xzf'))
-  const commands = [page, 'machines/cluster.md'].flatMap((name) => [...readPage(name).values()].flat())
+  const install = findCommand(page, '--prefix /opt/').replace('packed/release/', '')
+  await project.typeInstall(install.replace('/opt/', '"$PWD"/opt/'), {})
+  const installed = join(project.directory, 'opt/backpack-1/node_modules/backpack')
+  const pages = [page, 'server/docker.md', 'machines/cluster.md']
+  const commands = pages.flatMap((name) => [...readPage(name).values()].flat())
   const files = commands.join(' ').match(/\bdocs\/\w+\/\w[\w.-]*/g) ?? []
   expect(files).toContain('docs/systemd/backpack.service')
-  expect(files.filter((file) => !existsSync(join(project.directory, file)))).toEqual([])
+  expect(files.filter((file) => !existsSync(join(installed, file)))).toEqual([])
 
-  await project.typeInstall(findCommand(page, '--prefix /opt/').replace('/opt/', '"$PWD"/opt/'), {})
   const version = await project.type('opt/backpack-1/node_modules/.bin/backpack --version')
   expect(version).toContain(readManifest(workspaceRoot).version)
 })
