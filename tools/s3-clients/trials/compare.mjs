@@ -140,7 +140,8 @@ const requests = {
     const query = `uploadId=${await minio.initiateNewMultipartUpload(Bucket, 'new/parts', {})}`
     await raw({ ...upload, query: `partNumber=1&${query}` }, 'cat')
     const parts = `<CompleteMultipartUpload><Part><PartNumber>1</PartNumber><ETag>${md5Of('cat')}</ETag></Part></CompleteMultipartUpload>`
-    return (await raw({ ...upload, method: 'POST', query }, parts)).match(/(?<=<\/)\w+/g)
+    const result = await raw({ ...upload, method: 'POST', query }, parts)
+    return result.match(/(?<=<\/)(?!CompleteMultipartUploadResult)\w+/g).join(', ')
   },
   removeIncompleteUpload: async () => {
     const Key = 'new/unfinished'
