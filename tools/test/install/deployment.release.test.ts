@@ -63,7 +63,7 @@ test('the production page gives a server with a key, two copies, HTTPS, a backup
   expect(checked).toMatch(/^Healthy[^]*^Copies +2 copies[^]*^Backups +\S+\/backup\/photos: last backup/m)
   await receiver.untilLine(/TEST/)
   await expect.poll(() => receiver.heartbeats).toBeGreaterThan(0)
-  const small = fs.readFileSync(machine.path('/root/small.jpg'))
+  const small = fs.readFileSync(machine.path('/owner/small.jpg'))
   expect(small.subarray(0, 2).toString('hex')).toBe('ffd8')
 
   const sample = fs.readFileSync(join(workspaceRoot, 'docs', 'sample.jpg'))

@@ -15,7 +15,7 @@ import { installMsMax } from './user-project.js'
 
 type Receiver = Awaited<ReturnType<typeof webhookReceiver>>
 
-const clone = '/root/clone'
+const clone = '/owner/clone'
 /** What Debian has, and the disks that the page has its reader mount. */
 const directories = [
   ...['/etc/default', '/etc/systemd/system', '/opt', '/usr/local/bin', '/var/lib'],
@@ -78,7 +78,7 @@ export class ProductionMachine {
       .replaceAll(/https:\/\/(?:ntfy\.sh|hc-ping\.com)/g, new URL(this.receiver.alertUrl).origin)
     expect(script).not.toMatch(/:\/\/(?!127\.0\.0\.1:)/)
     // Not through HOME, where npm has its registry and its cache.
-    const text = `${standIns}\n${script}`.replaceAll(' ~/', ` ${this.path('/root')}/`)
+    const text = `${standIns}\n${script}`.replaceAll(' ~/', ` ${this.path('/owner')}/`)
     const options = { cwd: this.path(clone), env: this.#env(), limitMs: installMsMax }
     const { exitCode, stdout, stderr } = await runProgram('bash', ['--norc', '-c', text], options)
     if (exitCode !== 0) throw new Error(`${commands} ended with ${exitCode}:\n${stdout}${stderr}`)
@@ -88,7 +88,7 @@ export class ProductionMachine {
   /** Does what systemd would do with the installed unit and its settings, but on a free loopback port. */
   async startService(): Promise<ServerProcess> {
     const read = (path: string) => fs.readFileSync(this.path(path), 'utf8')
-    expect(read('/root/systemctl.log')).toBe('enable --now backpack\n')
+    expect(read('/owner/systemctl.log')).toBe('enable --now backpack\n')
     const unit = below(this.#root, read('/etc/systemd/system/backpack.service').replace('/usr/bin/env ', ''))
     const defaults = (unit.match(/(?<=^Environment=).*/gm) ?? []).flatMap((line) => line.split(' '))
     const settings = read('/etc/default/backpack').match(/^\w+=.*/gm) ?? []
