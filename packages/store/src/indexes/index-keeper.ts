@@ -348,10 +348,10 @@ export class IndexKeeper<Query, Result> {
     await open?.table.checkpoints.database.close().catch(() => undefined)
   }
 
-  /** A volume that somebody waits for. */
+  /** A volume that somebody waits for. If it was described during this step, the follower learns of it only in the next one. */
   #wanted(follower: LogFollower): number | undefined {
     for (const { ends } of this.#waiters)
-      for (const [id, logBytes] of ends) if (follower.isBehind(id, logBytes)) return id
+      for (const [id, logBytes] of ends) if (follower.isBehind(id, logBytes) && !this.#news.has(id)) return id
     return undefined
   }
 
