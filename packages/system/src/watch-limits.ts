@@ -1,4 +1,4 @@
-// Warns before a process runs out of open files or memory. See docs/design/formats/alerts.md#open-files-and-memory.
+// Warns before a process runs out of open files or memory. See docs/reference/alerts.md#open-files-and-memory.
 import { getHeapSpaceStatistics, getHeapStatistics } from 'node:v8'
 import { countDescriptors, descriptorLimit, descriptorsToWarnAt } from './descriptors.js'
 import { formatBytes, formatCount } from './format.js'

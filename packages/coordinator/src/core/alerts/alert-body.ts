@@ -1,4 +1,4 @@
-// The JSON of an alert. docs/design/formats/alerts.md describes it. Pure.
+// The JSON of an alert. docs/reference/alerts.md describes it. Pure.
 import { countOf, escapeControls } from '@backpack/system'
 import { type Alarm, sortAlarms } from '../alarms/alarm.js'
 import type { AlarmNews } from '../alarms/alarm-changes.js'

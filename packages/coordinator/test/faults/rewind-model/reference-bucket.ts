@@ -108,7 +108,7 @@ export class ReferenceBucket {
     const expected = new Map<string, string>()
     for (const name of names.filter((each) => each.startsWith(prefix))) {
       const [present, earlier] = [this.#objects.get(name), to.objects.get(name)]
-      // A store that has only the retagged version dates it by its upload (docs/design/rewind.md).
+      // A store that has only the retagged version dates it by its upload (docs/reference/retention.md).
       if (!isCertain && !outcomes.has(name) && differsInTagsOnly(present, earlier)) {
         this.#count('overlooked tags')
         continue

@@ -1,5 +1,5 @@
 // Decides whether the bucket has an entry of its origin. The background copy and the commands share it. The rules are in
-// docs/design/formats/origin.md#comparing-an-entry.
+// docs/reference/moves.md#comparing-an-entry.
 import { type BucketOrigin, originSetAtMs } from '@backpack/cluster-model'
 import {
   ClusterError,

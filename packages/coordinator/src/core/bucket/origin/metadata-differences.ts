@@ -1,4 +1,4 @@
-// Compares the metadata of an object with what a fetch would store. See docs/design/formats/origin.md#comparing-metadata.
+// Compares the metadata of an object with what a fetch would store. See docs/reference/moves.md#comparing-metadata.
 import type { BucketOrigin } from '@backpack/cluster-model'
 import { headersToStore, sortedTags, withoutMeasurements } from '@backpack/protocol'
 import type { SourceItem } from '@backpack/transfer'
