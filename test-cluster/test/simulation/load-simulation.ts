@@ -22,6 +22,7 @@ const standIns: Readonly<Record<string, string>> = {
   '/undici-transport.js': 'transport',
   '/directory-lock.js': 'queue-files',
   '/task-log.js': 'queue-files',
+  '/reused-buffers.js': 'reused-buffers',
 }
 
 /** Modules with state of a process. If a seed gives different traces, a module is probably missing here. */
@@ -69,7 +70,7 @@ function simulationPlugin(mutant: Omit<Mutant, 'suite'> | undefined): Plugin {
       bundler.onResolve({ filter: /./ }, async ({ path, importer, kind, resolveDir, pluginData }) => {
         if (pluginData === 'library' || kind === 'entry-point') return undefined
         const [, name] = Object.entries(standIns).find(([end]) => path.endsWith(end)) ?? []
-        if (name !== undefined) return { path: standIn(name) }
+        if (name !== undefined && importer !== standIn(name)) return { path: standIn(name) }
         if (path === 'node:net' && importer.endsWith('/zookeeper/connection.ts'))
           return { path: standIn('socket') }
         // Listeners, image processing and the other clients are loaded on demand, and the simulation never asks for them.

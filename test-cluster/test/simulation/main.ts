@@ -72,7 +72,7 @@ async function main({
     console.log(`Searching from seed ${seed}`)
     const result = await search(play, seed, (played) => {
       if (played > 0 && played % 500 === 0) console.log(`${played} seeds have passed`)
-      return played < limits.seeds && cpuMinutes() < limits.minutes
+      return played === 0 || (played < limits.seeds && cpuMinutes() < limits.minutes)
     })
     console.log(
       `Played ${result.seeds} seeds with ${result.faults} faults and ${result.operations} operations in ` +

@@ -1,6 +1,6 @@
 // Runs main.ts. Node 20 cannot load TypeScript, so it is bundled first.
 import { build } from 'esbuild'
-import { readFileSync, rmSync } from 'node:fs'
+import { readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 
@@ -16,6 +16,8 @@ await build({
   platform: 'node',
   format: 'esm',
   packages: 'external',
+  // The bundle removes itself once it is loaded, because a signal ends the process without an `exit` event.
+  banner: { js: `process.getBuiltinModule('node:fs').rmSync(import.meta.filename)` },
   logLevel: 'error',
   plugins: [
     {
@@ -31,5 +33,4 @@ await build({
     },
   ],
 })
-process.on('exit', () => rmSync(outfile, { force: true }))
 await import(pathToFileURL(outfile).href)

@@ -29,8 +29,8 @@ test.each([...Array.from({ length: 8 }, (_, at) => at + 1), ...keptSeeds])('seed
 })
 
 test('a new process prints the same hash of the trace as one that has played other seeds', async () => {
-  const { code, lines } = await simulate('--seed', '3')
-  expect([code, lines.at(-1)]).toEqual([0, (await play(3)).traceHash])
+  const { code, lines } = await simulate('--seed', '100')
+  expect([code, lines.at(-1)]).toEqual([0, (await play(100)).traceHash])
 })
 
 test('a wrong option is refused', async () => {

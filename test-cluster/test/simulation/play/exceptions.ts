@@ -1,5 +1,5 @@
 // The exceptions of docs/design/consistency.md that the history checker does not know, because real processes hardly ever meet them.
-// Each function weakens only the operations that its exception covers. Pure.
+// Each function weakens only the operations that its exception may cover. The first two then accept whatever those have seen. Pure.
 import { faultsDuring, type History, type Operation, type Value } from '../../consistency/checker/history.js'
 import type { SentReplica } from './site.js'
 
@@ -61,7 +61,7 @@ function mayOverlookMove(
   )
 }
 
-/** "A write is sent twice": each further version may take effect too, and has another ETag. */
+/** "A write is sent twice": each further version may take effect too before the write is acknowledged, and has another ETag. */
 function sentTwice(operation: Operation, { replicas }: SimulatedHistory): Operation[] {
   const { key, expects, writes, coordinator, startMs, endMs } = operation
   const countVersions = (isOwn: (replica: SentReplica) => boolean) =>
@@ -72,6 +72,6 @@ function sentTwice(operation: Operation, { replicas }: SimulatedHistory): Operat
   const isDuring = ({ sender, fromMs }: SentReplica) =>
     sender === `coordinator${coordinator}` && fromMs > startMs && fromMs < endMs
   const versions = countVersions((each) => each.value === writes && (writes !== null || isDuring(each)))
-  const again = { ...operation, label: `${operation.label} (sent again)`, isIndeterminate: true }
+  const again = { ...operation, label: `${operation.label} (sent again)` }
   return [operation, ...Array.from({ length: Math.max(0, versions - 1) }, () => again)]
 }

@@ -24,6 +24,8 @@ export interface Outcome {
 const startMs = 2_000
 /** After the last fault has ended: every coordinator serves every request, and later every copy is current. */
 const boundsMs = { serving: 20_000, copies: 600_000 }
+/** Longer than all of these together. Without it, a request of the last checks that never ends would keep the seed playing for ever. */
+const seedMsMax = 720_000
 /** A fault that ended longer ago does not explain why a node is recorded as outdated. */
 const aftermathMs = 15_000
 
@@ -34,7 +36,7 @@ export async function playSeed(seed: number, faultNumbers?: readonly number[]): 
   const problems: string[] = []
   let operations = 0
   void [new Scheduler(seed), new Network()]
-  await scheduler.play(async () => {
+  const hasEnded = await scheduler.play(async () => {
     const site = await Site.start(plan)
     const [faults, workload] = [new Faults(site), new Workload(site)]
     await sleep(startMs)
@@ -56,7 +58,8 @@ export async function playSeed(seed: number, faultNumbers?: readonly number[]): 
       ...stalls.map((text) => `No progress: ${text}`),
     )
     operations = workload.operations.length
-  })
+  }, seedMsMax)
+  if (!hasEnded) problems.push(`No progress: The seed still waits for a request after ${seedMsMax} ms`)
   const { trace, crashes } = scheduler
   return {
     problems: [...crashes.slice(0, 1).map((text) => `Crash: ${text}`), ...problems],

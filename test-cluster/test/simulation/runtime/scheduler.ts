@@ -114,8 +114,8 @@ export class Scheduler {
     this.#events.remove(event)
   }
 
-  /** Runs events until `main` has ended, which begins in the process `outside`. */
-  async play(main: () => Promise<void>): Promise<void> {
+  /** Runs events until `main` has ended, which begins in the process `outside`. Returns false if it has not ended by `untilMs`. */
+  async play(main: () => Promise<void>, untilMs: number): Promise<boolean> {
     let isOver = false
     const onCrash = (error: unknown) => this.#noteCrash(error)
     const step = () => isOver || this.#step()
@@ -125,11 +125,12 @@ export class Scheduler {
         .catch(onCrash)
         .finally(() => (isOver = true))
     })
-    while (!isOver) {
+    while (!isOver && this.nowMs < untilMs) {
       for (let count = 0; count < eventsPerTurn; count++) realImmediate(step)
       await new Promise(realImmediate)
     }
     process.off('unhandledRejection', onCrash)
+    return isOver
   }
 
   #step(): void {
