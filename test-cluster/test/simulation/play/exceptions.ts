@@ -5,11 +5,13 @@ import type { SentReplica } from './site.js'
 
 export interface SimulatedHistory extends History {
   readonly replicas: readonly SentReplica[]
+  /** When the disk of a node has begun to be slow. */
+  readonly slowDisks: readonly { readonly node: number; readonly startMs: number }[]
 }
 
 export function withExceptions(history: SimulatedHistory): History {
   const operations = history.operations.map((operation) =>
-    mayOverlookRival(operation, history) || mayOverlookMove(operation, history)
+    [mayOverlookRival, mayOverlookMove, mayOverlookSlowDisk].some((applies) => applies(operation, history))
       ? { ...operation, expects: undefined }
       : operation,
   )
@@ -59,6 +61,27 @@ function mayOverlookMove(
     ({ node, value, version }) =>
       hidden.includes(node) && version > (found?.version ?? version) && isUnacknowledged(value),
   )
+}
+
+/** "Only a slow disk has a write in flight": a listing of separate daemons can show an earlier version than that disk has. */
+function mayOverlookSlowDisk(
+  { key, label, startMs, endMs }: Operation,
+  { operations, replicas, slowDisks, isStrict }: SimulatedHistory,
+): boolean {
+  if (isStrict === true || !label.startsWith('list')) return false
+  const slowNodes = slowDisks.flatMap((disk) => (disk.startMs < endMs ? disk.node : []))
+  const own = replicas.filter((each) => each.key === key && each.fromMs < endMs)
+  const isInFlight = ({ value, fromMs }: SentReplica) =>
+    operations.some(
+      (each) =>
+        each.key === key &&
+        each.writes === value &&
+        each.startMs < fromMs &&
+        (each.isIndeterminate === true || each.endMs > startMs),
+    )
+  const isOnFastDisk = (version: string) =>
+    own.some((each) => !slowNodes.includes(each.node) && each.version >= version && each.fromMs < startMs)
+  return own.some((each) => slowNodes.includes(each.node) && !isOnFastDisk(each.version) && isInFlight(each))
 }
 
 /** "A write is sent twice": each further version may take effect too before the write is acknowledged, and has another ETag. */

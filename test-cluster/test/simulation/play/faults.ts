@@ -71,6 +71,14 @@ export class Faults {
     })
   }
 
+  slowDisks(): { node: number; startMs: number }[] {
+    return this.played.flatMap(({ planned: { kind, targets }, startMs }) =>
+      kind.endsWith(' disk')
+        ? targets.map((name) => ({ node: Number(name.slice('store'.length)), startMs }))
+        : [],
+    )
+  }
+
   /** The failure of a request can arrive this long after its cause has ended. */
   #roundTripMs(atMs: number): number {
     const delaysMs = this.played.map(({ planned, startMs, endMs }) =>

@@ -48,6 +48,7 @@ export async function playSeed(seed: number, faultNumbers?: readonly number[]): 
       operations: workload.operations,
       replicas: site.replicas,
       faults: faults.recorded(),
+      slowDisks: faults.slowDisks(),
       shards: plan.shards,
       isStrict: plan.setup === 'machines',
     }
