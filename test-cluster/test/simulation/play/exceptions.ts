@@ -95,6 +95,7 @@ function sentTwice(operation: Operation, { replicas }: SimulatedHistory): Operat
   const isDuring = ({ sender, fromMs }: SentReplica) =>
     sender === `coordinator${coordinator}` && fromMs > startMs && fromMs < endMs
   const versions = countVersions((each) => each.value === writes && (writes !== null || isDuring(each)))
-  const again = { ...operation, label: `${operation.label} (sent again)` }
-  return [operation, ...Array.from({ length: Math.max(0, versions - 1) }, () => again)]
+  // The checker tells operations apart by their identity.
+  const again = () => ({ ...operation, label: `${operation.label} (sent again)` })
+  return [operation, ...Array.from({ length: Math.max(0, versions - 1) }, again)]
 }
