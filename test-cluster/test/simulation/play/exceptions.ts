@@ -1,5 +1,6 @@
 // The exceptions of docs/design/consistency.md that the history checker does not know, because real processes hardly ever meet them.
 // Each function weakens only the operations that its exception may cover. The first two then accept whatever those have seen. Pure.
+import { isDeepStrictEqual } from 'node:util'
 import { faultsDuring, type History, type Operation, type Value } from '../../consistency/checker/history.js'
 import type { SentReplica } from './site.js'
 
@@ -11,7 +12,9 @@ export interface SimulatedHistory extends History {
 
 export function withExceptions(history: SimulatedHistory): History {
   const operations = history.operations.map((operation) =>
-    [mayOverlookRival, mayOverlookMove, mayOverlookSlowDisk].some((applies) => applies(operation, history))
+    [mayOverlookRival, mayOverlookMove, mayOverlookSlowDisk, mayOverlookFailure].some((applies) =>
+      applies(operation, history),
+    )
       ? { ...operation, expects: undefined }
       : operation,
   )
@@ -82,6 +85,18 @@ function mayOverlookSlowDisk(
   const isOnFastDisk = (version: string) =>
     own.some((each) => !slowNodes.includes(each.node) && each.version >= version && each.fromMs < startMs)
   return own.some((each) => slowNodes.includes(each.node) && !isOnFastDisk(each.version) && isInFlight(each))
+}
+
+/** "Competing conditional writes both fail": with separate daemons, each can become visible in turn. */
+function mayOverlookFailure(operation: Operation, { operations, isStrict }: SimulatedHistory): boolean {
+  const { key, expects, isIndeterminate, startMs, endMs } = operation
+  if (isStrict === true || isIndeterminate !== true || expects === undefined) return false
+  const competes = (other: Operation) =>
+    other.key === key &&
+    other.startMs < endMs &&
+    other.endMs > startMs &&
+    isDeepStrictEqual(other.expects, expects)
+  return operations.some((other) => other !== operation && other.isIndeterminate === true && competes(other))
 }
 
 /** "A write is sent twice": each further version may take effect too before the write is acknowledged, and has another ETag. */
