@@ -42,7 +42,7 @@ test('Chromium submits a signed form without a CORS rule, and a script reads the
   await page.waitForURL('**/done?*')
   expect(new URL(page.url()).searchParams.get('key')).toBe(`up/${name}`)
 
-  await reader.allowOrigin(origin, 'applications/gallery.md')
+  await reader.allowOrigin(origin, 'applications/browser-uploads.md')
   const send = (sizeBytes: number) =>
     page.evaluate(`(async () => {
       const body = new FormData(document.forms[0])

@@ -7,6 +7,7 @@ import aws4 from 'aws4'
 import { readFileSync, statSync, truncateSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
+import { readBacklog } from '../../src/backup/read-backlog.js'
 import { damage, filesBelow, Machine, unmount } from '../backup/machine.js'
 import { s3Client } from '../start/s3-client.js'
 import { key, started } from '../start/started.js'
@@ -65,6 +66,8 @@ test('an outdated disk records what its sibling has lost before it becomes curre
   }
   await expect.poll(states).toEqual(['current', 'current'])
   expect(await read()).toEqual([503, 503, 404, 'new'])
+  // While copies are queued, `disk replace` names the copies instead of the damage.
+  await expect.poll(async () => (await readBacklog(machine.directory, undefined)).tasks.size).toBe(0)
   await server.close()
 
   mount = unmount(a)
