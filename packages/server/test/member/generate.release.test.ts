@@ -21,8 +21,9 @@ test('another member continues a generation whose leader was killed', async () =
   await two.run('generate', 'photos', 'w=900&fm=avif', '--yes', '--detach')
   await expect.poll(async () => (await state()).done).toBeGreaterThan(0)
   await one.stop('SIGKILL')
-  // The only store was on that machine.
-  await expect.poll(async () => (await state()).reason, { timeout: 120_000 }).toMatch(/^It is waiting/)
+  // The new leader can only finish if its own store has already received its copies.
+  const outcome = () => state().then((report) => report.reason ?? report.state)
+  await expect.poll(outcome, { timeout: 120_000 }).toMatch(/^It is waiting|^finished$/)
   await one.start()
   await two.run('generate', '--watch')
   expect(await state()).toMatchObject({ state: 'finished', counts: { failed: 0 } })

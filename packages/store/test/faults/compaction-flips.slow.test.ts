@@ -9,7 +9,7 @@ import { commonTemporaryDirectory } from '@backpack/test-cluster/temporary-direc
 import { Store, type StoreError } from '../../src/index.js'
 import { skipDirectoryLocks } from '../helpers/skip-directory-locks.js'
 import { unsyncedFiles } from '../helpers/unsynced-files.js'
-import { flipBit } from '../helpers/volume-on-disk.js'
+import { appendNeedle, flipBit, needlesOf, volumePath } from '../helpers/volume-on-disk.js'
 
 skipDirectoryLocks()
 
@@ -98,7 +98,7 @@ async function flipAndCompact(kind: string, random: SeededRandom) {
       expect(await damagedOf(store, contents)).toEqual(expected)
     }
   }
-  // Without a compaction, an intact copy may land in an earlier volume than the damaged one.
+  // Without a compaction, the damaged copy stays where it was.
   if (random.chance(0.5)) await compactAndReopen(damaged)
   await sendAgain(store, damaged, contents)
   // The next start must distinguish the intact copies from the damaged ones.
@@ -110,6 +110,26 @@ async function flipAndCompact(kind: string, random: SeededRandom) {
   rmSync(path, { recursive: true })
   return { flips, damaged: damaged.length }
 }
+
+test('an intact copy wins over a damaged one in a later volume', async () => {
+  const path = mkdtempSync(join(base, 'store-'))
+  const options = { path, reserveBytes: 0, compactGraceMs: 0, volumeBytesMax: 24 * 1024 }
+  const data = Buffer.alloc(1_000, 'cat')
+  let store = await Store.open(options)
+  const { version } = await store.put('cat', data)
+  // The second of these begins volume 2. The compaction moves the cat into volume 3.
+  for (let count = 0; count < 2; count++) await store.put('dog', Buffer.alloc(15_000))
+  await store.compact({ garbageRatioMin: 0.3 })
+  const [moved] = await needlesOf(path, 3)
+  flipBit(volumePath(path, 3), Number(moved?.offsetBytes) + 500, 0)
+  await expect(store.get('cat')).rejects.toMatchObject({ code: 'BLOB_DAMAGED' })
+  await store.close()
+  // Up to 1.6.0, a copy that was sent again could land in an earlier volume.
+  appendNeedle(volumePath(path, 2), data, { name: Buffer.from('cat'), version })
+  store = await Store.open(options)
+  expect((await store.get('cat'))?.data).toEqual(data)
+  await store.close()
+})
 
 test.each(['volume', 'index'])('flipped bits in files that end with .%s', async (kind) => {
   const { seed } = printedRandom(`flips before a compaction, ${kind}`)
