@@ -169,10 +169,13 @@ test('thumbnails of deleted photos, multipart ones too, need a key that may rest
     replacedAtMs,
   }))
   expect(wanted).toHaveLength(2)
+  // The room depends on the free space of the disk.
   const storedVariants = async () =>
     (
       await Promise.all(
-        [...nodes.values()].map(async ({ store }) => JSON.stringify((await store.stats()).sizes)),
+        [...nodes.values()].map(async ({ store }) =>
+          JSON.stringify({ ...(await store.stats()).sizes, room: undefined }),
+        ),
       )
     ).join()
   const before = await storedVariants()

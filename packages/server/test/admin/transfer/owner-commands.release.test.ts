@@ -51,11 +51,10 @@ test('an import reports hidden files, into a bucket and into a store', async () 
 })
 
 test('only the bare name of a bucket that is no directory is refused as a store', async () => {
-  const { cwd, backpack } = await site()
+  const { cwd, backpack, server } = await site()
   for (const [words, advice] of [
     ['import uploads photos', 'backpack import uploads photos --file data'],
     ['import uploads data', 'backpack import uploads photos --file data'],
-    ['export photos copy', 'backpack export photos copy --file'],
     ['import uploads photos --s3-region x', 's3-region: only for a bucket'],
     ['import uploads photos --file data --report x', 'report: only for a single store'],
     ['import uploads --file data', 'Give the source and the bucket'],
@@ -65,6 +64,11 @@ test('only the bare name of a bucket that is no directory is refused as a store'
       stderr: expect.stringContaining(advice) as string,
     })
   expect(readdirSync(cwd).sort()).toEqual(['data', 'uploads'])
+
+  // An export finds the bucket in ./data.
+  await server.status('PUT', '/photos/cat.jpg')
+  expect((await backpack('export photos copy')).code).toBe(0)
+  expect(existsSync(join(cwd, 'copy/cat.jpg'))).toBe(true)
 
   for (const store of ['other', './photos', 'photos'])
     expect((await backpack(`import uploads ${store}`)).code).toBe(0)
