@@ -42,7 +42,9 @@ const frameworks: Record<string, { file: string; head: string; restore: string; 
 }
 
 async function readGuide(): Promise<Reader> {
-  const reader = await Reader.start(guide, { 'package.json': '{}' })
+  // Jest does not transform an installed package. It would transform this one, because the link leads out of node_modules.
+  const settings = { jest: { transformIgnorePatterns: ['/node_modules/', '/packages/[^/]+/dist/'] } }
+  const reader = await Reader.start(guide, { 'package.json': JSON.stringify(settings) })
   for (const folder of ['test', 'jest']) {
     mkdirSync(join(reader.home, folder, 'node_modules'))
     symlinkSync(workspaceRoot, join(reader.home, folder, 'node_modules/backpack'))
