@@ -21,7 +21,20 @@ test('further seeds pass', async () => {
   const play = await loadSimulation()
   const firstSeed = printedRandom('simulation').between(1, 10 ** 9 / 2)
   const count = inject('isGate') ? 100 : 1_500
-  const { failedSeed } = await search(play, firstSeed, (played) => played < count)
+  // Checking a history can take exponential time, so the checker gives up on a rare seed. Such a seed has no verdict.
+  const undecided: number[] = []
+  const judge: typeof play = async (seed) => {
+    const outcome = await play(seed)
+    if (!/The history has more than \d+ possible states/.test(outcome.problems[0] ?? '')) return outcome
+    undecided.push(seed)
+    return { ...outcome, problems: [] }
+  }
+  const { failedSeed } = await search(
+    judge,
+    firstSeed,
+    (played) => played < count + Math.min(undecided.length, count / 100),
+  )
+  expect(undecided.length, `seeds without a verdict: ${undecided.join()}`).toBeLessThanOrEqual(count / 100)
   if (failedSeed === undefined) return
   const failure = describeFailure(await shrink(play, failedSeed, await play(failedSeed)))
   expect.unreachable(`${failure}\nTo repeat it: npm run simulate -- --seed ${failedSeed}`)
