@@ -12,8 +12,8 @@ export interface SimulatedHistory extends History {
 
 export function withExceptions(history: SimulatedHistory): History {
   const operations = history.operations.map((operation) =>
-    [mayOverlookRival, mayOverlookMove, mayOverlookSlowDisk, mayOverlookFailure].some((applies) =>
-      applies(operation, history),
+    [mayOverlookRival, mayOverlookMove, mayOverlookSlowDisk, mayOverlookFailure, mayOverlookLoneCopy].some(
+      (applies) => applies(operation, history),
     )
       ? { ...operation, expects: undefined }
       : operation,
@@ -97,6 +97,32 @@ function mayOverlookFailure(operation: Operation, { operations, isStrict }: Simu
     other.endMs > startMs &&
     isDeepStrictEqual(other.expects, expects)
   return operations.some((other) => other !== operation && other.isIndeterminate === true && competes(other))
+}
+
+/** "A conditional write fails after another write has failed": only a node that it cannot reach has the other write. */
+function mayOverlookLoneCopy(
+  operation: Operation,
+  { operations, replicas, faults }: SimulatedHistory,
+): boolean {
+  const { key, expects, isIndeterminate, endMs } = operation
+  if (isIndeterminate !== true || expects === undefined) return false
+  const unreachable = faultsDuring(operation, faults).flatMap(({ nodes = [] }) => nodes)
+  const own = replicas.filter((each) => each.key === key && each.fromMs < endMs)
+  const isLone = ({ node, version }: SentReplica) =>
+    unreachable.includes(node) && own.every((each) => each.version !== version || each.node === node)
+  return operations.some(
+    (other) =>
+      other.key === key &&
+      other.isIndeterminate === true &&
+      other.expects === undefined &&
+      own.some(
+        (each) =>
+          each.value === other.writes &&
+          each.fromMs > other.startMs &&
+          each.fromMs < other.endMs &&
+          isLone(each),
+      ),
+  )
 }
 
 /** "A write is sent twice": each further version may take effect too before the write is acknowledged, and has another ETag. */
