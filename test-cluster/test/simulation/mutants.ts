@@ -85,6 +85,16 @@ const foundBySimulation: readonly SimulatedMutant[] = [
       { file: `${consistency}/unconditional-write.ts`, text: ' || isConditional(expected)', replacement: '' },
     ],
   },
+  {
+    title: 'lists a write before the leases have expired',
+    edits: [
+      {
+        file: `${consistency}/reveal-version.ts`,
+        text: 'await Promise.all(listed.map((node) => leases.untilEstablished(node)))',
+        replacement: '',
+      },
+    ],
+  },
 ]
 
 export const mutants: readonly SimulatedMutant[] = [
@@ -103,8 +113,8 @@ export function mutantOf(title: string): SimulatedMutant {
 }
 
 /**
- * By title: a seed of a search that has found the mutant. A change of the product's timing can make it miss, and a test then searches on
- * from there. README.md says why the other mutants are missing.
+ * By title: a seed of a search that has found the mutant. A change of the product's timing can make it miss, and a test then tries
+ * subsets of its faults, and the next seeds. README.md says why the other mutants are missing.
  */
 export const findingSeeds: Readonly<Record<string, number>> = {
   'rechecks nodes only before the first attempt': 334,
@@ -112,6 +122,7 @@ export const findingSeeds: Readonly<Record<string, number>> = {
   'takes a late refusal for silence': 4366,
   'takes its own pause for the silence of a node': 28,
   'overlooks a conditional write whose intent another one has removed': 1_000_260,
+  'lists a write before the leases have expired': 10_100_084,
   'ignores the fences of writes': 197,
   'reads from one replica without checking its siblings': 5,
   'ignores a node whose disk is slow': 35,

@@ -1,11 +1,12 @@
 import { expect, inject, test } from 'vitest'
-import { printedRandom } from '../../src/helpers/seeded-random.js'
+import { printedRandom, SeededRandom } from '../../src/helpers/seeded-random.js'
 import { loadSimulation } from './load-simulation.js'
 import { findingSeeds, mutantOf } from './mutants.js'
 import { describeFailure, search, shrink } from './search.js'
 
 /** The rarest mutant fails about one seed in 4,000. */
 const seedsPerMutantMax = 3_000
+const subsetsPerMutantMax = 300
 
 test('100 seeds each give the same trace twice', async () => {
   const [one, other] = [await loadSimulation(), await loadSimulation()]
@@ -42,6 +43,16 @@ test('further seeds pass', async () => {
 
 test.each(Object.entries(findingSeeds))('a seed finds the mutant that %s', async (title, firstSeed) => {
   const [mutated, intact] = [await loadSimulation(mutantOf(title)), await loadSimulation()]
+  // A change of the product's timing can make the seed miss. Its site with some of its faults then finds the mutant sooner than other seeds do.
+  const random = new SeededRandom(firstSeed)
+  const all = (await intact(firstSeed)).faults.map(({ number }) => number)
+  for (let played = 0; played < subsetsPerMutantMax; played++) {
+    const share = 0.5 + random.next() / 2
+    const faults = played === 0 ? undefined : all.filter(() => random.chance(share))
+    if ((await mutated(firstSeed, faults)).problems.length === 0) continue
+    expect((await intact(firstSeed, faults)).problems).toEqual([])
+    return
+  }
   const { failedSeed = Number.NaN } = await search(mutated, firstSeed, (played) => played < seedsPerMutantMax)
   expect(failedSeed).not.toBeNaN()
   expect((await intact(failedSeed)).problems).toEqual([])

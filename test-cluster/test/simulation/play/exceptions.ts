@@ -1,6 +1,5 @@
 // The exceptions of docs/design/consistency.md that the history checker does not know, because real processes hardly ever meet them.
 // Each function weakens only the operations that its exception may cover. The first two then accept whatever those have seen. Pure.
-import { readLeaseMs } from '@backpack/protocol'
 import { isDeepStrictEqual } from 'node:util'
 import { faultsDuring, type History, type Operation, type Value } from '../../consistency/checker/history.js'
 import type { SentReplica } from './site.js'
@@ -13,14 +12,9 @@ export interface SimulatedHistory extends History {
 
 export function withExceptions(history: SimulatedHistory): History {
   const operations = history.operations.map((operation) =>
-    [
-      mayOverlookRival,
-      mayOverlookMove,
-      mayOverlookSlowDisk,
-      mayOverlookFailure,
-      mayOverlookLoneCopy,
-      mayPrecedeLease,
-    ].some((applies) => applies(operation, history))
+    [mayOverlookRival, mayOverlookMove, mayOverlookSlowDisk, mayOverlookFailure, mayOverlookLoneCopy].some(
+      (applies) => applies(operation, history),
+    )
       ? { ...operation, expects: undefined }
       : operation,
   )
@@ -91,19 +85,6 @@ function mayOverlookSlowDisk(
   const isOnFastDisk = (version: string) =>
     own.some((each) => !slowNodes.includes(each.node) && each.version >= version && each.fromMs < startMs)
   return own.some((each) => slowNodes.includes(each.node) && !isOnFastDisk(each.version) && isInFlight(each))
-}
-
-/** "A listing shows a write before a lease ends": a listing of separate daemons does not wait for the leases of others. */
-function mayPrecedeLease(operation: Operation, { replicas, faults, isStrict }: SimulatedHistory): boolean {
-  const { key, label, version, endMs } = operation
-  if (isStrict === true || !label.startsWith('list')) return false
-  const copies = replicas.filter(
-    (each) => each.key === key && each.version === version && each.fromMs < endMs,
-  )
-  const isMissed = faultsDuring(operation, faults).some(({ nodes = [] }) =>
-    nodes.some((node) => copies.every((each) => each.node !== node)),
-  )
-  return isMissed && copies.length > 0 && copies.every(({ fromMs }) => fromMs > endMs - readLeaseMs)
 }
 
 /** "Competing conditional writes both fail": with separate daemons, each can become visible in turn. */

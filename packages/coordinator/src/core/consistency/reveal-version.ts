@@ -94,7 +94,12 @@ export async function revealListing(
   listed: readonly ServerNode[],
 ): Promise<void> {
   const { currentCopies, leases, isUp } = context
-  if (listed.length === shard.nodes.length || currentCopies.of(shard) === undefined) return
+  if (listed.length === shard.nodes.length) return
+  if (currentCopies.of(shard) === undefined) {
+    // A coordinator with a lease may read the missing node alone, which lacks the writes in flight.
+    await Promise.all(listed.map((node) => leases.untilEstablished(node)))
+    return
+  }
   const absent = shard.nodes.filter((node) => !listed.includes(node) && currentCopies.isRequired(node))
   const toRefresh = absent.length === 0 ? [] : shard.nodes.filter(isUp)
   const areReported = (await Promise.all(toRefresh.map((node) => leases.refresh(node)))).every(Boolean)
