@@ -7,7 +7,7 @@ import { findingSeeds, mutantOf, mutants } from './mutants.js'
 import { describeFailure } from './search.js'
 
 /** These have failed once. Each has led to a fix, or to an exception in docs/design/consistency.md. */
-const keptSeeds = [235, 1_000_260, 1_000_385, 2_000_264, 7_000_314, 10_000_237, 10_100_084]
+const keptSeeds = [235, 1_000_260, 1_000_385, 2_000_264, 7_000_314, 10_000_237, 10_100_084, 30_050_192]
 const play = await loadSimulation()
 
 function simulate(...args: string[]): Promise<{ code: unknown; lines: string[]; stderr: string }> {

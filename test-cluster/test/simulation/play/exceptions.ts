@@ -87,11 +87,17 @@ function mayOverlookSlowDisk(
   return own.some((each) => slowNodes.includes(each.node) && !isOnFastDisk(each.version) && isInFlight(each))
 }
 
-/** "Competing conditional writes both fail": with separate daemons, each can become visible in turn. */
-function mayOverlookFailure(operation: Operation, { operations, isStrict }: SimulatedHistory): boolean {
+/** "Competing conditional writes both fail": each can become visible in turn. On machines, one of them must have lost ZooKeeper. */
+function mayOverlookFailure(
+  operation: Operation,
+  { operations, faults, isStrict }: SimulatedHistory,
+): boolean {
   const { key, expects, isIndeterminate, startMs, endMs } = operation
-  if (isStrict === true || isIndeterminate !== true || expects === undefined) return false
+  if (isIndeterminate !== true || expects === undefined) return false
+  const mayHaveLostLock = (write: Operation) =>
+    faultsDuring(write, faults).some(({ zookeeper }) => zookeeper !== undefined)
   const competes = (other: Operation) =>
+    (isStrict !== true || [operation, other].some(mayHaveLostLock)) &&
     other.key === key &&
     other.startMs < endMs &&
     other.endMs > startMs &&
