@@ -173,7 +173,9 @@ async function checkoutWith(tests: Record<string, string>, variables: Record<str
   const env = { BACKPACK_TEST_SEED: undefined, ...variables }
   const start = async (program: string, args: string[]) => {
     write('.cache/ran', '')
-    const { exitCode, output } = await run(program, args, { cwd, env })
+    // One pipe keeps the order of stdout and stderr, on which the last line depends.
+    const command = ['-c', 'exec "$@" 2>&1', 'bash', program, ...args]
+    const { exitCode, output } = await run('bash', command, { cwd, env })
     write('.cache/output', output)
     // The indentation keeps the outer .ci/run from reading these counts as its own.
     console.log(output.replaceAll(/^/gm, '  '))
