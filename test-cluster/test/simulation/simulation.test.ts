@@ -28,6 +28,16 @@ test.each([...Array.from({ length: 6 }, (_, at) => at + 1), ...keptSeeds])('seed
   expect(outcome.operations).toBeGreaterThan(50)
 })
 
+test('a delayed upload survives two conditional writes that have missed its node', async () => {
+  // If a change of timing lets the mutant pass, choose other faults of this seed. About one subset in 50 finds it.
+  const faults = [3, 6, 7, 8, 9, 10, 11, 15, 19, 21, 26, 29, 31, 32, 34, 36, 37, 39, 41, 43, 44, 47, 48]
+  const mutated = await loadSimulation(
+    mutantOf('overlooks a conditional write whose intent another one has removed'),
+  )
+  expect((await mutated(1_000_260, faults)).problems[0]).toContain('is not linearizable')
+  expect((await play(1_000_260, faults)).problems).toEqual([])
+})
+
 test('a new process prints the same hash of the trace as one that has played other seeds', async () => {
   const { code, lines } = await simulate('--seed', '100')
   expect([code, lines.at(-1)]).toEqual([0, (await play(100)).traceHash])
