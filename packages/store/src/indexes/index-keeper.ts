@@ -108,7 +108,7 @@ export class IndexKeeper<Query, Result> {
     return bytes >= longWorkBytesMin
   }
 
-  /** Whether the index is complete, and another process could continue it without any work. */
+  /** Whether the index is complete, and another process could continue it without long work. */
   get isSettled(): boolean {
     const { state, attributes } = this.status
     const isAtHome = this.location.folder.path === this.#context.path
@@ -331,7 +331,9 @@ export class IndexKeeper<Query, Result> {
     await this.location.removeLeftovers()
     const volumes = [...this.#volumes.values()]
     const { table, check } = await openFolder(folder, volumes, (error) => this.#noteDamage(error))
-    return { table, check, follower: new LogFollower(table, folder.volumesPath) }
+    const follower = new LogFollower(table, folder.volumesPath)
+    await follower.resume(volumes)
+    return { table, check, follower }
   }
 
   async #drop(): Promise<void> {

@@ -37,6 +37,28 @@ export class LogFollower {
     this.#directory = directory
   }
 
+  /**
+   * Finds the place in each log that the index has only partly read. Otherwise all of such a log would count as missing. Call it before
+   * follow(). It never rejects, because read() reports the errors of a log.
+   */
+  async resume(volumes: readonly KnownVolume[]): Promise<void> {
+    for (const { id, endBytes } of volumes) {
+      const known = this.#table.checkpoints.marks.get(id)?.coversToBytes ?? 0
+      if (known > 0 && known < endBytes) await this.#skipKnown(id, known).catch(() => undefined)
+    }
+  }
+
+  async #skipKnown(volumeId: number, knownBytes: number): Promise<void> {
+    const file = await nodeDiskFiles.open(this.#pathOf(volumeId), 'r')
+    try {
+      const reader = await IndexLogReader.open(file)
+      await reader.skip((_from, toBytes) => toBytes > knownBytes)
+      this.#pass(volumeId, { atBytes: reader.validBytes, coversToBytes: reader.coversToBytes })
+    } finally {
+      await file.close()
+    }
+  }
+
   /** Throws the errors of LevelDB. */
   async follow(volumes: readonly KnownVolume[]): Promise<void> {
     await this.#table.checkpoints.addVolumes(
@@ -87,12 +109,12 @@ export class LogFollower {
    */
   async read(volumeId: number, mayGoOn: () => boolean): Promise<void> {
     const { identity, logBytes } = this.#volumes.get(volumeId) as KnownVolume
+    const known = this.#table.checkpoints.marks.get(volumeId)?.coversToBytes ?? 0
+    if (!this.#places.has(volumeId) && known > 0) await this.#skipKnown(volumeId, known)
     const place = this.#places.get(volumeId)
     const file = await nodeDiskFiles.open(this.#pathOf(volumeId), 'r')
     try {
       const reader = await IndexLogReader.open(file, place?.coversToBytes, place?.atBytes)
-      const known = this.#table.checkpoints.marks.get(volumeId)?.coversToBytes ?? 0
-      if (place === undefined && known > 0) await reader.skip((_from, toBytes) => toBytes > known)
       while (reader.validBytes < logBytes) {
         const piece = await reader.nextBlocks({ endBytes: logBytes, recordsMin: recordsPerWrite })
         if (piece === undefined)
