@@ -38,13 +38,15 @@ export class LogFollower {
   }
 
   /**
-   * Finds the place in each log that the index has only partly read. Otherwise all of such a log would count as missing. Call it before
-   * follow(). It never rejects, because read() reports the errors of a log.
+   * Finds the place that the index has reached in each log, so that only the rest counts as missing. Call it before follow(), whose
+   * volumes may have grown since. It never rejects, because read() reports the errors of a log.
    */
   async resume(volumes: readonly KnownVolume[]): Promise<void> {
-    for (const { id, endBytes } of volumes) {
+    for (const { id, endBytes, logBytes } of volumes) {
       const known = this.#table.checkpoints.marks.get(id)?.coversToBytes ?? 0
-      if (known > 0 && known < endBytes) await this.#skipKnown(id, known).catch(() => undefined)
+      if (known === 0) continue
+      if (known >= endBytes) this.#pass(id, { atBytes: logBytes, coversToBytes: known })
+      else await this.#skipKnown(id, known).catch(() => undefined)
     }
   }
 
@@ -53,6 +55,8 @@ export class LogFollower {
     try {
       const reader = await IndexLogReader.open(file)
       await reader.skip((_from, toBytes) => toBytes > knownBytes)
+      // The lengths of skipped blocks are not verified. A place beyond the end would hide all later records.
+      if (reader.validBytes > (await file.size())) throw damagedLogError(volumeId)
       this.#pass(volumeId, { atBytes: reader.validBytes, coversToBytes: reader.coversToBytes })
     } finally {
       await file.close()
@@ -117,8 +121,7 @@ export class LogFollower {
       const reader = await IndexLogReader.open(file, place?.coversToBytes, place?.atBytes)
       while (reader.validBytes < logBytes) {
         const piece = await reader.nextBlocks({ endBytes: logBytes, recordsMin: recordsPerWrite })
-        if (piece === undefined)
-          throw new Error(`The index log of volume ${volumeId} is damaged. The next start repairs it`)
+        if (piece === undefined) throw damagedLogError(volumeId)
         const { coversToBytes, validBytes: atBytes } = reader
         if (!(await this.#table.apply(piece, volumeId, { identity, coversToBytes }))) return
         this.#pass(volumeId, { atBytes, coversToBytes })
@@ -168,4 +171,8 @@ export class LogFollower {
   #pathOf(volumeId: number): string {
     return join(this.#directory, indexFileName(volumeId))
   }
+}
+
+function damagedLogError(volumeId: number): Error {
+  return new Error(`The index log of volume ${volumeId} is damaged. The next start repairs it`)
 }
