@@ -30,9 +30,9 @@ async function upload({ status }: Client): Promise<void> {
   for (const key of keys) expect(await status('PUT', `/photos/${key}`, key)).toBe(200)
 }
 
-async function untilBallast(...paths: string[]): Promise<void> {
+async function untilBallast(paths: readonly string[], sizeBytes = ballastBytes): Promise<void> {
   for (const path of paths)
-    await expect.poll(() => statSync(path, { throwIfNoEntry: false })?.size, patiently).toBe(ballastBytes)
+    await expect.poll(() => statSync(path, { throwIfNoEntry: false })?.size, patiently).toBe(sizeBytes)
 }
 
 async function expectReads(client: Client, present: readonly string[]): Promise<void> {
@@ -78,12 +78,14 @@ function keepFilling(path: string): () => Promise<void> {
 
 describe.skipIf(!canMount())('on a disk that another program has filled', () => {
   test('a server reads, lists and deletes after a kill and after a stop, and recovers with the space', async () => {
-    const disk = mountSmallDisk(diskSize)
+    // On a busy machine, the other program takes several releases of the ballast. So this disk is large enough for a full ballast.
+    const disk = mountSmallDisk('1600m')
+    const fullBallastBytes = 8 * 1024 ** 2
     const directory = join(disk.path, 'data')
     const ballast = [join(directory, '.server-ballast'), join(directory, 'store-1', '.ballast')]
     const first = await startedCommand([directory])
     await upload(first.anonymous)
-    await untilBallast(...ballast)
+    await untilBallast(ballast, fullBallastBytes)
     const free = fillDisk(disk.path)
     const stopFilling = keepFilling(disk.path)
     for (const sizeBytes of [500_000, 20_000_000])
@@ -107,7 +109,7 @@ describe.skipIf(!canMount())('on a disk that another program has filled', () => 
     await stopFilling()
     free()
     await expectRecovery(anonymous)
-    await untilBallast(...ballast)
+    await untilBallast(ballast, fullBallastBytes)
   })
 
   test('without any ballast a server still reads and lists, and its name index returns to the store', async () => {
@@ -117,7 +119,7 @@ describe.skipIf(!canMount())('on a disk that another program has filled', () => 
     const ballast = [join(directory, '.server-ballast'), join(directory, 'store-1', '.ballast')]
     const first = await startedCommand([directory])
     await upload(first.anonymous)
-    await untilBallast(...ballast)
+    await untilBallast(ballast)
     await first.stop()
     for (const path of ballast) truncateSync(path)
     // The start would free the block of this file.
@@ -147,7 +149,7 @@ describe.skipIf(!canMount())('on a disk that another program has filled', () => 
     const args = [join(home.path, 'data'), '--disk', one.path, '--disk', two.path]
     const first = await startedCommand(args)
     await upload(first.anonymous)
-    await untilBallast(join(home.path, 'data', '.server-ballast'), join(one.path, '.ballast'))
+    await untilBallast([join(home.path, 'data', '.server-ballast'), join(one.path, '.ballast')])
     await first.stop()
     const freeHome = fillDisk(home.path)
 
@@ -181,7 +183,7 @@ describe.skipIf(!canMount())('on a disk that another program has filled', () => 
     }
     const first = await serve()
     for (const key of keys) expect(await first.status('PUT', `/${key}`, key)).toBeLessThan(300)
-    await untilBallast(join(disk.path, '.ballast'))
+    await untilBallast([join(disk.path, '.ballast')])
     fillDisk(disk.path)
     first.command.kill('SIGKILL')
     await first.command.ended()
