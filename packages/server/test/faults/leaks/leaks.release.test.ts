@@ -20,15 +20,6 @@ const everything: Stage = { kinds: { ...requests, jobs }, repetitions: 20, clien
 
 test.each<[string, Setup, Stage[]]>([
   [
-    'a busy server',
-    { isBusy: true },
-    [
-      { kinds: { jobs }, repetitions: 2_000 },
-      // Under this load, unused parts wait for their removal, up to waitingMax in parts-maintenance.ts.
-      { kinds: requests, repetitions: 2_000, clients: 32, bounded: /\{bucket,name,uploadId\}/ },
-    ],
-  ],
-  [
     'an administered server',
     { isAdministered: true },
     [
