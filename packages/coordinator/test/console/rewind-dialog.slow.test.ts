@@ -48,9 +48,10 @@ test('a mass deletion leads from Health and from its bucket to the dialog, which
   await open('#view=health')
   await page.getByRole('button', { name: 'Undo the deletion' }).waitFor()
   await open('#bucket=photos')
+  // After its next check of the bucket, the server adds a sentence that names the keys.
   await page
     .getByRole('status')
-    .getByText(/objects of bucket photos were deleted .*:\d\d\s[AP]M$/)
+    .getByText(/objects of bucket photos were deleted .*:\d\d\s[AP]M(?:$|\. Deletes)/)
     .waitFor()
   await press('Undo the deletion')
   await page.getByText('the last moment before a mass deletion').waitFor()
