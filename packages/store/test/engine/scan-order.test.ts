@@ -121,7 +121,7 @@ test('a small folder of a large store reads no index log, and has the same order
   const folderOf = (at: number) => (at % 500 === 0 ? 'few' : 'many')
   const names = Array.from({ length: 5_000 }, (_, at) => `${folderOf(at)}/${9_999 - at}`)
   await Promise.all(names.map((name) => store.put(name, Buffer.from('1'))))
-  await expect.poll(() => store.list({ limit: 1 }).catch(() => []), { timeout: 30_000 }).toHaveLength(1)
+  await expect.poll(() => store.list({ limit: 1 }).catch(() => [])).toHaveLength(1)
   using logReads = vi.spyOn(IndexLog.prototype, 'pieces')
   const few = await entriesOf(orderOf(store, { prefix: 'few/' }))
   const rest = await namesOf(orderOf(store, { prefix: 'few/', after: few[7]!.after }))

@@ -78,7 +78,7 @@ test('a store closes during a long release, and removes the volume after the nex
   expect(existsSync(volumePath(path))).toBe(true)
   const reopened = await openStore({ path })
   expect(await namesIn(reopened)).toEqual(['a', 'b'])
-  await expect.poll(() => existsSync(volumePath(path)), { timeout: 10_000 }).toBe(false)
+  await expect.poll(() => existsSync(volumePath(path))).toBe(false)
 })
 
 test('a compaction does not run far ahead of a slow index', async () => {

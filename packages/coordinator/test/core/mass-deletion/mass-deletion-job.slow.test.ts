@@ -81,6 +81,9 @@ test('a low threshold is judged exactly among many harmless changes, and a new t
   await start()
   await expect.poll(() => tallies().at(-1)?.sample, { timeout: 120_000 }).toBe(1)
   expect(await found()).toBeUndefined()
+  const earlierCount = tallies().length
   await setThreshold(99)
-  await expect.poll(found, { timeout: 20_000 }).toMatchObject({ objects: 20_000, lost: 100 })
+  // A rest would last 30 s. The first sample is quick, but the exact count can take that long on a busy machine.
+  await expect.poll(() => tallies().length, { timeout: 20_000 }).toBeGreaterThan(earlierCount)
+  await expect.poll(found, { timeout: 120_000 }).toMatchObject({ objects: 20_000, lost: 100 })
 })
