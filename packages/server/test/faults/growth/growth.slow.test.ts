@@ -12,4 +12,5 @@ const shape = {
   blockRecords: 1,
 }
 
-compareSizes(shape, ['untouched', 'serving', 'configuring', 'erasing'])
+// growth.release.test.ts also has the stages of restarts and erasure.
+compareSizes(shape, ['untouched', 'serving', 'configuring'])
