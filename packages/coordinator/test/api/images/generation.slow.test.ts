@@ -1,4 +1,4 @@
-// A generation on separate stores. The server's generate.slow.test.ts has the command.
+// A generation on separate stores. The server's generate.release.test.ts has the command.
 import { expect, test } from 'vitest'
 import { type Core, readGeneration, startGeneration } from '../../../src/core/index.js'
 import { jpegOf, smallImages, takesWebp } from './small-images.js'
