@@ -1,6 +1,4 @@
 // `@backpack/coordinator/server`: the whole product in one process.
-/** @internal */
-export { allowListWarning, describeSetupCode } from '@backpack/coordinator/internal'
 export type { Backpack, BackpackOptions, S3Config, StoreSettings } from './backpack-options.js'
 export type {
   AcceptDeclaration,

@@ -1,11 +1,11 @@
 // The alerts for Prometheus and the dashboard for Grafana use only metrics that the daemons really export.
+import { openServer } from '@backpack/coordinator/server'
 import { Replicator } from '@backpack/replicator'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { pino } from 'pino'
 import { expect, onTestFinished, test } from 'vitest'
-import { startEmbedded } from '../../src/embedded/embedded-cluster.js'
 
 const log = pino({ level: 'silent' })
 
@@ -16,18 +16,9 @@ async function metricsAt(url: string): Promise<string[]> {
 
 test('every metric in docs/alerts.yaml and docs/grafana.json is exported', async () => {
   const directory = temporaryDirectory()
-  const cluster = await startEmbedded({
-    ...{
-      directory,
-      host: '127.0.0.1',
-      port: 0,
-      storePort: 0,
-      capacityBytes: undefined,
-      store: { durability: 'os' },
-    },
-    ...{ clusterSecret: undefined, log, onFatal: () => undefined },
-  })
-  onTestFinished(() => cluster.close())
+  const server = await openServer({ directory, store: { durability: 'os' }, log, onFatal: () => undefined })
+  onTestFinished(() => server.close())
+  const combined = await server.coordinator.listenCombined({ host: '127.0.0.1', port: 0 })
   const other = temporaryDirectory()
   const replicator = await Replicator.open({
     cluster: { file: join(other, 'cluster.json') },
@@ -35,7 +26,7 @@ test('every metric in docs/alerts.yaml and docs/grafana.json is exported', async
     port: 0,
   })
   onTestFinished(() => replicator.close())
-  const urls = [cluster.url, ...cluster.storeUrls, replicator.url?.replace(/\/?$/, '/') ?? '']
+  const urls = [combined.url, replicator.url?.replace(/\/?$/, '/') ?? '']
   const exported = new Set((await Promise.all(urls.map(metricsAt))).flat())
   for (const file of ['alerts.yaml', 'grafana.json']) {
     const text = readFileSync(new URL(`../../../docs/${file}`, import.meta.url), 'utf8')

@@ -29,17 +29,13 @@ export async function followReadmeInClone({ url }: ServedRepository): Promise<vo
     expect(await runProgram('sh', ['-ec', commands], { cwd })).toMatchObject({ exitCode: 0 })
   await type(`git clone --quiet ${url.replace('git+', '')} .`)
   // The lines run unchanged unless the developer's own server has the default ports.
-  const isTaken = (await Promise.all([12001, 12002, 12011, 12012].map((each) => isListening(each)))).includes(
-    true,
-  )
+  const isTaken = await isListening(12002)
   const port = isTaken ? await freePort() : 12002
   const blocks = await readCodeBlocks('README.md', port)
   const [start, test, requests] = [blocks.next(), blocks.next(), blocks.next()]
   // It would run the tests again. Continuous integration calls it.
   expect(test).toBe('npm test\n')
-  const command = isTaken
-    ? start.replace('start', `start -- --port 0 --s3-port ${port} --store-port 0`)
-    : start
+  const command = isTaken ? start.replace('start', `start -- --port ${port}`) : start
   // On another file system pnpm would begin a new store, download every package, compile the ZooKeeper client, and leave it all behind.
   const store = await runProgram(findTool('pnpm'), ['store', 'path'], { cwd: workspaceRoot })
   expect(store).toMatchObject({ exitCode: 0 })
@@ -56,6 +52,8 @@ export async function followReadmeInClone({ url }: ServedRepository): Promise<vo
   const sharp = createRequire(join(workspaceRoot, 'packages/coordinator/package.json'))('sharp') as Sharp
   expect(await sharp(small).metadata()).toMatchObject({ format: 'jpeg', width: 400 })
   await type('test -z "$(git status --porcelain)"')
+  // A page that has pointed its own host name at this machine gets nothing.
+  await type(`curl -si -H 'Host: example.com' 127.0.0.1:${port}/photos/sample.jpg | grep -q '^HTTP/1.1 403'`)
   const page = await (await openBrowser()).newPage()
   page.setDefaultTimeout(120_000)
   await page.goto(`http://127.0.0.1:${port}/-/ui`)

@@ -23,7 +23,7 @@ export function isS3Request({ headers, url = '' }: IncomingMessage): boolean {
 export function notS3Endpoint(endpoint: string | undefined): Fault {
   const advice =
     endpoint ??
-    'the S3 port of a coordinator: its option --s3 HOST:PORT sets it, and npm start prints it (12002 by default)'
+    'the S3 port of a coordinator: its option --s3 HOST:PORT sets it, and backpack start prints it (12002 by default)'
   return {
     code: 'NOT_S3_ENDPOINT',
     error: `This port does not serve the S3 API. Set the endpoint to ${advice}`,

@@ -37,7 +37,7 @@ import { type Daemon, type DaemonOptions, startDaemon, Store } from '@backpack/s
 import { networkInterfaces } from 'node:os'
 import { isIP } from 'node:net'
 import { utimes } from 'node:fs/promises'
-import { isAbsolute, resolve } from 'node:path'
+import { resolve } from 'node:path'
 import type { StoreSettings } from '../backpack-options.js'
 import { describeFullDisk } from '../directory/data-directory.js'
 import type { OpeningReport } from '../directory/opening-report.js'
@@ -63,7 +63,6 @@ export interface LocalStoresOptions {
   /** The port of store 1. 0 picks free ports. */
   readonly firstPort: number
   readonly clusterSecret: Secret | undefined
-  readonly isDevelopment: boolean
   readonly log: DaemonLog
   readonly opening: OpeningReport
   /** Ends the opening of large stores. */
@@ -162,10 +161,9 @@ export class LocalStores {
    * Store.open() and listen(2), but none for a disk that is missing.
    */
   async start(wanted: LocalStore): Promise<void> {
-    const { directory, settings, isDevelopment, log, opening } = this.#options
+    const { directory, settings, log, opening } = this.#options
     const path = resolve(directory, wanted.directory)
-    const absence =
-      isDevelopment && !isAbsolute(wanted.directory) ? undefined : await this.#whyUnusable(path, wanted)
+    const absence = await this.#whyUnusable(path, wanted)
     if (absence !== undefined) {
       this.#noteProblem(wanted.id, `${path} ${absence}`, retryMs.missing)
       return
@@ -337,10 +335,10 @@ export class LocalStores {
     { id, port: lastPort }: LocalStore,
     listen: (options: Omit<DaemonOptions, 'store'>) => Promise<Daemon>,
   ): Promise<Daemon> {
-    const { tree, firstPort, clusterSecret, isDevelopment, log } = this.#options
+    const { tree, firstPort, clusterSecret, log } = this.#options
     const access = clusterSecret && {
       clusterSecret: clusterSecret.revealAll(),
-      refuseUnsignedReads: !isDevelopment,
+      refuseUnsignedReads: true,
     }
     const options = { host: localHost, log, ...access }
     if (tree.machine !== undefined)
@@ -351,7 +349,6 @@ export class LocalStores {
         describeMachine: (query) => this.describeMachine(query),
       })
     if (firstPort !== 0) return listen({ ...options, port: firstPort + Number(id) - 1 })
-    if (isDevelopment) return listen({ ...options, port: 0 })
     // With the port of the last start, the model needs no change, which a full disk would refuse.
     return listen({ ...options, port: lastPort }).catch(() => listen({ ...options, port: 0 }))
   }
@@ -397,12 +394,12 @@ export class LocalStores {
   }
 
   #fail(id: string, error: Error): void {
-    const { watch, isDevelopment, onFatal } = this.#options
+    const { watch, onFatal } = this.#options
     const nodes = [...watch.snapshot.shards.values()].flatMap((shard) => shard.nodes)
     const hasOtherStore = nodes.some(
       (node) => node.id !== id && (node.localDirectory === undefined || this.#running.has(node.id)),
     )
-    if (isDevelopment || (!hasOtherStore && nodes.some((node) => node.id === id))) onFatal(error)
+    if (!hasOtherStore && nodes.some((node) => node.id === id)) onFatal(error)
     this.#enqueue(async () => {
       this.#noteProblem(id, error.message, retryMs.missing)
       this.#followLater()

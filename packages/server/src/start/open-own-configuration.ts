@@ -25,7 +25,7 @@ export async function openOwnConfiguration(
   ballast: Ballast,
   closers: Closer[],
 ): Promise<Configuration> {
-  const { directory, isDevelopment = false, isCommand = false } = options
+  const { directory, isCommand = false } = options
   await prepareDirectory(directory)
   const queue = await (isCommand
     ? openLockedQueue(directory, ballast)
@@ -38,23 +38,20 @@ export async function openOwnConfiguration(
   await noteLostTasks(tree, queue)
   const knownSecret = options.clusterSecret ?? (await readDirectorySecret(directory))
   await refuseReplacedServer(tree, { directory, clusterSecret: knownSecret })
-  const clusterSecret =
-    isDevelopment || isCommand ? knownSecret : await keepClusterSecret(directory, knownSecret)
+  const clusterSecret = isCommand ? knownSecret : await keepClusterSecret(directory, knownSecret)
   await initCluster(tree, { queueKey: 'backpack-queue', queueServers: [] })
 
   const setUp = async (stores: LocalStores) => {
-    const { disks = [], replicas = [], growth = [], storePort = 0, capacityBytes } = options
+    const { disks = [], replicas = [], growth = [], storePort = 0 } = options
     const version = await readIdentity(tree)
     const copies: CopyOptions = {
       directory,
       clusterSecret,
-      isDevelopment,
       version,
       disks,
       replicas,
       growth,
       storePort,
-      capacityBytes,
     }
     const warnings: string[] = []
     if (isCommand) await startKnownCopies(tree, stores)

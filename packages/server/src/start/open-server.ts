@@ -71,7 +71,7 @@ export async function openServer(given: ServerOptions): Promise<OpenServer> {
     ...given,
     access: given.access && { ...given.access, firstBucket: declared?.firstBucket },
   }
-  const { directory, isDevelopment = false, isTemporary = false, storePort = 0, log, onFatal } = options
+  const { directory, isTemporary = false, storePort = 0, log, onFatal } = options
   const { isCommand = false, member } = options
   const closers: Closer[] = []
   try {
@@ -87,7 +87,7 @@ export async function openServer(given: ServerOptions): Promise<OpenServer> {
 
     const opening = new OpeningReport(directory, options.onProgress)
     closers.push(() => opening.close())
-    const shared = { directory, clusterSecret, isDevelopment, opening, signal: options.signal }
+    const shared = { directory, clusterSecret, opening, signal: options.signal }
     const settings = { ...options.store, ballast: !isTemporary, ...(isCommand && commandSettings) }
     const stores = new LocalStores({ ...shared, tree, watch, settings, firstPort: storePort, log, onFatal })
     closers.push(() => stores.close())

@@ -14,11 +14,6 @@ import type { AlertOptions } from './alert-at-once.js'
 
 export interface ServerOptions extends AlertOptions {
   readonly directory: string
-  /**
-   * For `npm start`: two stores in the directory, which are created again if they are missing, a fixed capacity, and no cluster secret
-   * unless one is given. Default: false.
-   */
-  readonly isDevelopment?: boolean | undefined
   /** The directory is removed when the server closes, so it gets no ballast. Default: false. */
   readonly isTemporary?: boolean | undefined
   /**
@@ -35,7 +30,6 @@ export interface ServerOptions extends AlertOptions {
   /** The places of each further shard. */
   readonly growth?: readonly (readonly string[])[] | undefined
   readonly storePort?: number | undefined
-  readonly capacityBytes?: number | undefined
   readonly clusterSecret?: Secret | undefined
   /** Undefined: the keys and buckets of the model stay as they are. */
   readonly access?: ServerAccess | undefined

@@ -41,9 +41,6 @@ export interface CopyOptions extends PlaceContext {
   /** The places of each further shard. */
   readonly growth: readonly (readonly string[])[]
   readonly storePort: number
-  /** The capacity of a new shard. Undefined: it follows the disks. */
-  readonly capacityBytes?: number | undefined
-  readonly isDevelopment: boolean
 }
 
 /** Returns warnings. Throws START_REFUSED, before it adds anything to the model, if an option cannot be applied or no copy of any shard is left. */
@@ -121,7 +118,7 @@ async function setUpFirstShard(
     port: 0,
     storeUuid: undefined,
   }))
-  await startTogether(stores, known, options)
+  await startTogether(stores, known)
   refuseWithoutCopy(snapshot, stores)
   for (const store of newStores) await stores.start(store)
 
@@ -146,14 +143,14 @@ async function setUpFirstShard(
 export async function startKnownCopies(tree: ClusterTree, stores: LocalStores): Promise<void> {
   const snapshot = await readCluster(tree)
   const existing = localStoresIn({ snapshot }).filter(({ storeUuid }) => storeUuid !== undefined)
-  await startTogether(stores, existing, { isDevelopment: false })
+  await startTogether(stores, existing)
   refuseWithoutCopy(snapshot, stores)
   await setLocalStores(tree, stores.running)
 }
 
 /** For a member, which serves from the other machines while its own disks are missing. */
 export async function startOwnStores(tree: ClusterTree, stores: LocalStores): Promise<void> {
-  await startTogether(stores, localStoresIn({ snapshot: await readCluster(tree) }), { isDevelopment: false })
+  await startTogether(stores, localStoresIn({ snapshot: await readCluster(tree) }))
   await setLocalStores(tree, stores.running)
 }
 
@@ -169,27 +166,19 @@ async function adoptEarlierStores(tree: ClusterTree, { directory, storePort }: C
 }
 
 /** It throws only when no store is opening any more, so that the caller can close them all. */
-async function startTogether(
-  stores: LocalStores,
-  wanted: readonly LocalStore[],
-  options: Pick<CopyOptions, 'isDevelopment'>,
-): Promise<void> {
-  const results = await Promise.allSettled(wanted.map((store) => startOrSkip(stores, store, options)))
+async function startTogether(stores: LocalStores, wanted: readonly LocalStore[]): Promise<void> {
+  const results = await Promise.allSettled(wanted.map((store) => startOrSkip(stores, store)))
   for (const result of results) if (result.status === 'rejected') throw result.reason
 }
 
 /** One disk that fails must not keep the other from being served. A mistake of the operator, such as a busy port, must. */
-async function startOrSkip(
-  stores: LocalStores,
-  store: LocalStore,
-  { isDevelopment }: Pick<CopyOptions, 'isDevelopment'>,
-): Promise<void> {
+async function startOrSkip(stores: LocalStores, store: LocalStore): Promise<void> {
   try {
     await stores.start(store)
   } catch (error) {
     const { code = '' } = error as NodeJS.ErrnoException
     const isMistake = ['DIRECTORY_LOCKED', 'EADDRINUSE', 'INVALID_OPTIONS'].includes(code)
-    if (isDevelopment || isMistake || stores.isInterruption(error)) throw error
+    if (isMistake || stores.isInterruption(error)) throw error
     stores.noteFailure(store.id, error)
   }
 }
@@ -207,7 +196,7 @@ function refuseWithoutCopy({ shards, dataDirectory = '.' }: ClusterSnapshot, sto
 }
 
 async function findNewCopies(snapshot: ClusterSnapshot, options: CopyOptions) {
-  const { directory, isDevelopment } = options
+  const { directory } = options
   const servers = [...snapshot.servers.values()]
   const given = [options.disks.map((disk) => resolve(disk)), options.replicas.map(replicaUrlOf)]
   const inUse = servers.map((node) => placeOf(node, directory).place)
@@ -225,9 +214,9 @@ async function findNewCopies(snapshot: ClusterSnapshot, options: CopyOptions) {
   if (shard !== undefined)
     await checkRoom([...disks, ...replicas].map((text) => ({ ...parsePlace(text), shard })))
   if (servers.length === 0 && disks.length === 0) {
-    disks.push(...(isDevelopment ? ['store-1', 'store-2'] : ['store-1']))
-    for (const path of disks.map((disk) => join(directory, disk)))
-      if (existsSync(join(path, dataFiles.modelCopy))) await refuseForeignCopy(path)
+    disks.push('store-1')
+    const path = join(directory, 'store-1')
+    if (existsSync(join(path, dataFiles.modelCopy))) await refuseForeignCopy(path)
   }
   return { disks, replicas, replicaUuids, places: given.flat(), warnings, recordAdded }
 }
@@ -266,11 +255,8 @@ async function joinShard(
   if (joining.length === 0) return
   const shard = shards.get(shardId)
   const nodes = [...(shard?.nodes ?? []), ...joining].map(({ id }) => id)
-  // The two stores of development share a disk.
-  const fitting = Math.floor((await stores.capacityBytes()) / (options.isDevelopment ? nodes.length : 1))
-  const capacityBytes = shard?.capacityBytes ?? options.capacityBytes ?? Math.max(1, fitting)
+  const capacityBytes = shard?.capacityBytes ?? Math.max(1, await stores.capacityBytes())
   const request = { id: shardId, nodes, capacityBytes, writable: true }
-  if (shard === undefined && options.capacityBytes === undefined && !options.isDevelopment)
-    await addDiskShard(tree, request)
+  if (shard === undefined) await addDiskShard(tree, request)
   else await addShard(tree, { ...request, ifExists: 'update' })
 }

@@ -15,8 +15,8 @@ export async function watchProcess(
   jobs: Jobs,
   closers: Closer[],
 ): Promise<() => void> {
-  const { directory, log, isCommand = false, isTemporary = false, isDevelopment = false } = options
-  if (isCommand || isTemporary || isDevelopment) return () => undefined
+  const { directory, log, isCommand = false, isTemporary = false } = options
+  if (isCommand || isTemporary) return () => undefined
   const installation = watchInstallation(jobs, daemonName)
   closers.push(async () => installation?.close(), watchLimits(jobs, daemonName))
   const crashes = await CrashCount.open(runningFileIn(directory), { daemonName, jobs, log })

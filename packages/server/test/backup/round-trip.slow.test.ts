@@ -166,16 +166,23 @@ test('a restored server has the keys and ETags, and nothing of the original mach
   await machine.expectRejection(/backup of another server/, restored)
 })
 
-test('a directory of npm start with a second shard is backed up once for each shard', async () => {
+test('a directory with three stores in two shards is backed up once for each shard', async () => {
   const machine = new Machine()
   const { directory } = machine
-  const open = (path: string, { isDevelopment }: { isDevelopment: boolean }) =>
-    openServer({ directory: path, isDevelopment, store: { reserveBytes: 0 }, log: silentLog, onFatal() {} })
-  await (await open(directory, { isDevelopment: true })).close()
+  const open = (path: string) =>
+    openServer({ directory: path, store: { reserveBytes: 0 }, log: silentLog, onFatal() {} })
+  await (await open(directory)).close()
   await using tree = await FileTree.open({ path: join(directory, 'cluster.json') })
-  await setLocalStores(tree, [{ id: '3', directory: 'store-3', port: 1, storeUuid: undefined }])
+  const added = ['2', '3'].map((id) => ({
+    id,
+    directory: `store-${id}`,
+    port: Number(id),
+    storeUuid: undefined,
+  }))
+  await setLocalStores(tree, added)
+  await addShard(tree, { id: '1', nodes: ['1', '2'], capacityBytes: 1e9, ifExists: 'update', writable: true })
   await addShard(tree, { id: '2', nodes: ['3'], capacityBytes: 1e9, ifExists: 'refuse', writable: true })
-  const server = await open(directory, { isDevelopment: true })
+  const server = await open(directory)
   try {
     for (const shardId of ['1', '2']) await server.coordinator.put('cat', Buffer.from(shardId), { shardId })
     expect((await machine.backUp()).stores).toEqual([join(directory, 'store-1'), join(directory, 'store-3')])
@@ -187,7 +194,7 @@ test('a directory of npm start with a second shard is backed up once for each sh
     await using store = await Store.open({ path: join(restored, `store-${id}`), readOnly: true })
     expect(String((await store.get('cat'))?.data)).toBe(id)
   }
-  await (await open(restored, { isDevelopment: false })).close()
+  await (await open(restored)).close()
 })
 
 test('a backup of format 1 is restored', async () => {

@@ -7,7 +7,6 @@ import type { RequestHeaders } from '../common/messages.js'
 import { subdomainOf } from '../common/target.js'
 
 export interface KeylessRules {
-  readonly localHostsOnly: boolean
   readonly localClientsOnly: boolean
   /** The operator vouches for requests to these domains, whoever sends them. */
   readonly s3Domains: readonly string[]
@@ -26,7 +25,6 @@ const foreignClient =
 
 /** Why a request may not use what needs no key. Undefined if it may. */
 export function keylessRefusalOf(rules: KeylessRules, headers: RequestHeaders): string | undefined {
-  if (!rules.localHostsOnly) return undefined
   const host = headers.get('host')
   if (subdomainOf(rules.s3Domains, host) !== undefined) return undefined
   if (isForeignHost(host)) return foreignHost

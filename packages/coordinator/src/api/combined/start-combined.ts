@@ -45,9 +45,9 @@ const minioHealthCheck = /^\/minio\/health\/(live|ready|cluster(?:\/read)?)(?:\?
 export function prepareCombined(
   core: Core,
   { openImages, onImages, openPages }: CombinedParts,
-  { localHostsOnly = true, localClientsOnly = false, strictImages = false }: Partial<CombinedOptions>,
+  { localClientsOnly = false, strictImages = false }: Partial<CombinedOptions>,
 ) {
-  const keylessRules = { localHostsOnly, localClientsOnly, s3Domains: core.s3Domains }
+  const keylessRules = { localClientsOnly, s3Domains: core.s3Domains }
   let opened: ImageService | undefined
   const imageService = lazily(async () => {
     opened = await openImageService(core, await openImages(), { strict: strictImages })

@@ -15,11 +15,11 @@ export interface ListenOptions {
   /** False sends every request through node:http, so that the two paths can be compared. */
   readonly fastLane?: boolean
   /**
-   * Whether what needs no key is refused under a host name other than localhost, a loopback address or one of `s3Domains`. Default: true
-   * for the combined port, false for the plain API. Other listeners accept every name.
+   * Whether the plain API refuses what needs no key under a host name other than localhost or a loopback address. Default: false.
+   * The combined port always does.
    */
   readonly localHostsOnly?: boolean
-  /** With `localHostsOnly`, also refuses what a proxy has forwarded for a client outside loopback. Default: false. */
+  /** Where the host name is checked, also refuses what a proxy has forwarded for a client outside loopback. Default: false. */
   readonly localClientsOnly?: boolean
 }
 

@@ -28,7 +28,7 @@ export async function startPlain(
 ): Promise<Listening> {
   const { served, log } = core
   const checksHost = () => (localHostsOnly || !servesPhotos) && !core.snapshot().requiresKeys
-  const keylessRules = { localHostsOnly: true, localClientsOnly, s3Domains: [] }
+  const keylessRules = { localClientsOnly, s3Domains: [] }
   let isDraining = false
   let status: StatusRoutes | undefined
   const openStatus = lazily(async () => {

@@ -41,11 +41,11 @@ test('commands name a namespace that no bucket has, and `bucket add --namespace`
 
 test('a server that has lost its configuration serves the objects of its first bucket again', async () => {
   const directory = temporaryDirectory()
-  const open = () => openServer({ directory, isDevelopment: true, log: silentLog, onFatal: () => undefined })
+  const open = () => openServer({ directory, log: silentLog, onFatal: () => undefined })
   const first = await open()
   await first.coordinator.bucket('photos').put('a', Buffer.from('kept'))
   await first.close()
-  rmSync(join(directory, 'cluster.json'))
+  for (const file of ['cluster.json', 'store-1/model.json']) rmSync(join(directory, file))
   const second = await open()
   onTestFinished(second.close)
   expect(await textOf(second.coordinator.bucket('photos'), 'a')).toBe('kept')
