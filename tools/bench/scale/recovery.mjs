@@ -20,7 +20,15 @@ export const targetOf = ({ root }) => join(root, 'backup')
 
 /** A backup of a real site is above the size at which it is split by itself. @param {Site} site */
 export const backUp = (site) =>
-  site.command('backup', site.directory, targetOf(site), '--split', '--late-after', 'never')
+  site.command(
+    'backup',
+    site.directory,
+    targetOf(site),
+    '--split',
+    '--no-require-existing',
+    '--late-after',
+    'never',
+  )
 
 /** @param {Site} site */
 async function backup(site) {

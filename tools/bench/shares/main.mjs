@@ -46,7 +46,7 @@ const backup = {
   async begin(site) {
     const target = join(site.root, 'backup')
     await site.start()
-    const command = site.command('backup', site.directory, target, '--quiet')
+    const command = site.command('backup', site.directory, target, '--quiet', '--no-require-existing')
     async function end() {
       await command.stop()
       await site.stop()

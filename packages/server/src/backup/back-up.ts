@@ -38,7 +38,8 @@ export interface BackupOptions {
   readonly splits: boolean
   /** Gives up the objects that have vanished from the server. */
   readonly release?: boolean
-  readonly requireExisting: boolean
+  /** Default: whether the server has recorded a successful backup to the target. */
+  readonly requireExisting?: boolean | undefined
   readonly waitMs: number
   readonly bytesPerSecond: number | undefined
   readonly progress: Pick<Progress, 'setTotal' | 'advance'>
@@ -116,12 +117,12 @@ async function backUpOnce(target: Target, options: BackupOptions): Promise<Check
   const { directory, force, release = false, bytesPerSecond, onNote } = options
   const source = await readSource(directory)
   target.check([directory, ...source.shards.flatMap(({ nodes }) => nodes.map(({ place }) => place))])
-  checkSameServer(directory, source, (await readTarget(target, options))?.contents)
+  checkSameServer(directory, source, (await readTarget({ source, target }, options))?.contents)
   if (!target.isOffSite) await actAsOwnerOfBackup({ source: directory, target: target.name })
   const claim = await target.claim(localStoresOf(source))
   try {
     // Another run may have finished before the lock was taken.
-    const found = await readTarget(target, options)
+    const found = await readTarget({ source, target }, options)
     const previous = found?.contents
     const keep = chooseKeep({ source, previous }, options)
     const space = new TargetSpace({
@@ -200,7 +201,9 @@ async function backUpOnce(target: Target, options: BackupOptions): Promise<Check
   }
 }
 
-async function readTarget({ name, files, anyEntry }: Target, { directory, requireExisting }: BackupOptions) {
+async function readTarget(run: Pick<Run, 'source' | 'target'>, options: BackupOptions) {
+  const { name, files, anyEntry } = run.target
+  const { directory, requireExisting = recordOf(run)?.succeededAtMs !== undefined } = options
   const manifest = await readManifest(files)
   const foreign = manifest === undefined || manifest.state === 'restoring' ? await anyEntry() : undefined
   if (foreign !== undefined)
@@ -211,7 +214,7 @@ async function readTarget({ name, files, anyEntry }: Target, { directory, requir
   if (manifest === undefined && requireExisting)
     refuse(
       `${name} is empty, but should have an earlier backup`,
-      `Check that its disk is mounted. To begin a new backup there, run once: backpack backup ${directory} ${name}`,
+      `Check that its disk is mounted. To begin a new backup there, run once: backpack backup ${directory} ${name} --no-require-existing`,
     )
   return manifest
 }

@@ -46,7 +46,7 @@ const schema = z.object({
   release: z.boolean().default(false),
   split: z.boolean().default(false),
   forget: z.boolean().default(false),
-  requireExisting: z.boolean(),
+  requireExisting: z.boolean().optional(),
   rate: rateArgument.optional(),
   lateAfter: durationArgument.optional(),
   ...targetShape,

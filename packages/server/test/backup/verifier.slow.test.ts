@@ -99,7 +99,10 @@ test('a failed run makes `status --check` fail until a run succeeds, unless its 
   expect((await runHosted('backpack', ['backup', directory, `${target}s/typo`])).code).toBe(1)
   expect(await alarmsOf(machine)).toEqual([])
   const mount = unmount(target)
-  expect((await machine.run(['--require-existing'])).code).toBe(1)
+  expect(await machine.run([])).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining('should have an earlier backup') as string,
+  })
   await serve({ directory })
   await expect.poll(() => alarmsOf(machine)).toEqual(['BACKUP_FAILING'])
   expect((await runHosted('backpack', ['status', '--file', directory, '--check'])).code).not.toBe(0)

@@ -58,8 +58,8 @@ export const backupCommand: Command = {
     },
     'require-existing': {
       type: 'boolean',
-      default: false,
-      describe: 'Fail if the target has no backup yet, as when its disk is not mounted',
+      describe:
+        'Fail if the target has no backup, as when its disk is not mounted; default: if the server has backed up to it before',
     },
     rate: { type: 'string', describe: 'The most to copy in a second, such as 50mb; default: no limit' },
     'late-after': {
