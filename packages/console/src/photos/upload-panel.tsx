@@ -36,7 +36,7 @@ export function UploadPanel(): VNode | null {
       {isBusy && (
         <small>{`${done.length} done · ${formatBytes(sentBytes)} of ${formatBytes(totalBytes)}`}</small>
       )}
-      {skipped > 0 && <small>Skipped {countOf(skipped, 'system file')}</small>}
+      {skipped > 0 && <small>Skipped {countOf(skipped, 'hidden or system file')}</small>}
       {problems.length > 0 && <Problems problems={problems} />}
       <div class="row actions">
         {failed.some(({ file }) => file !== undefined) && (

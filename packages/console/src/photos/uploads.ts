@@ -32,9 +32,9 @@ const concurrency = 3
 const keyBytesMax = 1_024
 const announceEveryMs = 3_000
 
-/** What macOS, Windows and NAS systems leave in folders. */
+/** Hidden files such as `.env`, which must not be published, and what macOS, Windows and NAS systems leave in folders. */
 const systemName =
-  /^(?:\.DS_Store|\._.*|__MACOSX|\.Spotlight-V100|\.Trashes|\.fseventsd|\.localized|Thumbs\.db|desktop\.ini|\$RECYCLE\.BIN|System Volume Information|@eaDir)$/i
+  /^(?:\..*|__MACOSX|Thumbs\.db|desktop\.ini|\$RECYCLE\.BIN|System Volume Information|@eaDir)$/i
 
 export function isSystemName(name: string): boolean {
   return systemName.test(name)
@@ -46,7 +46,7 @@ class Uploads extends EventTarget {
   #controller = new AbortController()
   #announcedAtMs = 0
   #closeTimer: number | undefined
-  /** How many system files and folders were left out. */
+  /** How many hidden and system files and folders were left out. */
   skipped = 0
 
   get isBusy(): boolean {
@@ -55,7 +55,9 @@ class Uploads extends EventTarget {
 
   add(added: readonly NewUpload[], skipped: number): void {
     if (added.length === 0)
-      return notify(`There are no files to upload${skipped > 0 ? ', apart from system files' : ''}`)
+      return notify(
+        `There are no files to upload${skipped > 0 ? ', apart from hidden and system files' : ''}`,
+      )
     const paths = new Set(added.map(({ bucket, key }) => `${bucket}/${key}`))
     const isObsolete = ({ state, bucket, key }: Upload) => state === 'done' || paths.has(`${bucket}/${key}`)
     const kept = this.isBusy ? this.all : this.all.filter((each) => !isObsolete(each))

@@ -71,7 +71,7 @@ describe.each([
     await (await chooser).setFiles(directory)
     await page
       .getByRole('region', { name: 'Uploads' })
-      .filter({ hasText: /Uploaded 5 of 5.*Skipped 2 system files/ })
+      .filter({ hasText: /Uploaded 5 of 5.*Skipped 2 hidden or system files/ })
       .waitFor()
     expect(refusals).toBe(2)
     await page.getByRole('region', { name: 'Uploads' }).waitFor({ state: 'detached' })

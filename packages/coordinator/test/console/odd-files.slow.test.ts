@@ -29,7 +29,7 @@ test('the odd entries of a dropped folder are listed, and the other files are up
   await drop(page, [folder])
 
   await page.getByText('Uploaded 2 of 6 files').waitFor()
-  await page.getByText('Skipped 1 system file').waitFor()
+  await page.getByText('Skipped 1 hidden or system file').waitFor()
   const problems = page.getByRole('list', { name: 'Files that were not uploaded' }).getByRole('listitem')
   expect((await problems.allTextContents()).sort()).toEqual([
     expect.stringMatching(/^d\/sub\/…: A name in this folder is not UTF-8/),

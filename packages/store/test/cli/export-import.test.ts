@@ -102,3 +102,26 @@ test('blobs that cannot be written are named, the others are exported, and the c
   const [, cursor = ''] = /--after (\S+)/.exec(stderr) ?? []
   expect((await backpack(['export', store, folder, '--after', cursor])).stderr).toContain('Exported 4 blobs')
 })
+
+test('an export saves another file that has the size and the time of a blob', async () => {
+  const folder = temporaryDirectory()
+  fs.mkdirSync(join(folder, 'pets'))
+  fs.writeFileSync(join(folder, 'pets', 'cat.jpg'), 'own')
+  fs.utimesSync(join(folder, 'pets', 'cat.jpg'), new Date(taken), new Date(taken))
+  expect((await backpack(['export', await makeStore(), folder])).code).toBe(0)
+  const aside = join(folder, '.backpack-export', 'replaced')
+  const saved = fs
+    .readdirSync(aside)
+    .map((run) => fs.readFileSync(join(aside, run, 'pets', 'cat.jpg'), 'utf8'))
+  expect(saved).toEqual(['own'])
+})
+
+test('an import into a store leaves hidden files out', async () => {
+  const folder = temporaryDirectory()
+  for (const name of ['.env', 'cat.jpg']) fs.writeFileSync(join(folder, name), name)
+  const { stdout } = await backpack(['import', folder, temporaryDirectory(), '--json'])
+  expect(JSON.parse(stdout)).toMatchObject({
+    counts: { imported: 1, skipped: 1 },
+    hiddenFiles: { examples: ['.env'], areLeftOut: true },
+  })
+})

@@ -22,7 +22,7 @@ import {
 } from '../copy.js'
 import type { Source } from '../sources/source.js'
 import type { BlobTarget, ItemTarget } from '../targets/target.js'
-import type { HiddenFiles } from '../sources/hidden-files.js'
+import type { HiddenFiles } from '../hidden-files.js'
 
 /** Only this many problems are shown one by one. --report writes all of them. */
 const problemsShownMax = 20
@@ -111,9 +111,12 @@ export async function copyWithReport(
   }
 }
 
-function describeHidden({ count, examples }: HiddenFiles): string {
+function describeHidden({ count, examples, areLeftOut }: HiddenFiles): string {
   const names = [...examples.map(showName), ...(count > examples.length ? ['…'] : [])].join(', ')
-  return `Warning: the import includes ${countOf(count, 'hidden or system file')}: ${names}. Such files are served like photos. To leave them out, use \`import --exclude-hidden\`, and delete those that are stored already.`
+  const files = `${countOf(count, 'hidden or system file')}: ${names}`
+  return areLeftOut
+    ? `Left out ${files}. --hidden-images imports the images among them, and --no-exclude-hidden all.`
+    : `The import includes ${files}. They are served like photos.`
 }
 
 async function openReport(path: string): Promise<WriteStream> {

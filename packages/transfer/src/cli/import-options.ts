@@ -10,8 +10,8 @@ export const treeOptions = {
   },
   'exclude-hidden': {
     type: 'boolean',
-    default: false,
-    describe: 'Leave out hidden and system files, such as .htaccess, .DS_Store, .git/ and Thumbs.db',
+    describe:
+      'Leave out hidden and system files, such as .env and .git/; default: yes, unless an export has written them',
   },
   'hidden-images': {
     type: 'boolean',

@@ -55,8 +55,9 @@ export function sourceOptionsOf(
     if (misplaced.length > 0) throw usageError(`${misplaced.join(', ')}: valid only with a directory`)
     return { prefix, ...access, ignoreEtags: chosen('ignoreEtags') }
   }
-  const excludeHidden = chosen('excludeHidden')
-  if (given.hiddenImages && !excludeHidden) throw usageError('hidden-images: only with --exclude-hidden')
+  const excludeHidden = given.excludeHidden ?? defaults.excludeHidden
+  if (given.hiddenImages && excludeHidden === false)
+    throw usageError('hidden-images: not with --no-exclude-hidden')
   return {
     prefix,
     followLinks: chosen('followLinks'),

@@ -1,10 +1,11 @@
 // A photo as a line of JSON. In the list beside exported files, a photo has a line if its name is not the path, if its
-// content type is not the one implied by its name, or if it has headers, an expiry or attributes. Pure.
+// content type is not the one implied by its name, if it has headers, an expiry or attributes, or if its name is hidden. Pure.
 import { parseJson } from '@backpack/system'
 import { isDeepStrictEqual } from 'node:util'
 import * as z from 'zod'
 import { guessContentType, formatChecksum, formatVersion } from '@backpack/protocol'
 import { md5In, type ObjectAttributes, type PhotoInfo } from '../photo-metadata.js'
+import { isHidden } from '../hidden-files.js'
 import { escapedSegments } from './export-path.js'
 
 /** File systems store file times with a granularity of up to two seconds. */
@@ -109,7 +110,7 @@ export interface ListedPhoto {
   readonly info: ExportedInfo | undefined
 }
 
-/** Whether a photo has metadata that its file, under its own name, cannot hold. */
+/** Whether a photo has metadata that its file, under its own name, cannot hold. An import takes a hidden file only if it has a line. */
 export function needsLine({ name, contentType, headers, expiresAtMs, ...info }: ExportedInfo): boolean {
   const hasExplicitType = contentType !== undefined && contentType !== guessContentType(name)
   const { etag, modifiedAtMs = info.modifiedAtMs, checksum, tags = {} } = info.attributes ?? {}
@@ -120,7 +121,9 @@ export function needsLine({ name, contentType, headers, expiresAtMs, ...info }: 
     checksum !== undefined ||
     info.attributes?.isPublic !== undefined ||
     Object.keys(tags).length > 0
-  return hasExplicitType || headers !== undefined || expiresAtMs !== undefined || hasAttributes
+  return (
+    hasExplicitType || headers !== undefined || expiresAtMs !== undefined || hasAttributes || isHidden(name)
+  )
 }
 
 /** Whether a line, or the lack of one, gives an import the metadata of this photo. */

@@ -12,7 +12,7 @@ export interface OriginAddress {
   readonly endpoint?: string | undefined
   readonly region?: string | undefined
   readonly witness?: string | undefined
-  /** Unlike in an import, `excludeHidden` is on by default. */
+  /** `excludeHidden` is true by default, also for an export. */
   readonly options?: SourceOptions | undefined
   readonly key?: { readonly id: string; readonly secret: string } | undefined
 }

@@ -18,7 +18,7 @@ import { TransferError } from '../transfer-error.js'
 import { contentTypeOf, isImage, readStart } from './file-content.js'
 import { SourceFolder, type FoundFile, ignoreAbsence, type Obstacle } from './source-folder.js'
 import { stampOf } from './folder-spellings.js'
-import { HiddenFiles, isHidden, isKnownSetting } from './hidden-files.js'
+import { HiddenFiles, isHidden, isKnownSetting } from '../hidden-files.js'
 import { decodePath, type NameDecoder, nameDecoder, showBytes, suggestEncodings } from './name-encoding.js'
 import { railsKeyOf, railsPathOf } from './rails-layout.js'
 import { readSteadyFile } from './read-steady-file.js'
@@ -78,9 +78,10 @@ type Refusal = readonly [cause: RejectionCause, reason: string]
 
 export class DirectorySource implements Source {
   readonly unit = 'bytes'
-  hiddenFiles = new HiddenFiles()
+  hiddenFiles: HiddenFiles
   readonly #root: string
   readonly #options: DirectorySourceOptions
+  readonly #excludesHidden: boolean
   readonly #decodeName: NameDecoder | undefined
   readonly #tree: SourceFolder
   /** Lookups share the list of an export for as long as its file is unchanged. */
@@ -91,6 +92,8 @@ export class DirectorySource implements Source {
     const { followLinks = false, isOrigin = false, nameEncoding } = options
     this.#root = root
     this.#options = options
+    this.#excludesHidden = options.excludeHidden !== false
+    this.hiddenFiles = new HiddenFiles(this.#excludesHidden)
     this.#decodeName = nameEncoding === undefined ? undefined : nameDecoder(nameEncoding)
     this.#tree = new SourceFolder(root, { followLinks, neverBlocks: isOrigin, decodeName: this.#decodeName })
   }
@@ -99,7 +102,7 @@ export class DirectorySource implements Source {
     let bytes = 0
     for await (const found of this.#tree.walk()) {
       signal.throwIfAborted()
-      if (this.#options.excludeHidden && isHidden(found.relative.toString())) continue
+      if (this.#excludesHidden && isHidden(found.relative.toString())) continue
       if ('stats' in found && found.stats.isFile()) bytes += found.stats.size
     }
     return bytes
@@ -108,16 +111,18 @@ export class DirectorySource implements Source {
   /** Yields one entry for everything in the tree, except for the folders that can be read. */
   async *entries(): AsyncGenerator<SourceEntry, void, undefined> {
     const list = await ExportList.open(this.#root)
-    this.hiddenFiles = new HiddenFiles()
+    this.hiddenFiles = new HiddenFiles(this.#excludesHidden)
     try {
       for await (const found of this.#tree.walk()) {
         const judged = await this.#judge(found, list)
         if (judged.kind === 'rejection') {
+          const isLeftOut = judged.cause?.startsWith('hidden') === true && !isInOwnFolder(judged.origin)
+          if (this.#excludesHidden && isLeftOut) this.hiddenFiles.add(judged.origin)
           yield judged
           continue
         }
         const item = this.#itemOf(judged)
-        if (judged.isHidden && !this.#options.excludeHidden) this.hiddenFiles.add(item.origin)
+        if (judged.isHidden && !this.#excludesHidden) this.hiddenFiles.add(item.origin)
         yield this.#options.isOrigin
           ? item
           : await this.#complete(item, judged).catch((error: unknown) =>
@@ -218,14 +223,15 @@ export class DirectorySource implements Source {
   }
 
   async #namingOf(relative: Buffer, list: ExportList): Promise<Naming> {
-    const { prefix = '', layout } = this.#options
+    const { prefix = '', layout, excludeHidden } = this.#options
     const text = isUtf8(relative) ? relative.toString() : undefined
     const listed = text === undefined || list.empty ? undefined : await list.find(text)
     const isEscaped = listed !== undefined && listed.name !== listed.path
     const path = listed?.name ?? text ?? (this.#decodeName && decodePath(relative, this.#decodeName))
     const key = path === undefined || layout === undefined ? path : railsKeyOf(path)
     const name = key === undefined ? undefined : prefix + key
-    return { listed, isEscaped, path, name, isHidden: !isEscaped && isHidden(key ?? relative.toString()) }
+    const isObject = isEscaped || (listed !== undefined && excludeHidden === undefined)
+    return { listed, isEscaped, path, name, isHidden: !isObject && isHidden(key ?? relative.toString()) }
   }
 
   /** The listing and the lookup both decide here. */
@@ -234,7 +240,7 @@ export class DirectorySource implements Source {
     const reject = ([cause, reason]: Refusal, name?: string): SourceRejection => {
       const isSkipped =
         skippedCauses.has(cause) ||
-        (naming.isHidden && this.#options.excludeHidden) ||
+        (naming.isHidden && this.#excludesHidden) ||
         ('obstacle' in found && found.obstacle === 'empty')
       return {
         ...rejectionOf(showBytes(found.relative), reason, isSkipped ? 'skipped' : 'failed'),
@@ -267,10 +273,10 @@ export class DirectorySource implements Source {
 
   /** Why an entry stays out, whatever its name at the target. */
   async #refusalOf(file: FoundFile, naming: Naming, list: ExportList): Promise<Refusal | undefined> {
-    const { excludeHidden, hiddenImages, isOrigin } = this.#options
+    const { hiddenImages, isOrigin } = this.#options
     const { stats } = file
     if (stats.isSymbolicLink()) {
-      if (excludeHidden && isKnownSetting(file.relative.toString()) && (await isOneFile(file)))
+      if (this.#excludesHidden && isKnownSetting(file.relative.toString()) && (await isOneFile(file)))
         return ['hidden', hiddenReason]
       return ['link', isOrigin ? 'a symbolic link' : 'a symbolic link; `import --follow-links` follows it']
     }
@@ -284,7 +290,7 @@ export class DirectorySource implements Source {
       return ['hidden', 'a file that an export has replaced']
     // Rails has a file `.keep` beside its folders.
     const isOutsideLayout = naming.path !== undefined && naming.name === undefined
-    if (!excludeHidden && !isOutsideLayout) return undefined
+    if (!this.#excludesHidden && !isOutsideLayout) return undefined
     try {
       if (stats.size === 0 || !isImage(await readStart(file.path))) return ['hidden', hiddenReason]
     } catch (error) {

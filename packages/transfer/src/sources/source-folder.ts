@@ -7,7 +7,7 @@ import { exportPathOf } from '../export-format/export-path.js'
 import { hasCode } from '../transfer-error.js'
 import { readStart } from './file-content.js'
 import { FolderSpellings, readNames } from './folder-spellings.js'
-import { isOfFileSystem } from './hidden-files.js'
+import { isOfFileSystem } from '../hidden-files.js'
 import type { NameDecoder } from './name-encoding.js'
 import { DiskThrottle } from './read-steady-file.js'
 

@@ -1,4 +1,4 @@
-/** How an import or an origin reads its source. Everything is off by default. */
+/** How an import or an origin reads its source. */
 export interface SourceOptions {
   /** It is put before every name without any change. */
   readonly prefix?: string | undefined
@@ -6,7 +6,7 @@ export interface SourceOptions {
   readonly followLinks?: boolean | undefined
   /** The encoding of names that are not UTF-8. Without it they are refused. */
   readonly nameEncoding?: string | undefined
-  /** Skips hidden and system files. Otherwise they are counted. */
+  /** Skips hidden and system files. Default: it skips those that are not in the list of an export. */
   readonly excludeHidden?: boolean | undefined
   /** Takes the hidden files that are images, in spite of `excludeHidden`. */
   readonly hiddenImages?: boolean | undefined

@@ -1,7 +1,7 @@
 // The interface to the source of a copy: a directory tree, a file of an export, a store, a bucket.
 import type { BlobHeaders } from '@backpack/protocol'
 import type { ObjectAttributes } from '../photo-metadata.js'
-import type { HiddenFiles } from './hidden-files.js'
+import type { HiddenFiles } from '../hidden-files.js'
 
 /** A blob up to this size is read once, into memory. */
 export const smallBytesMax = 1024 * 1024

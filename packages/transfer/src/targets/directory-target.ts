@@ -1,6 +1,6 @@
 // Exports blobs as files whose paths are the names. Nothing is ever written outside the target. A name that would lead out of it,
 // or that the file system rejects, gets another path, and links that are already in the target are not followed.
-import { checksumOfFile, formatChecksum } from '@backpack/protocol'
+import { checksumOfBytes, checksumOfFile, formatChecksum } from '@backpack/protocol'
 import {
   makeDirectory,
   privateDirectoryMode,
@@ -14,7 +14,13 @@ import { join } from 'node:path'
 import fs from 'node:fs/promises'
 import { ExportList, listPath } from '../export-format/export-list.js'
 import { escapedSegments, exportPathOf } from '../export-format/export-path.js'
-import { listLine, needsLine, recordsMetadata, timeStepMs } from '../export-format/listed-photo.js'
+import {
+  type ExportedInfo,
+  listLine,
+  needsLine,
+  recordsMetadata,
+  timeStepMs,
+} from '../export-format/listed-photo.js'
 import { ownFolder, partPrefix, replacedFolder, scanMarkName } from '../export-format/own-folder.js'
 import { TargetDisk, type TargetFiles } from '../export-format/target-disk.js'
 import type { PhotoInfo } from '../photo-metadata.js'
@@ -39,11 +45,11 @@ const problems = {
 
 const reasons = {
   written: undefined,
-  replaced: 'an older file was replaced',
+  replaced: `an older file was replaced; unless an export has recorded it, it is saved in ${ownFolder}/${replacedFolder}`,
   escaped: `its name cannot be its path here; see ${listPath} in the target`,
 }
 
-/** `older`: replace only what an earlier may have written. `keep`: replace nothing. `all`: replace everything. */
+/** `older`: replace only what an earlier export may have written, and save it unless that is certain. `keep`: replace nothing. `all`: replace everything. */
 type ReplaceRule = 'older' | 'keep' | 'all'
 
 type Decision = 'replace' | 'replace other' | 'same' | 'leave' | 'keep both'
@@ -265,19 +271,22 @@ export class DirectoryTarget implements ItemTarget {
       const stats = await this.#disk.find(path)
       if (stats === 'other name') return { problem: problems.folded }
       if (stats?.isDirectory() === true) return { problem: problems.blocked }
+      const rule = this.#replace
       const decision =
-        stats === undefined ? 'replace' : await decideAbout(path, { stats, info, rule: this.#replace })
+        stats === undefined || rule === 'all'
+          ? 'replace'
+          : decideAbout(stats, { info, rule, isSame: await this.#hasBytesOf(path, stats, info) })
       if (decision === 'keep both') return { problem: problems.present }
       if (decision === 'leave') {
         await this.#files.rm(tempPath)
         return { outcome: 'left' }
       }
-      if (decision === 'replace other' && stats !== undefined && mayBeForeign(stats)) {
+      if (stats && decision === 'replace other' && !(await this.#isRecorded(path, stats, info.name))) {
         const aside = [ownFolder, replacedFolder, this.#runId, ...segments]
         if ((await this.#makeFolders(aside.slice(0, -1))) !== undefined) return { problem: problems.present }
         await this.#files.rename(path, join(this.#target, ...aside))
       }
-      await this.#recordInList(info)
+      await this.#recordInList(info, decision === 'replace other')
       if (decision === 'same') await this.#files.rm(tempPath)
       else {
         // If there is a link at this path, it is replaced and not followed.
@@ -319,11 +328,26 @@ export class DirectoryTarget implements ItemTarget {
       await this.#files.rm(join(this.#target, ...segments), { force: true })
   }
 
-  /** Lists what the file cannot hold. If the list has an earlier photo of this name, that entry is superseded. */
-  async #recordInList(info: PhotoInfo): Promise<void> {
+  /** Whether the list proves that an export has written these bytes. The time of a file proves nothing. */
+  async #isRecorded(path: string, stats: BigIntStats, name: string): Promise<boolean> {
+    const info = (await this.#list.find(name))?.info
+    return info !== undefined && this.#hasBytesOf(path, stats, info)
+  }
+
+  async #hasBytesOf(path: string, stats: BigIntStats, info: ExportedInfo): Promise<boolean> {
+    if (!stats.isFile() || Number(stats.size) !== info.sizeBytes) return false
+    const file = await this.#files.open(path, 'r')
+    return (await checksumOfBytes(file.createReadStream())) === formatChecksum(info.checksum)
+  }
+
+  /**
+   * Lists what the file cannot hold. If the list has an earlier photo of this name, that entry is superseded. A photo that has replaced a
+   * file is listed too, so that its name does not leave a saved file with every change.
+   */
+  async #recordInList(info: PhotoInfo, hasReplaced: boolean): Promise<void> {
     const needed = needsLine(info)
     if (needed) this.counts.listed++
-    if (needed || (await this.#list.find(info.name)) !== undefined)
+    if (needed || hasReplaced || (await this.#list.find(info.name)) !== undefined)
       await this.#list.add(info.name, listLine(info))
   }
 
@@ -343,18 +367,16 @@ async function removeOldTempFiles(folder: string, files: TargetFiles): Promise<v
   }
 }
 
-/** Decides about a file that is at the path of a blob. 'same': the file has the blob's bytes. 'replace other': it may have other ones, which the user should know. */
-async function decideAbout(
-  path: string,
-  { stats, info, rule }: { stats: BigIntStats; info: PhotoInfo; rule: ReplaceRule },
-): Promise<Decision> {
-  if (rule === 'all' || !stats.isFile()) return 'replace'
+/** Decides about a file that is at the path of a blob. 'same': the file has the blob's bytes. 'replace other': it has other ones. */
+function decideAbout(
+  stats: BigIntStats,
+  { info, rule, isSame }: { info: PhotoInfo; rule: ReplaceRule; isSame: boolean },
+): Decision {
+  if (!stats.isFile()) return 'replace other'
   const aheadMs = Number(stats.mtimeNs / nsPerMs) - info.modifiedAtMs
-  const sameSize = Number(stats.size) === info.sizeBytes
-  if (rule === 'older' && aheadMs <= timeStepMs && isWholeMs(stats.mtimeNs)) {
-    return sameSize && aheadMs >= -timeStepMs ? 'replace' : 'replace other'
-  }
-  if (sameSize && Number.parseInt(await checksumOfFile(path), 16) === info.checksum) return 'same'
+  if (rule === 'older' && aheadMs <= timeStepMs && isWholeMs(stats.mtimeNs))
+    return isSame ? 'replace' : 'replace other'
+  if (isSame) return 'same'
   return rule === 'keep' ? 'leave' : 'keep both'
 }
 
@@ -364,11 +386,6 @@ async function decideAbout(
 function isWholeMs(timeNs: bigint): boolean {
   const restNs = timeNs % nsPerMs
   return restNs <= roundingNs || restNs >= nsPerMs - roundingNs
-}
-
-/** Cameras and archives give files a time in whole seconds. But so do some file systems, to the files of an export. */
-function mayBeForeign({ mtimeNs }: BigIntStats): boolean {
-  return mtimeNs % (1_000n * nsPerMs) === 0n
 }
 
 /** A bucket and a store provide all of these fields. */

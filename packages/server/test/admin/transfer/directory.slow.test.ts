@@ -85,7 +85,10 @@ test('an export repairs a damaged file that it wrote, and replaces any other onl
   fs.writeFileSync(path, 'phot0')
   fs.utimesSync(path, mtime, mtime)
   await move(...args)
-  expect([fs.readdirSync(target), fs.readFileSync(path, 'utf8')]).toEqual([['a.jpg'], 'photo'])
+  expect([fs.readdirSync(target), fs.readFileSync(path, 'utf8')]).toEqual([
+    ['.backpack-export', 'a.jpg'],
+    'photo',
+  ])
 })
 
 test('a file that cannot be stored is reported, and the others are stored', async () => {
@@ -152,16 +155,31 @@ test('mistakes are refused before anything is copied', async () => {
   expect([fs.readdirSync(root), await contentsOf(photos)]).toEqual([['a.jpg'], {}])
 })
 
-test('a replaced file that may be from a camera is set aside, and is not imported', async () => {
+test('a replaced file that the export has not recorded is set aside, and is not imported', async () => {
   const { move, photos } = await movingCluster()
   await photos.put('a/IMG_1.jpg', Buffer.from('photo'))
   const target = makeTree({ 'a/IMG_1.jpg': 'yours' })
-  fs.utimesSync(join(target, 'a/IMG_1.jpg'), 1_700_000_000, 1_700_000_000)
+  fs.utimesSync(join(target, 'a/IMG_1.jpg'), 1_700_000_000.25, 1_700_000_000.25)
+  await move('export', 'photos', target)
+  await photos.put('a/IMG_1.jpg', Buffer.from('edited'))
   await move('export', 'photos', target)
   const aside = join(target, '.backpack-export', 'replaced')
   const texts = fs.readdirSync(aside).map((run) => fs.readFileSync(join(aside, run, 'a/IMG_1.jpg'), 'utf8'))
   expect(texts).toEqual(['yours'])
-  expect((await move('import', target, 'copy')).counts).toMatchObject({ imported: 1, skipped: 1 })
+  expect((await move('import', target, 'copy')).counts).toMatchObject({ imported: 1, skipped: 2 })
+})
+
+test('an import leaves hidden files out and names them, unless an export has written them', async () => {
+  const { run, move, photos, copy } = await movingCluster()
+  const site = makeTree({ 'a.jpg': 'photo', '.env': 'secret', '.git/config': 'secret' })
+  const { code, stderr } = await run('import', site, 'photos')
+  expect([code, Object.keys(await contentsOf(photos))]).toEqual([0, ['a.jpg']])
+  expect(stderr).toContain('Left out 2 hidden or system files: .env, .git/config.')
+  await move('import', site, 'photos', '--no-exclude-hidden')
+  const target = makeTree({ '.htpasswd': 'secret' })
+  await move('export', 'photos', target)
+  await move('import', target, 'copy')
+  expect(Object.keys(await contentsOf(copy))).toEqual(['.env', '.git/config', 'a.jpg'])
 })
 
 test('--keep applies to names that cannot be paths', async () => {

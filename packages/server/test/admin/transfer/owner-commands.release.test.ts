@@ -43,10 +43,10 @@ test.each(['running', 'stopped'])('a bucket of a %s server is imported and expor
 
 test('an import reports hidden files, into a bucket and into a store', async () => {
   const { backpack, server } = await site()
-  const { code, stderr } = await backpack('import uploads photos --file data --verify')
+  const { code, stderr } = await backpack('import uploads photos --file data --no-exclude-hidden --verify')
   expect([code, await server.status('GET', '/photos/.htaccess')]).toEqual([0, 200])
   expect(stderr).toContain('includes 4 hidden or system files: .git/config, .htaccess, Thumbs.db, …')
-  const { stdout } = await backpack('import uploads single --json')
+  const { stdout } = await backpack('import uploads single --no-exclude-hidden --json')
   expect(JSON.parse(stdout)).toMatchObject({ counts: { imported: 6 }, hiddenFiles: { count: 4 } })
 })
 

@@ -131,7 +131,10 @@ function printSummary(
       `${what}: ${ownFolder}/${listName} in the target records this metadata. Keep it with the files.`,
     )
   }
-  if (replaced > 0) printNote(`${countOf(replaced, 'older file')} replaced.`)
+  if (replaced > 0)
+    printNote(
+      `${countOf(replaced, 'older file')} replaced. Unless an export has recorded a file, it is saved in ${ownFolder}/replaced.`,
+    )
   if (left > 0) printNote(`${countOf(left, 'file')} left unchanged.`)
   if (damagedRegions > 0) {
     printNote(

@@ -26,6 +26,12 @@ export function isKnownSetting(path: string): boolean {
 export class HiddenFiles {
   count = 0
   readonly examples: string[] = []
+  /** False if they are imported. */
+  readonly areLeftOut: boolean
+
+  constructor(areLeftOut: boolean) {
+    this.areLeftOut = areLeftOut
+  }
 
   add(path: string): void {
     if (this.count++ < examplesMax) this.examples.push(path)
