@@ -9,6 +9,15 @@ export interface StoreNode {
   readonly url: string
   /** The requests are signed for this store. Undefined: the store is queried for it. */
   readonly storeUuid?: string | undefined
+  /** @internal See hasFixedUuid(). */
+  readonly localDirectory?: string | undefined
+  /** @internal */
+  readonly machine?: object | undefined
+}
+
+/** `backpack start` records the UUIDs of its own stores. So whatever reports another UUID at such an address is not that store. */
+export function hasFixedUuid({ storeUuid, localDirectory, machine }: StoreNode): boolean {
+  return storeUuid !== undefined && (localDirectory ?? machine) !== undefined
 }
 
 export type ResponseHeaders = Readonly<Record<string, string | string[] | undefined>>

@@ -11,6 +11,7 @@ import {
 } from '@backpack/protocol'
 import type { Readable } from 'node:stream'
 import type { NodeBlob, NodeResponse, ResponseHeaders, StoreNode } from './node-client.js'
+import { SecretRejected } from './transports/peer-proof.js'
 import * as z from 'zod'
 
 export const errorResponseBytesMax = 64 * 1024
@@ -155,6 +156,7 @@ export function parseErrorResponse(text: string): z.output<typeof errorResponseS
 export function nodeUnreachable(node: StoreNode, reason: string, cause?: unknown): ClusterError {
   return new ClusterError('NODE_AWAY', `Store ${showNode(node)} is unreachable: ${reason}`, {
     nodeId: node.id,
+    ...(cause instanceof SecretRejected && { status: 403 }),
     cause,
   })
 }

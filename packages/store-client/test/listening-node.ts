@@ -1,4 +1,5 @@
 // Well-behaved and faulty peers for a node client: real sockets on a free port, closed when the test ends.
+import { identityTarget, proveIdentity, type Secret } from '@backpack/protocol'
 import { listenOnFreePort } from '@backpack/test-cluster/listen-on-free-port'
 import { createServer as createHttpServer, type RequestListener } from 'node:http'
 import { createServer as createNetServer, type Server, type Socket } from 'node:net'
@@ -14,6 +15,23 @@ export interface ListeningNode extends StoreNode {
 /** Serves HTTP with `listener`. */
 export async function httpNode(listener: RequestListener): Promise<ListeningNode> {
   return listen(createHttpServer(listener))
+}
+
+/** Like httpNode(), for a client with the cluster secret. `listener` does not get the requests for a proof. */
+export function provingNode(
+  secret: Secret,
+  uuidOf: () => string | undefined,
+  listener: RequestListener,
+): Promise<ListeningNode> {
+  return httpNode((request, response) => {
+    const [, challenge] = request.url!.split(`${identityTarget}?challenge=`)
+    if (challenge === undefined) return listener(request, response)
+    const uuid = uuidOf()
+    // In chunks, as from a proxy.
+    const text = JSON.stringify({ uuid, proof: proveIdentity(secret, uuid ?? '', challenge) })
+    response.write(text.slice(0, 70))
+    response.end(text.slice(70))
+  })
 }
 
 /** Hands each raw connection to the test. */

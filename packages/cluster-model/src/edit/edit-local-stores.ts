@@ -20,8 +20,8 @@ export interface LocalStore {
 
 /** Adds the stores, or records their new ports. One write changes all, so that two stores can swap their ports. */
 export function setLocalStores(tree: ClusterTree, stores: readonly LocalStore[]): Promise<EditReport> {
-  return editServers(tree, ({ servers }) =>
-    stores.flatMap(({ id, directory, port, storeUuid }) => {
+  return editServers(tree, ({ servers }) => {
+    const changes = stores.flatMap(({ id, directory, port, storeUuid }) => {
       const present = servers.get(id)
       if (present !== undefined && localDirectoryOf(present, tree.machine?.id) !== directory) return []
       // The stores of a member are recorded before they start, and keep their ports.
@@ -29,8 +29,18 @@ export function setLocalStores(tree: ClusterTree, stores: readonly LocalStore[])
         return present ? [[id, { ...present, store_uuid: storeUuid }] as const] : []
       const entry = { ...present, host: localHost, port, store_uuid: storeUuid, local: { directory, port } }
       return [[id, entry] as const]
-    }),
-  )
+    })
+    if (tree.machine !== undefined) return changes
+    // A store may have got the last port of one that does not run. That one picks its port anew when its disk returns.
+    const all = new Map([...servers, ...changes])
+    for (const [id, entry] of all) {
+      const directory = localDirectoryOf(entry)
+      const isTaken = changes.some(([other, { port }]) => other !== id && port === entry.port)
+      if (directory !== undefined && isTaken && !stores.some((store) => store.id === id))
+        all.set(id, { ...entry, ...localEntry(all, directory), store_uuid: entry.store_uuid })
+    }
+    return [...all].filter(([id, entry]) => entry !== servers.get(id))
+  })
 }
 
 /** Records the new directories of local stores, by server id. One write changes all, so that two stores can swap their directories. */

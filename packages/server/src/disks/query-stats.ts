@@ -1,5 +1,5 @@
 // Reads the statistics of the stores, which need no secret.
-import { HttpNodeClient, type StoreNode } from '@backpack/store-client'
+import { hasFixedUuid, HttpNodeClient, type StoreNode } from '@backpack/store-client'
 import { anySignal } from '@backpack/system'
 import { coordinatorLimits, figuresOf, type NodeFigures } from '@backpack/coordinator/core'
 
@@ -9,7 +9,7 @@ export interface StoreReport {
   readonly stats: unknown
 }
 
-/** By server id. A store that does not respond in time is left out. */
+/** By server id. A store that does not respond in time is left out, and so is another program on the port of a missing disk. */
 export async function queryStats(
   nodes: Iterable<StoreNode>,
   signal: AbortSignal,
@@ -22,6 +22,7 @@ export async function queryStats(
     try {
       const stats = await client.getJson(node, '/-/stats', deadline)
       const figures = figuresOf(stats, requestedAtMs)
+      if (hasFixedUuid(node) && figures?.storeUuid !== node.storeUuid) return []
       return figures === undefined ? [] : [[node.id, { figures, stats }]]
     } catch {
       return []

@@ -1,12 +1,21 @@
 // @module-tag release-1-4-0
-import { changeCopyRecord, closeAll, type Closer, FileTree, readCopyRecord } from '@backpack/cluster-model'
+import {
+  changeCopyRecord,
+  closeAll,
+  type Closer,
+  FileTree,
+  readCluster,
+  readCopyRecord,
+} from '@backpack/cluster-model'
 import { runHosted } from '@backpack/test-cluster/command-host'
 import { startCommand } from '@backpack/test-cluster/run-command'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { untilSettled } from '@backpack/test-cluster/until-settled'
 import { mkdirSync, renameSync, rmSync } from 'node:fs'
+import { once } from 'node:events'
+import { createServer } from 'node:http'
 import { join } from 'node:path'
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test } from 'vitest'
 import * as z from 'zod'
 import { releaseFolder } from '../../../../tools/setup/releases.mjs'
 import { coreShape } from '../../src/admin/cluster-options.js'
@@ -46,6 +55,23 @@ async function headAsCommand(directory: string, name: string) {
   }
 }
 
+async function portOf(directory: string, id: string) {
+  await using tree = await FileTree.open({ path: join(directory, 'cluster.json') })
+  return (await readCluster(tree)).servers.get(id)!.port
+}
+
+/** An unrelated web server. Returns the targets that it gets, without their random challenges. */
+async function takePort(port: number) {
+  const targets = new Set<string | undefined>()
+  const program = createServer(({ url }, response) => {
+    targets.add(url?.replace(/\?challenge=.*/, ''))
+    response.writeHead(404).end()
+  })
+  onTestFinished(() => program.close().closeAllConnections())
+  await once(program.listen(port, '127.0.0.1'), 'listening')
+  return targets
+}
+
 const unmount = (disk: string) => renameSync(disk, `${disk}.unmounted`)
 const mount = (disk: string) => renameSync(`${disk}.unmounted`, disk)
 
@@ -68,10 +94,15 @@ test('a disk that has missed writes serves only the unchanged names, while the q
 
   mount(b)
   unmount(a)
+  // The program on the port of the missing disk must get no name, and its responses must not count.
+  const targets = await takePort(await portOf(directory, '1'))
   server = await start('--workers', '2')
   expect(await read()).toEqual(['old', 404, 503, 503, 503])
   expect(await server.signed.status('PUT', '/photos/new', 'rival')).toBe(503)
   expect([await server.signed.get('/photos'), await server.anonymous.get('/-/ready')]).toEqual([503, 503])
+  expect([...targets]).toEqual(['/-/identity'])
+  const { stdout } = await runHosted('backpack', ['status', '--json', '--file', directory])
+  expect(JSON.parse(stdout)).toMatchObject({ servers: [{ state: 'down' }, { state: 'up' }] })
   await server.stop()
 
   rmSync(join(directory, 'queue'), { recursive: true })
@@ -109,7 +140,10 @@ test('a disk that has missed a write before the record of its shard began does n
 
   // Version 1.6.0 leaves only the tasks.
   await forgetRecord()
-  server = await start()
+  // The store that is present gets the port of the missing one.
+  const port = await portOf(directory, '1')
+  server = await start('--store-port', String(port - 1))
+  expect(await portOf(directory, '2')).toBe(port)
   expect(await server.signed.get('/photos/replaced')).toBe(503)
   await server.stop()
 

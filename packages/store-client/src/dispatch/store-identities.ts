@@ -1,17 +1,15 @@
 // Finds the UUID to sign for while the model has none for a store, as in the first seconds of a new cluster. A signature without a
 // UUID is valid at every store and has no body MAC, so only a store that reports having no UUID gets one.
 import { parseJson } from '@backpack/system'
-import { storeUuidPattern, codeOf, identityTarget, isProofOf, type Secret } from '@backpack/protocol'
+import { storeUuidPattern, codeOf, type Secret } from '@backpack/protocol'
 import { errorIn } from '../node-responses.js'
 import type { StoreNode } from '../node-client.js'
 import { Exchange } from './exchange.js'
 import { WholeHandler, type WholeResponse } from './handlers.js'
 import { UndiciTransport } from '../transports/undici-transport.js'
-import { randomBytes } from 'node:crypto'
+import { PeerProof } from '../transports/peer-proof.js'
 import * as z from 'zod'
 
-const identitySchema = z.object({ uuid: z.string().regex(storeUuidPattern), proof: z.string() })
-const challengeBytes = 16
 /** A store may be upgraded or get a new disk at any time. */
 const cacheMs = 1_000
 const statsRequest = { method: 'GET', path: '/-/stats', headers: {} } as const
@@ -103,16 +101,11 @@ export async function identifyStore(
   secret: Secret,
   getJson: (target: string) => Promise<unknown>,
 ): Promise<string | undefined> {
-  const challenge = randomBytes(challengeBytes).toString('hex')
-  let response: unknown
+  const proof = new PeerProof({ secret, storeUuid: undefined })
   try {
-    response = await getJson(`${identityTarget}?challenge=${challenge}`)
+    return proof.identityIn(await getJson(proof.target))?.storeUuid
   } catch (error) {
     if (codeOf(error) === 'NODE_REFUSED') return undefined
     throw error
   }
-  const parsed = identitySchema.safeParse(response)
-  if (!parsed.success) return undefined
-  const { uuid: storeUuid, proof } = parsed.data
-  return isProofOf(secret, { storeUuid, proof }, challenge) ? storeUuid : undefined
 }

@@ -12,9 +12,10 @@ import {
   signDaemonRequest,
   trimHeaderValue,
 } from '@backpack/protocol'
-import type { NodeResponse, StoreNode } from '../node-client.js'
+import { hasFixedUuid, type NodeResponse, type StoreNode } from '../node-client.js'
 import { nodeUnreachable } from '../node-responses.js'
 import { type DirectStores, DirectTransport } from '../transports/direct-transport.js'
+import type { ExpectedPeer } from '../transports/peer-proof.js'
 import { SocketTransport } from '../transports/socket-transport.js'
 import type {
   ConnectionLimits,
@@ -35,6 +36,7 @@ import { signingTimeFor } from './store-clocks.js'
 /** A request target: a slash, then only printable ASCII. Any other character could smuggle in a second request. */
 const targetPattern = /^\/[\u0021-\u007e]*$/
 
+const identityQuery = `${identityTarget}?`
 const noop = () => undefined
 const unbound: StoreIdentity = {}
 
@@ -43,8 +45,10 @@ export interface StoreRequestsOptions extends ConnectionLimits {
   readonly silenceMsMax: number
   /** How many requests a node gets at once, apart from long or paused downloads. Further ones are sent later. Default: no limit. */
   readonly slotsPerNode?: number | undefined
-  /** Signs every request. Stores can require that. */
+  /** Signs every request. The peer of each connection must prove it first, or counts as unreachable. */
   readonly clusterSecret?: Secret | undefined
+  /** For an address that a user has given, which may be a coordinator's. Only a node with a UUID must then prove the secret. */
+  readonly trustsUnidentified?: boolean | undefined
   readonly fences?: StoreFences | undefined
   /** The stores of this process, which are called without HTTP. */
   readonly directStores?: DirectStores | undefined
@@ -65,6 +69,7 @@ export class StoreRequests {
   readonly #silenceMsMax: number
   readonly #slotsPerNode: number | undefined
   readonly #clusterSecret: Secret | undefined
+  readonly #trustsUnidentified: boolean
   readonly #fences: StoreFences | undefined
   readonly #diskWatch: DiskWatch | undefined
   /** Node keeps a list for each length of timer. Without this entry it would build and drop that of the deadlines for every request. */
@@ -81,6 +86,7 @@ export class StoreRequests {
     this.#silenceMsMax = silenceMsMax
     this.#slotsPerNode = slotsPerNode
     this.#clusterSecret = clusterSecret
+    this.#trustsUnidentified = options.trustsUnidentified === true
     this.#fences = fences
     this.#timerListKeeper = setInterval(noop, diskWatch === undefined ? silenceMsMax : watchEveryMs).unref()
   }
@@ -147,7 +153,7 @@ export class StoreRequests {
   #identityFor(node: StoreNode, path: string): StoreIdentity | undefined {
     if (this.#clusterSecret === undefined) return unbound
     // This request is for whichever store is at the address. Repeated elsewhere, it reveals and changes nothing.
-    if (node.storeUuid === undefined && path.startsWith(`${identityTarget}?`)) return unbound
+    if (node.storeUuid === undefined && path.startsWith(identityQuery)) return unbound
     return this.#identities.known(node)
   }
 
@@ -191,9 +197,18 @@ export class StoreRequests {
     const isRepeatable =
       mayRepeat === 'freely' || (mayRepeat === 'rarely' && this.#announcesLength.has(node.url))
     exchange.send(
-      secret === undefined ? request : signRequest(secret, request, storeUuid),
+      secret === undefined
+        ? request
+        : signRequest(secret, request, storeUuid, this.#peerFor(exchange, { secret, storeUuid })),
       isRepeatable ? this.#allTransports : this.#undiciOnly,
     )
+  }
+
+  /** The caller checks the response about an identity itself. The statistics of a store with a new disk are how its new UUID is found. */
+  #peerFor({ node, request: { path } }: Exchange, peer: ExpectedPeer): ExpectedPeer | undefined {
+    if (path.startsWith(identityQuery)) return undefined
+    if (this.#trustsUnidentified && node.storeUuid === undefined) return undefined
+    return path === '/-/stats' && !hasFixedUuid(node) ? { ...peer, storeUuid: undefined } : peer
   }
 
   /** Closes every connection. Requests in flight fail with NODE_AWAY. Idempotent. */
@@ -230,6 +245,7 @@ function signRequest(
   secret: Secret,
   { method, path, headers, body, checksum, isArriving }: StoreRequest,
   storeUuid: string | undefined,
+  peer: ExpectedPeer | undefined,
 ): TransportRequest {
   const hasMac = storeUuid !== undefined && body !== undefined
   const trailing = hasMac && isArriving === true ? body.appendMac(secret) : undefined
@@ -251,5 +267,5 @@ function signRequest(
   )
   const signed: Record<string, string> = { ...headers, [daemonSignatureHeader]: signature }
   if (trailing !== undefined) signed['Content-Length'] = String(trailing.sizeBytes)
-  return { method, path, headers: signed, body }
+  return { method, path, headers: signed, body, peer }
 }

@@ -1,6 +1,7 @@
 // A connection to a store for simple requests, one at a time. All data is read into the same buffer, or directly into its
 // destination, so that a response costs little more than its system calls.
 import { connect, type Socket } from 'node:net'
+import type { PeerProof } from './peer-proof.js'
 import { endOfHead, readResponseHead } from './response-head.js'
 import type { RequestController, TransportHandler, TransportRequest } from './transport.js'
 
@@ -68,8 +69,10 @@ export class SocketConnection {
   readonly #memory = Buffer.allocUnsafeSlow(headRoomBytes + readBytes)
   #request: SocketRequest | undefined
   #isConnected = false
-  /** Whether the store has responded on this connection before. */
-  #isProven = false
+  /** Until the peer has completed it, the request is held back. */
+  #proof: PeerProof | undefined
+  /** Whether the store has responded to a request on this connection before. */
+  #hasWorked = false
   #isSending = false
   #hasBegun = false
   /** Undefined before the end of the head. */
@@ -110,14 +113,24 @@ export class SocketConnection {
     return this.#isConnected
   }
 
+  /** Call it before the first send(). */
+  requireProof(proof: PeerProof, url: string): void {
+    this.#proof = proof
+    this.#socket.write(proof.requestTo(url), 'latin1')
+  }
+
   send(request: SocketRequest): void {
     this.#request = request
     this.#hasBegun = false
     this.#missingBytes = undefined
     request.connection = this
     request.handler.onStart()
+    this.#socket.ref()
+    if (this.#proof === undefined) this.#write(request)
+  }
+
+  #write(request: SocketRequest): void {
     const socket = this.#socket
-    socket.ref()
     if (request.body !== undefined) socket.cork()
     socket.write(request.head, 'latin1')
     if (request.body === undefined) return
@@ -152,7 +165,7 @@ export class SocketConnection {
   #break(cause: Error, byStore: boolean): void {
     const request = this.#detach()
     this.#socket.destroy()
-    const isStale = byStore && this.#isProven && !this.#hasBegun
+    const isStale = byStore && this.#hasWorked && !this.#hasBegun
     this.#context.onClose(this, isStale ? request : undefined)
     if (!isStale) request?.handler.onError(cause)
   }
@@ -191,6 +204,7 @@ export class SocketConnection {
       this.fail(new Error('The store sent data without a request'))
       return false
     }
+    if (this.#proof !== undefined) return this.#onProofBytes(this.#proof, request, count)
     this.#hasBegun = true
     const isInPlace = this.#body !== undefined
     const end = headRoomBytes + count
@@ -216,6 +230,17 @@ export class SocketConnection {
     if (isFree && missingBytes === 0) this.#end()
     else if (isFree) request.handler.onProgress(true)
     return isFree
+  }
+
+  #onProofBytes(proof: PeerProof, request: SocketRequest, count: number): boolean {
+    const result = proof.add(this.#memory.subarray(headRoomBytes, headRoomBytes + count))
+    if (result instanceof Error) this.fail(result)
+    else if (result) {
+      this.#proof = undefined
+      request.handler.onProgress(true)
+      this.#write(request)
+    }
+    return this.#request === request
   }
 
   /** Returns where the body begins. Undefined if the head is incomplete or unusual. */
@@ -256,7 +281,7 @@ export class SocketConnection {
     // Only now is it certain that the handler is done with it. After a failure, a client's socket may still have to write it.
     if (this.#lent !== undefined) freeToLend.push(this.#lent)
     const request = this.#detach()
-    this.#isProven = true
+    this.#hasWorked = true
     this.sinceMs = performance.now()
     // The store may refuse a request before it has read all of it.
     if (this.#closes || this.#isSending) this.#socket.destroy()

@@ -1,4 +1,5 @@
 // The transport for simple requests, on sockets of its own. undici would spend more time on such a request than the store itself.
+import { connectionKeyOf, type ExpectedPeer, PeerProof } from './peer-proof.js'
 import { SocketConnection, SocketRequest } from './socket-connection.js'
 import {
   type ConnectionLimits,
@@ -15,6 +16,7 @@ const freeMs = 4_000
 
 interface Endpoint {
   readonly url: string
+  readonly peer: ExpectedPeer | undefined
   readonly host: string
   readonly port: number
   readonly header: string
@@ -25,7 +27,7 @@ interface Endpoint {
 
 export class SocketTransport implements Transport {
   readonly #options: ConnectionLimits
-  /** By address. Undefined: the store requires a full HTTP client. */
+  /** By connectionKeyOf(). Undefined: the store requires a full HTTP client. */
   readonly #endpoints = new Map<string, Endpoint | undefined>()
   readonly #connections = new Set<SocketConnection>()
   #timer: NodeJS.Timeout | undefined
@@ -39,7 +41,7 @@ export class SocketTransport implements Transport {
    * connection for as long as its client takes. A request on a reused connection is resent once if the store has not begun to respond.
    */
   send(url: string, request: TransportRequest, handler: TransportHandler): RequestController | undefined {
-    const endpoint = this.#endpointOf(url)
+    const endpoint = this.#endpointOf(url, request.peer)
     if (endpoint === undefined) return undefined
     if (request.body !== undefined) {
       const isFull = endpoint.free.length === 0 && endpoint.connections >= this.#options.connectionsPerNodeMax
@@ -55,14 +57,14 @@ export class SocketTransport implements Transport {
 
   #open(endpoint: Endpoint): SocketConnection {
     this.#timer ??= setInterval(() => this.#checkTimeouts(), checkEveryMs).unref()
-    const { host, port, free } = endpoint
+    const { url, peer, host, port, free } = endpoint
     const connection = new SocketConnection({
       host,
       port,
       onFree: (it) => free.push(it),
       onUnsupported: ({ hasBody, handler }) => {
         // Otherwise every further body would be sent twice.
-        if (hasBody) this.#endpoints.set(endpoint.url, undefined)
+        if (hasBody) this.#endpoints.set(connectionKeyOf(url, peer), undefined)
         handler.onUnsupported(new Error('The response needs a full HTTP client'))
       },
       onClose: (it, unanswered) => {
@@ -74,19 +76,22 @@ export class SocketTransport implements Transport {
         if (unanswered !== undefined) this.#open(endpoint).send(unanswered)
       },
     })
+    if (peer !== undefined) connection.requireProof(new PeerProof(peer), url)
     endpoint.connections++
     this.#connections.add(connection)
     return connection
   }
 
-  #endpointOf(url: string): Endpoint | undefined {
-    const known = this.#endpoints.get(url)
-    if (known !== undefined || this.#endpoints.has(url)) return known
+  #endpointOf(url: string, peer: ExpectedPeer | undefined): Endpoint | undefined {
+    const key = connectionKeyOf(url, peer)
+    const known = this.#endpoints.get(key)
+    if (known !== undefined || this.#endpoints.has(key)) return known
     const { protocol, hostname, port, host, pathname } = new URL(url)
     const isPlain = protocol === 'http:' && pathname === '/'
     const endpoint = isPlain
       ? {
           url,
+          peer,
           host: hostname.replace(/^\[|\]$/g, ''),
           port: Number(port || 80),
           header: `host: ${host}\r\nconnection: keep-alive\r\n\r\n`,
@@ -94,7 +99,7 @@ export class SocketTransport implements Transport {
           connections: 0,
         }
       : undefined
-    this.#endpoints.set(url, endpoint)
+    this.#endpoints.set(key, endpoint)
     return endpoint
   }
 
@@ -106,7 +111,7 @@ export class SocketTransport implements Transport {
     if (this.#connections.size > 0) return
     clearInterval(this.#timer)
     this.#timer = undefined
-    for (const [url, endpoint] of this.#endpoints) if (endpoint !== undefined) this.#endpoints.delete(url)
+    for (const [key, endpoint] of this.#endpoints) if (endpoint !== undefined) this.#endpoints.delete(key)
   }
 
   #isOverdue(connection: SocketConnection): boolean {

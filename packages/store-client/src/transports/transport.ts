@@ -4,6 +4,7 @@
 import { ReusedBuffers } from '@backpack/system'
 import type { ResponseHeaders } from '../node-client.js'
 import type { OpenProxied } from './load-proxy.js'
+import type { ExpectedPeer } from './peer-proof.js'
 
 export interface Transport {
   /**
@@ -30,6 +31,8 @@ export interface TransportRequest {
   readonly body?: TransportBody | undefined
   /** CRC-32 of the body, as eight hex digits. Over HTTP it is a part of the signature. */
   readonly checksum?: string | undefined
+  /** The request is sent only on a connection whose peer has proved this. */
+  readonly peer?: ExpectedPeer | undefined
 }
 
 export interface TransportBody {

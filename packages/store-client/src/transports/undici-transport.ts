@@ -1,7 +1,10 @@
 // The transport for any request and any HTTP server. It keeps one undici pool per store, and closes pools that were unused for a while.
-import type { Dispatcher } from 'undici'
+import type { Socket } from 'node:net'
+import type { buildConnector, Dispatcher } from 'undici'
+import newConnector from 'undici/lib/core/connect.js'
 import Pool from 'undici/lib/dispatcher/pool.js'
 import type { ResponseHeaders } from '../node-client.js'
+import { connectionKeyOf, type ExpectedPeer, PeerProof } from './peer-proof.js'
 import type {
   ConnectionLimits,
   RequestController,
@@ -11,6 +14,8 @@ import type {
 } from './transport.js'
 
 const unusedMs = 60_000
+/** Frees the connection's place in the pool. Each request has a deadline of its own. */
+const proofMsMax = 30_000
 
 interface UsedPool {
   readonly pool: Dispatcher
@@ -20,6 +25,8 @@ interface UsedPool {
 export class UndiciTransport implements Transport {
   readonly #options: ConnectionLimits
   readonly #pools = new Map<string, UsedPool>()
+  /** The connections whose peers have yet to prove themselves. No pool has them. */
+  readonly #unproven = new Set<Socket>()
   #checkedAtMs = performance.now()
 
   constructor(options: ConnectionLimits) {
@@ -34,29 +41,30 @@ export class UndiciTransport implements Transport {
   /** Requests beyond `connectionsPerNodeMax` wait for a connection. */
   send(
     url: string,
-    { method, path, headers, body }: TransportRequest,
+    { method, path, headers, body, peer }: TransportRequest,
     handler: TransportHandler,
   ): RequestController {
     const request = new UndiciRequest(handler, method === 'HEAD')
     const outgoing = body?.outgoing((isWaiting) => request.onBodyProgress(isWaiting)) ?? null
     // Without `reset: false`, undici closes the connection after every HEAD.
-    this.#poolOf(url).dispatch(
+    this.#poolOf(url, peer).dispatch(
       { origin: url, method, path, headers, body: outgoing as Buffer | null, reset: false },
       request,
     )
     return request
   }
 
-  #poolOf(url: string): Dispatcher {
+  #poolOf(url: string, peer: ExpectedPeer | undefined): Dispatcher {
     const nowMs = performance.now()
     if (nowMs - this.#checkedAtMs > unusedMs) this.#closeUnused(nowMs)
-    const used = this.#pools.get(url) ?? { pool: this.#open(url), usedAtMs: nowMs }
+    const key = connectionKeyOf(url, peer)
+    const used = this.#pools.get(key) ?? { pool: this.#open(url, peer), usedAtMs: nowMs }
     used.usedAtMs = nowMs
-    this.#pools.set(url, used)
+    this.#pools.set(key, used)
     return used.pool
   }
 
-  #open(url: string): Dispatcher {
+  #open(url: string, peer: ExpectedPeer | undefined): Dispatcher {
     const { connectionsPerNodeMax, connectMs, proxy } = this.#options
     // An Exchange enforces the response deadlines, to the millisecond. undici is only accurate to a second.
     const options = {
@@ -65,15 +73,46 @@ export class UndiciTransport implements Transport {
       headersTimeout: 0,
       bodyTimeout: 0,
     }
-    return proxy?.(options, connectMs) ?? new Pool(url, options)
+    if (proxy !== undefined) return proxy(options, connectMs)
+    return new Pool(
+      url,
+      peer === undefined ? options : { ...options, connect: this.#provingConnector(url, peer) },
+    )
+  }
+
+  #provingConnector(url: string, peer: ExpectedPeer): buildConnector.connector {
+    const connect = newConnector({ timeout: this.#options.connectMs })
+    return (options, callback) => {
+      const proof = new PeerProof(peer)
+      const end = (error: Error | undefined) => {
+        if (!this.#unproven.delete(socket)) return
+        socket.setTimeout(0).off('readable', onReadable)
+        // undici must not read before the stream has noticed that its listener is gone.
+        if (error === undefined) return process.nextTick(callback, null, socket)
+        socket.destroy()
+        callback(error, null)
+      }
+      const onReadable = () => {
+        const bytes = socket.read() as Buffer | null
+        const result = bytes !== null && proof.add(bytes)
+        if (result !== false) end(result === true ? undefined : result)
+      }
+      const socket = connect(options, (...[error]) => {
+        if (error !== null) return end(error)
+        socket.on('error', end).on('readable', onReadable).write(proof.requestTo(url), 'latin1')
+        socket.setTimeout(proofMsMax, () => end(new Error(`it sent no data for ${proofMsMax} ms`)))
+      })
+      socket.once('close', () => end(new Error('The store has closed the connection')))
+      this.#unproven.add(socket)
+    }
   }
 
   /** A closed pool finishes its requests. The next request to the node opens a new pool. */
   #closeUnused(nowMs: number): void {
     this.#checkedAtMs = nowMs
-    for (const [url, { pool, usedAtMs }] of this.#pools) {
+    for (const [key, { pool, usedAtMs }] of this.#pools) {
       if (nowMs - usedAtMs <= unusedMs) continue
-      this.#pools.delete(url)
+      this.#pools.delete(key)
       pool.close().catch(() => undefined)
     }
   }
@@ -82,6 +121,7 @@ export class UndiciTransport implements Transport {
   async close(): Promise<void> {
     const pools = [...this.#pools.values()]
     this.#pools.clear()
+    for (const socket of this.#unproven) socket.destroy()
     await Promise.all(pools.map(({ pool }) => pool.destroy()))
   }
 }

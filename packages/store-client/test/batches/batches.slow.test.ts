@@ -174,7 +174,7 @@ test('a store that rejects signatures rejects each photo', async () => {
       photos.map((each) => put(client, node, each)),
       node,
     )
-    const refused = { code: 'NODE_REFUSED', details: { status: 403, code: 'SIGNATURE_INVALID' } }
+    const refused = { code: 'NODE_AWAY', details: { status: 403 } }
     expect(await sent).toMatchObject(photos.map(() => refused))
   }
 })

@@ -1,12 +1,13 @@
 // What a client with the cluster secret sends, and which hosts it never contacts.
-import { checkDaemonSignature, Secret, daemonSignatureHeader } from '@backpack/protocol'
+import { checkDaemonSignature, proveIdentity, Secret, daemonSignatureHeader } from '@backpack/protocol'
+import { randomUUID } from 'node:crypto'
 import type { IncomingMessage } from 'node:http'
 import { Readable } from 'node:stream'
 import { buffer, text } from 'node:stream/consumers'
 import { crc32 } from 'node:zlib'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { StoreRequests } from '../../src/dispatch/store-requests.js'
-import { httpNode, type ListeningNode } from '../listening-node.js'
+import { httpNode, type ListeningNode, provingNode } from '../listening-node.js'
 import { openClient } from '../open-client.js'
 
 const clusterSecret = new Secret('the secret of this cluster')
@@ -19,15 +20,19 @@ const options = { sizeBytes: bytes.length, contentType: ' image/gif ', version, 
 /** A node of a release without UUIDs. It reports for every request whether its signature is valid, and its signed checksum. */
 async function checkingNode(): Promise<{ node: ListeningNode; seen: string[] }> {
   const seen: string[] = []
-  const node = await httpNode((request, response) => {
-    if (isIdentityQuery(request)) return void response.end('{"usedBytes":0}')
-    seen.push(signatureOf(request))
-    request.resume().on('end', () => {
-      response.setHeader('ETag', etag).setHeader('X-Backpack-Version', version)
-      response.writeHead(request.method === 'PUT' ? 201 : request.method === 'DELETE' ? 204 : 200)
-      response.end(request.method === 'GET' ? '{}' : undefined)
-    })
-  })
+  const node = await provingNode(
+    clusterSecret,
+    () => undefined,
+    (request, response) => {
+      if (isIdentityQuery(request)) return void response.end('{"usedBytes":0}')
+      seen.push(signatureOf(request))
+      request.resume().on('end', () => {
+        response.setHeader('ETag', etag).setHeader('X-Backpack-Version', version)
+        response.writeHead(request.method === 'PUT' ? 201 : request.method === 'DELETE' ? 204 : 200)
+        response.end(request.method === 'GET' ? '{}' : undefined)
+      })
+    },
+  )
   return { node, seen }
 }
 
@@ -100,19 +105,23 @@ describe('a store whose UUID is not in the model', () => {
   /** `validAt` says for each DELETE where its signature is valid. Without a status, the statistics request hangs. */
   async function storeWith(stats: { status: number | undefined; body: string }) {
     const store = { stats, queries: 0, validAt: [] as string[] }
-    const node = await httpNode((request, response) => {
-      if (isIdentityQuery(request)) {
-        store.queries++
-        if (store.stats.status !== undefined) response.writeHead(store.stats.status).end(store.stats.body)
-        return
-      }
-      const signed = { method: 'DELETE', target: '/a', sizeBytes: 0, version, contentType: undefined }
-      const header = request.headers[daemonSignatureHeader] as string
-      const isValid = (storeUuid: string) =>
-        checkDaemonSignature(clusterSecret, { ...signed, storeUuid }, { header }).valid
-      store.validAt.push(isValid('another') ? 'every store' : isValid(uuid) ? 'this store' : 'no store')
-      response.writeHead(404).end()
-    })
+    const node = await provingNode(
+      clusterSecret,
+      () => uuid,
+      (request, response) => {
+        if (isIdentityQuery(request)) {
+          store.queries++
+          if (store.stats.status !== undefined) response.writeHead(store.stats.status).end(store.stats.body)
+          return
+        }
+        const signed = { method: 'DELETE', target: '/a', sizeBytes: 0, version, contentType: undefined }
+        const header = request.headers[daemonSignatureHeader] as string
+        const isValid = (storeUuid: string) =>
+          checkDaemonSignature(clusterSecret, { ...signed, storeUuid }, { header }).valid
+        store.validAt.push(isValid('another') ? 'every store' : isValid(uuid) ? 'this store' : 'no store')
+        response.writeHead(404).end()
+      },
+    )
     const client = openClient({ clusterSecret })
     return { store, remove: (signal?: AbortSignal) => client.delete(node, '/a', version, signal) }
   }
@@ -120,14 +129,21 @@ describe('a store whose UUID is not in the model', () => {
   test.each([
     { ...current, validAt: 'this store' },
     { ...old, validAt: 'every store' },
-    { status: 200, body: '{}', validAt: 'no store' },
-    { status: 200, body: '<p>Starting', validAt: 'no store' },
-    { status: 200, body: '{"usedBytes":0,"uuid":"x"}', validAt: 'no store' },
-    { status: 404, body: old.body, validAt: 'no store' },
   ])('and that reports $status $body gets signatures for $validAt', async ({ validAt, ...stats }) => {
     const { store, remove } = await storeWith(stats)
     await Promise.all([remove(), remove(), remove()])
     expect(store).toMatchObject({ queries: 1, validAt: [validAt, validAt, validAt] })
+  })
+
+  test.each([
+    { status: 200, body: '{}' },
+    { status: 200, body: '<p>Starting' },
+    { status: 200, body: '{"usedBytes":0,"uuid":"x"}' },
+    { status: 404, body: old.body },
+  ])('and that reports $status $body gets no request', async (stats) => {
+    const { store, remove } = await storeWith(stats)
+    await expect(remove()).rejects.toMatchObject({ code: 'NODE_AWAY' })
+    expect(store.validAt).toEqual([])
   })
 
   test('gets no signed request while it is starting, and the next request as soon as it is ready', async () => {
@@ -150,9 +166,13 @@ describe('a store whose UUID is not in the model', () => {
   })
 
   test('gets a bound signature on the fast path for reads', async () => {
-    const node = await httpNode((request, response) => {
-      response.end(isIdentityQuery(request) ? current.body : request.headers[daemonSignatureHeader])
-    })
+    const node = await provingNode(
+      clusterSecret,
+      () => uuid,
+      (request, response) => {
+        response.end(isIdentityQuery(request) ? current.body : request.headers[daemonSignatureHeader])
+      },
+    )
     const requests = new StoreRequests({
       connectionsPerNodeMax: 1,
       connectMs: 10_000,
@@ -180,6 +200,55 @@ describe('a store whose UUID is not in the model', () => {
     await expect.poll(() => store.queries).toBe(1)
     controller.abort(new Error('Cancelled'))
     await expect(removed).rejects.toThrow('Cancelled')
+  })
+})
+
+describe.each(['freely', undefined] as const)('with mayRepeat %s, a connection', (mayRepeat) => {
+  const storeUuid = randomUUID()
+
+  function sender(node: ListeningNode) {
+    const requests = new StoreRequests({
+      connectionsPerNodeMax: 1,
+      connectMs: 10_000,
+      silenceMsMax: 10_000,
+      clusterSecret,
+    })
+    onTestFinished(() => requests.close())
+    const request = { method: 'GET', path: '/private.jpg', headers: {}, mayRepeat } as const
+    return async () => text((await requests.request({ ...node, storeUuid }, request)).body)
+  }
+
+  test('is proved once, and again when another store has taken the port', async () => {
+    const store = { uuid: storeUuid, proofs: 0, requests: 0 }
+    const prove = () => {
+      store.proofs++
+      return store.uuid
+    }
+    const node = await provingNode(clusterSecret, prove, (_, response) => response.end(`${++store.requests}`))
+    const send = sender(node)
+    expect([await send(), await send(), store.proofs]).toEqual(['1', '2', 1])
+    store.uuid = randomUUID()
+    for (const socket of node.sockets) socket.destroy()
+    await expect.poll(() => send().catch(String)).toContain('another store has this address')
+    expect(store.requests).toBe(2)
+  })
+
+  test.each([
+    [404, ''],
+    [200, 'Welcome'],
+    [200, JSON.stringify({ uuid: storeUuid })],
+    [
+      200,
+      JSON.stringify({ uuid: storeUuid, proof: proveIdentity(clusterSecret, storeUuid, '0'.repeat(32)) }),
+    ],
+  ])('to a program that responds with %i %s carries no name', async (status, body) => {
+    const paths: string[] = []
+    const node = await httpNode(({ url = '' }, response) => {
+      paths.push(url.replace(/\?.*/, ''))
+      response.writeHead(status).end(body)
+    })
+    await expect(sender(node)()).rejects.toMatchObject({ code: 'NODE_AWAY' })
+    expect(paths).toEqual(['/-/identity'])
   })
 })
 
@@ -221,10 +290,15 @@ describe('a node that responds with another address', () => {
     async (status) => {
       const { node: other, seen } = await checkingNode()
       const requested: string[] = []
-      const node = await httpNode((request, response) => {
-        if (request.url !== '/-/stats') requested.push(`${request.method} ${request.url}`)
-        request.resume().on('end', () => response.writeHead(status, { Location: `${other.url}/b` }).end())
-      })
+      const node = await provingNode(
+        clusterSecret,
+        () => undefined,
+        (request, response) => {
+          if (request.url === '/-/stats') return void response.end('{"usedBytes":0}')
+          requested.push(`${request.method} ${request.url}`)
+          request.resume().on('end', () => response.writeHead(status, { Location: `${other.url}/b` }).end())
+        },
+      )
       const client = openClient({ clusterSecret })
       const requests = [
         () => client.head(node, '/a'),
@@ -248,10 +322,14 @@ describe('a node that responds with another address', () => {
   ])('%s never leaves the node of the model', async (_, targetOf) => {
     const { node: other, seen } = await checkingNode()
     const requested: (string | undefined)[] = []
-    const node = await httpNode((request, response) => {
-      requested.push(request.url)
-      response.writeHead(404).end()
-    })
+    const node = await provingNode(
+      clusterSecret,
+      () => undefined,
+      (request, response) => {
+        requested.push(request.url)
+        response.writeHead(request.url === '/-/stats' ? 200 : 404).end('{"usedBytes":0}')
+      },
+    )
     const target = targetOf(other.url)
     await openClient({ clusterSecret })
       .get(node, target)

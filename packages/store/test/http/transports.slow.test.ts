@@ -407,7 +407,7 @@ describe.each(['socket', 'direct'])('over the %s transport', (transport) => {
   test('refuses a request that is meant for another store', async () => {
     const { node, client, optionsOf } = await start()
     const put = client.put({ ...node, storeUuid: randomUUID() }, '/a', small, optionsOf(small))
-    await expect(put).rejects.toMatchObject(refused(403, 'SIGNATURE_INVALID'))
+    await expect(put).rejects.toThrow('another store has this address')
   })
 
   test('counts and logs each request', async () => {

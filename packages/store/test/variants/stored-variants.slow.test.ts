@@ -166,13 +166,15 @@ test('requests without the secret and wrong addresses are refused, and a stopped
   const address = await photo('cat.jpg')
   for (const [client, requested] of [
     [clientWith(undefined), address],
-    [clientWith(`not ${secret}`), address],
     [sizes, { ...address, key: 'a/b' }],
     [sizes, { ...address, version: 'new' }],
   ] as const) {
     await expect(client.get(node, requested)).rejects.toMatchObject({ code: 'NODE_REFUSED' })
     await expect(client.put(node, requested, small)).rejects.toMatchObject({ code: 'NODE_REFUSED' })
   }
+  const stranger = clientWith(`not ${secret}`)
+  for (const send of [() => stranger.get(node, address), () => stranger.put(node, address, small)])
+    await expect(send()).rejects.toMatchObject({ code: 'NODE_AWAY', details: { status: 403 } })
   await drain()
   await expect(sizes.get(node, address)).rejects.toMatchObject({ code: 'NODE_AWAY' })
 })

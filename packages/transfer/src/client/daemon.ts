@@ -64,6 +64,7 @@ export class Daemon implements AsyncDisposable {
       connectMs,
       silenceMsMax,
       clusterSecret: secret,
+      trustsUnidentified: true,
       proxy,
     })
   }

@@ -40,7 +40,7 @@ async function recordRequests(cluster: SmallGateway) {
       .then(async (body) => {
         requests.push({ method, target, headers, body })
         const reply = await send(portOf(cluster, '11'), method, target, { headers, body })
-        response.writeHead(reply.status, reply.headers).end(reply.body)
+        response.writeHead(reply.status, { ...reply.headers, connection: 'keep-alive' }).end(reply.body)
       })
       .catch(() => response.destroy())
   })

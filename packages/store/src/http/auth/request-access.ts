@@ -8,6 +8,7 @@ import {
   type ExpectedMac,
   fenceHeader,
   followsBody,
+  identityTarget,
   proveIdentity,
   type Secret,
   type SignatureCheck,
@@ -136,13 +137,12 @@ export class RequestAccess {
     return { secret, storeUuid }
   }
 
-  /** The identity of this store. The proof is missing if there is no cluster secret. */
-  identity(challenge: string): { uuid: string | undefined; proof: string | undefined } {
+  /** The identity of this store. It has a proof for each cluster secret, because during a rotation a daemon may know only one of the two. */
+  identity(challenge: string): Record<'uuid' | 'proof' | 'otherProof', string | undefined> {
     const uuid = this.#storeUuid
-    const secret = this.#clusterSecret
-    const proof =
-      uuid === undefined || secret === undefined ? undefined : proveIdentity(secret, uuid, challenge)
-    return { uuid, proof }
+    const secrets = this.#clusterSecret?.all ?? []
+    const [proof, otherProof] = secrets.map((secret) => proveIdentity(secret, uuid ?? '', challenge))
+    return { uuid, proof, otherProof }
   }
 
   /** For a GET or HEAD of a blob on the fast path. Returns undefined if the request is refused or may be a link. */
@@ -245,6 +245,8 @@ export class RequestAccess {
       case 'wrong':
         throw new StoreError('SIGNATURE_INVALID', 'The signature does not match this request and this store')
       case 'too old or too new':
+        // A daemon learns of a wrong clock from the statistics, which it requests only after this proof.
+        if (target.startsWith(`${identityTarget}?`)) return {}
         throw new StoreError(
           'SIGNATURE_INVALID',
           'The time of the signature differs from this clock by more than 5 minutes: synchronize the clocks',

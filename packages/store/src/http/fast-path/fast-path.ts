@@ -26,6 +26,7 @@ import type { DaemonMetrics } from '../metrics.js'
 import { blobMissing } from '../response-codes.js'
 import type { RequestLog } from '../request-log.js'
 import type { Permit, RequestAccess } from '../auth/request-access.js'
+import { serveIdentity } from './identity-fast-path.js'
 import { NamesFastPath } from './names-fast-path.js'
 import { ReadPacing } from './read-pacing.js'
 import { StoreRequest } from './store-request.js'
@@ -60,6 +61,7 @@ export class FastPath {
   readonly #pacing = new ReadPacing()
   readonly #batches: BatchFastPath
   readonly #names: NamesFastPath
+  readonly #identity: Parameters<typeof serveIdentity>[0]
   readonly #uploads: FastPathUploads
   readonly #public: ReadPath
   /** For reads that a signature has authorized. */
@@ -81,6 +83,7 @@ export class FastPath {
     const onResponded = (connection: FastPathConnection) => connections.finish(connection, undefined)
     this.#batches = new BatchFastPath({ ...context, response, onResponded })
     this.#names = new NamesFastPath({ ...context, response, connections })
+    this.#identity = { access: context.access, response, connections }
     const flowControl = {
       begin: (connection: FastPathConnection) => connections.begin(connection),
       finish: (connection: FastPathConnection, unserved: Buffer | undefined) =>
@@ -129,6 +132,7 @@ export class FastPath {
     if (this.#batches.take(connection, bytes)) return
     const isUnusual = this.#connections.isDraining || socket.writableLength > 0
     if (!isUnusual && this.#names.take(connection, bytes)) return
+    if (!isUnusual && serveIdentity(this.#identity, connection, bytes)) return
     if (isUnusual || !request.parse(bytes)) {
       this.#connections.handOver(connection, Buffer.from(bytes))
       return

@@ -1,0 +1,89 @@
+// Any program can take the port of a store that is down. So with a cluster secret, a new connection carries no request until its peer
+// has proved that it is the store. docs/design/formats/signatures.md has the exchange.
+import {
+  daemonSignatureHeader,
+  identityTarget,
+  isProofOf,
+  type Secret,
+  signDaemonRequest,
+  storeUuidPattern,
+} from '@backpack/protocol'
+import { parseJson } from '@backpack/system'
+import { randomBytes } from 'node:crypto'
+import * as z from 'zod'
+
+const responseBytesMax = 8 * 1024
+
+const identitySchema = z.object({
+  uuid: z.string().regex(storeUuidPattern).optional(),
+  proof: z.string(),
+  otherProof: z.string().optional(),
+})
+
+export interface ExpectedPeer {
+  readonly secret: Secret
+  /** Undefined: any store that has the secret. */
+  readonly storeUuid: string | undefined
+}
+
+/** The peer has proved nothing, so it counts as unreachable. But a command can tell its user to check the secret. */
+export class SecretRejected extends Error {}
+
+/** Requests may share a connection only if they have the same key. */
+export function connectionKeyOf(url: string, peer: ExpectedPeer | undefined): string {
+  return peer === undefined ? url : `${url} ${peer.storeUuid ?? 'any'}`
+}
+
+/** The exchange on one connection. It does no I/O. */
+export class PeerProof {
+  readonly target: string
+  readonly #peer: ExpectedPeer
+  readonly #challenge = randomBytes(16).toString('hex')
+  #received = ''
+
+  constructor(peer: ExpectedPeer) {
+    this.#peer = peer
+    this.target = `${identityTarget}?challenge=${this.#challenge}`
+  }
+
+  /** Its signature is valid at every store, but only for this challenge. */
+  requestTo(url: string): string {
+    const { target } = this
+    const none = { sizeBytes: 0, checksum: undefined, version: undefined, contentType: undefined }
+    const signature = signDaemonRequest(this.#peer.secret, { method: 'GET', target, ...none })
+    return `GET ${target} HTTP/1.1\r\nhost: ${new URL(url).host}\r\n${daemonSignatureHeader}: ${signature}\r\n\r\n`
+  }
+
+  /** Takes the next bytes of the response. Returns whether it is complete, or an error if the connection must not be used. */
+  add(bytes: Buffer): boolean | Error {
+    this.#received += bytes.toString('latin1')
+    const body = this.#received.length > responseBytesMax ? '' : bodyOf(this.#received)
+    if (body === undefined) return false
+    const proven = this.identityIn(parseJson(body))
+    if (this.#received.startsWith('HTTP/1.1 403')) return new SecretRejected('it rejects this cluster secret')
+    if (proven === undefined)
+      return new Error('the program at this address has not proved that it has the same cluster secret')
+    const { storeUuid = proven.storeUuid } = this.#peer
+    return storeUuid === proven.storeUuid || new Error('another store has this address')
+  }
+
+  /** Undefined unless the JSON of the response proves the secret. A store whose disk was too full to save a UUID has none. */
+  identityIn(json: unknown): { readonly storeUuid: string | undefined } | undefined {
+    const { success, data } = identitySchema.safeParse(json)
+    if (!success) return undefined
+    const isValid = (proof = '') =>
+      isProofOf(this.#peer.secret, { storeUuid: data.uuid ?? '', proof }, this.#challenge)
+    return isValid(data.proof) || isValid(data.otherProof) ? { storeUuid: data.uuid } : undefined
+  }
+}
+
+/** Undefined while the response is incomplete, and empty if it is no success. A proxy may send the JSON, which has no line break, in chunks. */
+function bodyOf(response: string): string | undefined {
+  if (!'HTTP/1.1 200'.startsWith(response.slice(0, 12))) return ''
+  const headEnd = response.indexOf('\r\n\r\n')
+  if (headEnd < 0) return undefined
+  const [head, body] = [response.slice(0, headEnd), response.slice(headEnd + 4)]
+  if (/^transfer-encoding:/im.test(head))
+    return body.endsWith('0\r\n\r\n') ? body.replaceAll(/(?:^|\r\n)[\da-f]+\r\n/gi, '') : undefined
+  return body.length < Number(/^content-length:\s*(\d+)/im.exec(head)?.[1] ?? 0) ? undefined : body
+}
