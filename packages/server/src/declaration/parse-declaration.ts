@@ -36,7 +36,7 @@ const unitlessMin = { quota: 1_000_000, maxSize: 1_000 }
 function listOf<Entry extends z.ZodType>(entry: Entry) {
   const split = (given: unknown) =>
     typeof given === 'string' ? given.split(',').map((each) => each.trim()) : [given].flat()
-  return z.preprocess(split, z.array(entry))
+  return z.preprocess(split, z.array(entry).max(100, 'has more than 100 entries'))
 }
 
 function sizeOf(bytesMin: number, example: string) {
@@ -54,7 +54,7 @@ const folder = z
     'must be a folder such as shop/, with a slash at its end but not at its beginning, and no wildcard',
   )
   .transform((text) => text.replace(/\*$/, ''))
-const textOf = z.union([z.string(), z.number()]).transform(String)
+const textOf = z.union([z.string(), z.number()], 'must be a number').transform(String)
 const anything = z.unknown().optional()
 
 const fileSchema = z.strictObject({

@@ -127,3 +127,18 @@ test('any value gives settings or problems, and only true or a folder makes obje
     expect([...new Set(buckets[0]?.publicObjects)], JSON.stringify(photos)).toEqual(expected)
   }
 })
+
+test('names that look like numbers stay as they are, and << merges settings', async () => {
+  const buckets = await read('buckets:\n  0123: &shared\n    public: true\n  2024.10:\n    <<: *shared\n')
+  expect(buckets.map(({ name, publicObjects }) => [name, publicObjects])).toEqual([
+    ['0123', ['*']],
+    ['2024.10', ['*']],
+  ])
+})
+
+test.each([
+  ['buckets:\n  photos:\n    <<: 5\n', '<< needs a section'],
+  [`# Buckets\n${clean}`.replaceAll('\n', '\r'), 'the lines end with CR only'],
+  ['buckets:\n  photos:\n    accept: { types: jpeg, maxPixels: null }\n', 'maxPixels: must be a number'],
+  [`buckets:\n  photos:\n    public: [${'a/, '.repeat(101)}]\n`, 'has more than 100 entries'],
+])('the mistake in %j is named', (content, message) => expect(read(content)).rejects.toThrow(message))

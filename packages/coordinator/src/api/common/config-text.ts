@@ -3,7 +3,7 @@ import { ClusterError, messageOf } from '@backpack/protocol'
 import { decodeText, readRegularFile, reasonOfUnread, TextError } from '@backpack/system'
 import { Lexer, LineCounter, parseDocument } from 'yaml'
 import { type ConfigProblem, showPath, showProblem } from './schema-problems.js'
-import { placesOf, syntaxProblems } from './yaml-problems.js'
+import { crOnly, placesOf, syntaxProblems } from './yaml-problems.js'
 
 export interface ParsedText {
   readonly value: unknown
@@ -22,6 +22,7 @@ const depthMax = 20
 const aliasesMax = 100
 const tooDeep = { message: `the configuration has more than ${depthMax} levels; check for unclosed brackets` }
 const tooManyAliases = { message: `aliases are expanded more than ${aliasesMax} times; write the values out` }
+const badMerge = { message: '<< needs a section, or the alias of one, as in <<: *defaults' }
 /** The lexer puts this before each scalar. The text after it is never a bracket, even if it looks like one. */
 const scalarMark = '\x1f'
 /** The details of an error are public, and have only the lines. */
@@ -53,6 +54,8 @@ function decodeConfig(bytes: Buffer): string {
 
 /** Parses the text without checking the keys. Throws INVALID_OPTIONS with the position of each error, but never quotes the text. */
 export function parseConfigText(text: string, file?: string): ParsedText {
+  // A first line that is a comment would hide the whole file.
+  if (/^\s*#[^\n\r]*\r(?!\n)/.test(text)) throw configError([{ message: crOnly }], { file })
   if (bracketDepth(text) > depthMax) throw configError([tooDeep], { file })
   const lines = new LineCounter()
   const guarded = <Result>(work: () => Result): Result => {
@@ -64,7 +67,8 @@ export function parseConfigText(text: string, file?: string): ParsedText {
     }
   }
   const options = { prettyErrors: false, lineCounter: lines, logLevel: 'error' } as const
-  const document = guarded(() => parseDocument(text, options))
+  // Without `stringKeys`, the bucket 0123 would become 123.
+  const document = guarded(() => parseDocument(text, { ...options, stringKeys: true, merge: true }))
   if (document.errors.some(({ code }) => code === 'RESOURCE_EXHAUSTION'))
     throw configError([tooDeep], { file })
   const source = { text, document, lines }
@@ -74,8 +78,9 @@ export function parseConfigText(text: string, file?: string): ParsedText {
   let value: unknown
   try {
     value = document.toJS({ maxAliasCount: aliasesMax })
-  } catch {
-    throw configError(problems.length > 0 ? problems : [tooManyAliases], { file })
+  } catch (error) {
+    const problem = error instanceof ReferenceError ? tooManyAliases : badMerge
+    throw configError(problems.length > 0 ? problems : [problem], { file })
   }
   if (!isShallow(value, depthMax)) throw configError([tooDeep], { file })
   const places = placesOf(source)

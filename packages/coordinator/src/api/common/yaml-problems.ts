@@ -34,6 +34,7 @@ export interface Place {
 const mistakesMax = 1_000
 const otherLinesMax = 5
 
+export const crOnly = 'the lines end with CR only; save the file with LF or CRLF line endings'
 const badIndent = 'the indentation is wrong; align the keys of one level, and indent their contents further'
 const notAnEntry =
   'this line is not a "key: value" entry; check for a missing colon, or a missing space after it'
@@ -111,8 +112,7 @@ function explain(
   const lineText = text.slice(lines.lineStarts[line - 1], lines.lineStarts[line])
   if (code === 'DUPLICATE_KEY' || code === 'TAB_AS_INDENT' || code === 'MULTIPLE_DOCS')
     return { offset, message: messagesByCode[code] ?? unexpected }
-  if (/\r(?!\n)/.test(lineText))
-    return { offset, message: 'the lines end with CR only; save the file with LF or CRLF line endings' }
+  if (/\r(?!\n)/.test(lineText)) return { offset, message: crOnly }
   if (/[“”‘’]/.test(lineText)) return { offset, message: curlyQuotes }
   if (misplacedNonBreaking.test(lineText.replace(/ #.*/, ''))) return { offset, message: nonBreaking }
   if (code === 'BLOCK_AS_IMPLICIT_KEY' || code === 'MULTILINE_IMPLICIT_KEY') {
