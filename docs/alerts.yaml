@@ -483,7 +483,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "Part of the cluster configuration is invalid, or a stored record cannot be read"
+          summary: "Part of the cluster configuration is invalid or unsafe, or a stored record cannot be read"
           description: *remedy
       - alert: BackpackNodeNew
         expr: max by (shard, node) (backpack_coordinator_alarms{code="NODE_NEW"}) > 0

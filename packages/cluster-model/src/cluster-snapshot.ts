@@ -349,6 +349,8 @@ export interface ClusterSnapshot {
   readonly metricsKeys?: ReadonlyMap<string, LimitedKey> | undefined
   /** Permanently true once a one-process server has had a key. Shard addresses and new buckets are then closed. */
   readonly requiresKeys: boolean
+  /** @internal Whether an admin or a named bucket has a key, or keys are required. No bucket should be open then. */
+  readonly hasKeys?: true
   /** The parts of the tree that could not be used, in sentences. Their last usable values stay in use. */
   readonly problems: readonly string[]
 }

@@ -36,7 +36,7 @@ export {
   uploadArguments,
   uploadLimitsOf,
 } from './daemon-arguments.js'
-export { confirm } from './confirm.js'
+export { type ConsentArguments, requireConsent } from './require-consent.js'
 export { exitCodeOf, type Finding, hasFailed, printFindings } from './findings.js'
 export { formatTable, printJson, printLine, printLines, printNote, showName, toJson } from './output.js'
 export { Progress } from './progress.js'
@@ -63,7 +63,7 @@ export {
   backupKeyOption,
   clusterSecretOption,
   compactOptions,
-  accessEditOptions,
+  askingEditOptions,
   editOptions,
   fileOption,
   imageOptions,

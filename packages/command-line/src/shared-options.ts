@@ -11,12 +11,12 @@ export const editOptions = {
   ...jsonOption,
 } as const
 
-/** For the edits that can open more to strangers than their arguments name. */
-export const accessEditOptions = {
+/** For the edits that may have to ask first, such as those that can open more to strangers than their arguments name. */
+export const askingEditOptions = {
   yes: {
     type: 'boolean',
     default: false,
-    describe: 'Do not ask if more becomes public than the command names',
+    describe: 'Go ahead where the command would ask first. A script must give this',
   },
   ...editOptions,
 } as const

@@ -51,7 +51,7 @@ describe('version 1.2.0', () => {
           stderr: expect.stringContaining(message) as string,
         })
 
-      const clear = ['retention', '--keep-deleted', '0', '--erase-after', '0', '--file', directory]
+      const clear = ['retention', '--keep-deleted', '0', '--erase-after', '0', '--yes', '--file', directory]
       const cleared = await runCommand('backpack', clear)
       const warning = /^Warning: This shortens the retention .*\n/
       expect([cleared.code, cleared.stderr.replace(warning, '')]).toEqual([0, ''])

@@ -31,8 +31,8 @@ export interface EditOptions {
   /** Who makes the edit, for the audit log. Default: this process, as a user of the library. */
   readonly actor?: Actor | undefined
   /**
-   * @internal For a caller that can ask the owner: the warnings that they have accepted. An edit that would open anything else without naming
-   * it throws EDIT_REFUSED, with those warnings in `details.questions`. Default: the edit goes ahead, and only warns.
+   * @internal For a caller that can ask the owner: the warnings that they have accepted. An edit that has another question, or would open
+   * anything else without naming it, throws EDIT_REFUSED with `details.questions`. Default: the edit goes ahead, and only warns.
    */
   readonly accepted?: readonly string[] | undefined
 }
@@ -164,11 +164,12 @@ function reviewedPlan<Model extends ClusterModel>(
 ): ReviewedPlan {
   const plan = edit.plan(model)
   const access = accessChangesOf(model, plan.writes, edit.isNamed)
-  if (access.length === 0) return plan
-  const questions = describeUnnamed(access).filter((each) => accepted?.includes(each) !== true)
+  const questions = [...describeUnnamed(access), ...(plan.questions ?? [])].filter(
+    (each) => accepted?.includes(each) !== true,
+  )
   if (accepted !== undefined && questions.length > 0)
     throw new ClusterError('EDIT_REFUSED', questions.join('\n'), { reasons: questions, questions })
-  return { ...plan, access, warnings: [...questions, ...plan.warnings] }
+  return { ...plan, ...(access.length > 0 && { access }), warnings: [...questions, ...plan.warnings] }
 }
 
 /** If a znode has changed since the plan was made, the events are wrong, but then its write fails, too. */

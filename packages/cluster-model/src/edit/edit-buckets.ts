@@ -23,7 +23,7 @@ import { replacing } from './plans/replace-access.js'
 import { planRemoveEvents, planSetEvents } from './plans/bucket-events.js'
 import { planOriginCopied, planRemoveOrigin, planSetOrigin } from './plans/bucket-origin.js'
 
-/** Refuses a name that any list has. The first key of a one-process server sets `requiresKeys`. */
+/** Refuses a name that any list has. The first key closes every open bucket, and on a one-process server sets `requiresKeys`. */
 export const createKey = editBy(planCreateKey, readAllLists)
 
 /** Removes the user from every list, and opens none of them. No start of a one-process server adds the key again. */
@@ -60,7 +60,7 @@ export const reopenBucket = editBy(planReopenBucket, readModel)
 /** Changes nothing unless the bucket is still closed with this id. */
 export const removeClosedBucket = editBy(planRemoveClosedBucket, readRemovalModel)
 
-/** Adds a user, or replaces that user's token and rights. Refuses a revoked secret. */
+/** Adds a user, or replaces that user's token and rights. Refuses a revoked secret. The first key closes every open bucket. */
 export const allowUser = editBy(planAllowUser, readModel, isGrant)
 
 /** Refuses to remove the last user, because that would open the bucket. With the user `*`, all public access ends. */

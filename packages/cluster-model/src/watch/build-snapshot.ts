@@ -1,6 +1,6 @@
 // Builds the frozen snapshot that callers see from the content of the tree, and compares snapshots. Pure.
 import { excludesPublicAccess, exposuresOf, withoutExposures } from '../private-originals.js'
-import { limitedKeysIn } from '../limited-keys.js'
+import { limitedKeysIn, storedKeysIn } from '../limited-keys.js'
 import { grantsOf } from '../public-grants.js'
 import { settingsOf } from '../schema/bucket-settings.js'
 import {
@@ -103,6 +103,7 @@ export function buildSnapshot(content: ModelContent): ClusterSnapshot {
     adminAccess: accessOf(content.adminAcl, unlisted),
     ...(metricsKeys && { metricsKeys }),
     requiresKeys: requiresKeys(content),
+    ...(hasKeys(content) && { hasKeys: true }),
     problems: Object.freeze([
       ...content.problems,
       ...findContradictions(content),
@@ -148,6 +149,20 @@ export function requiresKeys(content: KeyContent): boolean {
   return content.adminAcl === 'unreadable'
     ? hasLocalStores(content)
     : content.adminAcl?.requires_keys === true
+}
+
+/** Whether new buckets are private. The lists of shards do not count, because they guard only the plain API and the gateway. */
+export function hasKeys(content: KeyContent & Pick<ModelContent, 'buckets'>): boolean {
+  const { adminAcl, buckets } = content
+  if (adminAcl === 'unreadable' || requiresKeys(content)) return true
+  const isKey = ({ user }: { readonly user: string }) => user !== '*' && user !== reservedUser
+  return (
+    adminAcl?.acl.some(({ user }) => user !== '*') === true ||
+    storedKeysIn(adminAcl?.metrics_keys).length > 0 ||
+    [...(buckets?.values() ?? [])].some(
+      ({ acl, limitedKeys }) => acl.some(isKey) || storedKeysIn(limitedKeys).length > 0,
+    )
+  )
 }
 
 /** Whether this is the model of a one-process server, or of members. */

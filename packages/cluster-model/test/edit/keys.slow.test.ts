@@ -207,23 +207,23 @@ describe('keys', () => {
     for (const name of ['photos', 'other']) await addBucket(tree, { name })
   })
 
-  test('the first one of a single-process server closes the shards, and names the buckets that stay open', async () => {
+  test('the first one of a single-process server closes the shards and the other buckets', async () => {
     const { warnings } = await createKey(tree, { ...app, buckets: ['photos'], readOnly: true })
-    expect(warnings.at(-1)).toContain('Everybody may still read and write bucket other')
+    expect(warnings.at(-1)).toContain('Bucket other was open to everybody')
     expect(await lists()).toEqual({
       admin: { [own]: 6 },
       1: { [own]: 2 },
       photos: { [own]: 2, app: 0 },
-      other: 'open',
+      other: { [own]: 2 },
     })
   })
 
-  test('in a cluster they close only their buckets, which stay closed without them', async () => {
+  test('in a cluster they close only the buckets, which stay closed without them', async () => {
     for (const id of ['1', '2']) await addServer(tree, { id, url: `http://host:${id}`, ifExists: 'update' })
     await createKey(tree, { ...app, buckets: ['photos'] })
-    expect(await lists()).toEqual({ admin: 'open', 1: 'open', photos: { app: 2 }, other: 'open' })
+    expect(await lists()).toEqual({ admin: 'open', 1: 'open', photos: { app: 2 }, other: { [own]: 2 } })
     await revokeKey(tree, app)
-    expect(await lists()).toEqual({ admin: 'open', 1: 'open', photos: { [own]: 2 }, other: 'open' })
+    expect(await lists()).toEqual({ admin: 'open', 1: 'open', photos: { [own]: 2 }, other: { [own]: 2 } })
     expect((await readCluster(tree)).requiresKeys).toBe(false)
   })
 
@@ -342,4 +342,39 @@ test('a store that leaves a server with keys is said to have them', async () => 
   expect(await remove()).toEqual([
     expect.stringMatching(/nine:10001 has all secret keys in plain text.*rotate/),
   ])
+})
+
+describe.each(['a server', 'separate daemons'])('the first key of %s', (setup) => {
+  const asking = { accepted: [] }
+  beforeEach(async () => {
+    if (setup !== 'a server') await write('/servers-map', { 1: { host: '127.0.0.1', port: '1' } })
+    for (const name of ['photos', 'other']) await addBucket(tree, { name })
+  })
+
+  test('closes every bucket and keeps its grants, but asks if no key can write to one', async () => {
+    const direct = { ...noAnonymousAccess, objects: ['shop/*'] }
+    await changePublicGrants(tree, { name: 'other', change: () => ({ direct }) })
+    const request = { ...app, buckets: ['photos'] }
+    const question = /^[^\n]*no key will be able to write to bucket other [^\n]*$/
+    await expect(createKey(tree, request, asking)).rejects.toThrow(question)
+    const allowed = { name: 'photos', user: 'app', token: app.secretKey, flags: 2 }
+    await expect(allowUser(tree, allowed, asking)).rejects.toThrow(question)
+    expect(await lists()).toMatchObject({ photos: 'open', other: 'open' })
+
+    await createKey(tree, request)
+    await addBucket(tree, { name: 'later' })
+    const { buckets } = await readCluster(tree)
+    expect([...buckets.values()].map((each) => publicRightsOf(each).map(({ text }) => text))).toEqual([
+      [],
+      ['read "shop/*"'],
+      [],
+    ])
+    expect((await lists())[1]).toEqual(setup === 'a server' ? { [own]: 2 } : 'open')
+  })
+
+  test('writes to the buckets that it closes, and to later ones, if it is an admin', async () => {
+    await createKey(tree, { ...app, buckets: ['photos'], admin: true }, asking)
+    await addBucket(tree, { name: 'later' })
+    expect(await lists()).toMatchObject({ photos: { app: 2 }, other: { app: 2 }, later: { app: 2 } })
+  })
 })

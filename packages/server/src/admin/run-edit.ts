@@ -8,7 +8,14 @@ import {
   processActor,
   questionsOf,
 } from '@backpack/cluster-model'
-import { CliError, confirm, printJson, printLine, printNote, showName } from '@backpack/command-line'
+import {
+  type ConsentArguments,
+  printJson,
+  printLine,
+  printNote,
+  requireConsent,
+  showName,
+} from '@backpack/command-line'
 import * as z from 'zod'
 import { type ClusterArguments, clusterShape } from './cluster-options.js'
 import { withServer } from './with-server.js'
@@ -39,38 +46,30 @@ export async function runEdits(
   await withServer(args, async ({ tree }) => {
     for (const edit of edits) {
       const options = { dryRun, signal, actor: processActor('command') }
-      const report = await (args.json || args.yes === true
-        ? edit(tree, options)
-        : askingOwner(edit, tree, options))
+      const report = await askingOwner(args, options, (asking) => edit(tree, asking))
       printReport(await withConfirmation(tree, report, options), args)
     }
   })
 }
 
-/** Asks before the edit opens anything that the command does not name. A script gets a warning instead. */
-async function askingOwner(
-  edit: Edit,
-  tree: ClusterTree,
+/** Asks before the edit does what its plan has a question about, such as opening what the command does not name. */
+export async function askingOwner(
+  args: ConsentArguments,
   options: EditOptions & { readonly signal: AbortSignal },
+  edit: (options: EditOptions) => Promise<EditReport>,
 ): Promise<EditReport> {
+  if (args.yes === true) return edit(options)
   const accepted: string[] = []
   for (;;) {
     try {
-      return await edit(tree, { ...options, accepted })
+      return await edit({ ...options, accepted })
     } catch (error) {
       const questions = questionsOf(error)
       if (questions === undefined) throw error
-      if (!(await hasOwnerAccepted(questions, options.signal))) return edit(tree, options)
+      await requireConsent(questions, args, options.signal)
       accepted.push(...questions)
     }
   }
-}
-
-/** Asks on a terminal. False in a script, which must get a warning instead. Throws CliError for a no. */
-export async function hasOwnerAccepted(sentences: readonly string[], signal: AbortSignal): Promise<boolean> {
-  const answer = await confirm(`${sentences.map(showName).join('.\n')}.\nContinue?`, signal)
-  if (answer === false) throw new CliError('Nothing was changed.')
-  return answer === true
 }
 
 /** Waits until the running daemons use the edit, so that the user's next request sees it. Adds a warning for each that does not. */

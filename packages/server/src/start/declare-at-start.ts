@@ -2,6 +2,7 @@
 import {
   type ClusterTree,
   describeAccessChanges,
+  describeRights,
   processActor,
   readCluster,
   treePaths,
@@ -69,7 +70,7 @@ export class StartDeclaration {
   /** Call it when the stores run. Returns warnings. Throws EDIT_REFUSED for a new server. */
   async apply(tree: ClusterTree, clusterSecret: Secret | undefined): Promise<string[]> {
     const warnings = await this.#apply(tree, clusterSecret).catch((error: unknown) => this.#refuse(error))
-    return this.#problem === undefined ? (warnings ?? []) : [this.#problem]
+    return [...(warnings ?? []), ...(this.#problem === undefined ? [] : [this.#problem])]
   }
 
   /** Why the declaration is not in effect. That ends when it is valid, and somebody has applied it. */
@@ -145,7 +146,19 @@ export class StartDeclaration {
     // A server without a key has a notice of its own.
     const notable = report.access?.filter(({ opens }) => opens[0]?.kind !== 'write')
     for (const sentence of describeAccessChanges(notable)) access?.onChange?.(sentence)
+    // What a start holds back has a warning.
+    if (report.warnings.length > 0) await this.#noteWithdrawals(tree, { ...declaration, buckets })
     return [...warnings, ...report.warnings]
+  }
+
+  /** A withdrawal can be tied to an opening, such as when one watermark replaces another. */
+  async #noteWithdrawals(tree: ClusterTree, declaration: Declaration): Promise<void> {
+    const { access = [] } = await applyDeclaration(tree, declaration, {}, { dryRun: true })
+    const remaining = access
+      .filter(({ closes }) => closes.length > 0)
+      .map(({ bucket, closes }) => `in bucket ${bucket}, anybody may still ${describeRights(closes)}`)
+    if (remaining.length > 0)
+      this.#problem = `The declaration is only partly applied: ${remaining.join('; ')}`
   }
 
   #refuse(error: unknown): undefined {

@@ -53,7 +53,7 @@ test('a new cluster gets the shards, servers, access lists and queue of the old 
   })
   expect(readdirSync(directory).filter((name) => name.startsWith('saved'))).toEqual(['saved.json'])
   await setUp('new.json')
-  expect(await run('new.json', 'model', 'restore', saved)).toEqual({
+  expect(await run('new.json', 'model', 'restore', saved, '--yes')).toEqual({
     code: 0,
     stdout: 'Restored servers 1 and shards 1\nOpens in shard 1: anybody may read every object\n',
     stderr: opened,
@@ -69,7 +69,7 @@ test('a cluster with other servers is not changed', async () => {
   await setUp('new.json')
   await run('new.json', 'server', 'add', '1', 'http://three:10001')
   const before = await contents('new.json')
-  const { code, stderr } = await run('new.json', 'model', 'restore', saved)
+  const { code, stderr } = await run('new.json', 'model', 'restore', saved, '--yes')
   expect(stderr).toMatch(/is already configured.*\/servers-map/)
   expect(code).toBe(1)
   expect(await contents('new.json')).toEqual(before)
@@ -80,9 +80,9 @@ test('an interrupted restore is completed', async () => {
   await (await openTree({ file: join(directory, 'new.json') })).close()
   const { 'servers-map': servers = '' } = await contents('old.json')
   await write('new.json', treePaths.serversMap, servers)
-  expect(await run('new.json', 'model', 'restore', saved)).toMatchObject({ code: 0 })
+  expect(await run('new.json', 'model', 'restore', saved, '--yes')).toMatchObject({ code: 0 })
   expect((await run('new.json', 'shard', 'list')).stdout).toMatch(/^1 +read-only/m)
-  expect(await run('new.json', 'model', 'restore', saved)).toMatchObject({ code: 0 })
+  expect(await run('new.json', 'model', 'restore', saved, '--yes')).toMatchObject({ code: 0 })
 })
 
 test('only its owner can read the file, which has tokens', async () => {
@@ -108,7 +108,7 @@ test.each(['utf8', 'utf16le'] as const)(
     await run('old.json', 'model', 'save', saved)
     writeFileSync(saved, `\ufeff${readFileSync(saved, 'utf8').replaceAll('\n', '\r\n')}`, encoding)
     await setUp('new.json')
-    expect(await run('new.json', 'model', 'restore', saved)).toMatchObject({ code: 0, stderr: opened })
+    expect(await run('new.json', 'model', 'restore', saved, '--yes')).toMatchObject({ code: 0, stderr: opened })
   },
 )
 
@@ -162,7 +162,7 @@ test.each<[string, Record<string, string>, string[]]>([
   await saveWith(texts)
   await setUp('new.json')
   const before = await contents('new.json')
-  const { code, stdout, stderr } = await run('new.json', 'model', 'restore', saved)
+  const { code, stdout, stderr } = await run('new.json', 'model', 'restore', saved, '--yes')
   expect({ code, stdout }).toEqual({ code: 1, stdout: '' })
   for (const problem of problems) expect(stderr).toContain(problem)
   expect(stderr).not.toMatch(/a token|from a backup/)
@@ -172,13 +172,13 @@ test.each<[string, Record<string, string>, string[]]>([
 test('an access list of an unknown shard is restored with a warning', async () => {
   await saveWith({ '/shard-acl-l': '{"acl":[]}' })
   await setUp('new.json')
-  const { code, stderr } = await run('new.json', 'model', 'restore', saved)
+  const { code, stderr } = await run('new.json', 'model', 'restore', saved, '--yes')
   expect([code, stderr]).toEqual([0, expect.stringContaining('Warning: /shard-acl-l')])
 })
 
 test('the file of an embedded cluster can be restored', async () => {
   await setUp('new.json')
-  expect(await run('new.json', 'model', 'restore', join(directory, 'old.json'))).toMatchObject({ code: 0 })
+  expect(await run('new.json', 'model', 'restore', join(directory, 'old.json'), '--yes')).toMatchObject({ code: 0 })
 })
 
 test.each([

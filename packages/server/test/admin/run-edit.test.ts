@@ -12,7 +12,7 @@ import { PassThrough } from 'node:stream'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { runEdits } from '../../src/admin/run-edit.js'
 
-test('on a terminal, an edit that opens more than it names happens only after a yes', async () => {
+test('an edit that opens more than it names happens only after a yes, which a script gives with --yes', async () => {
   const file = join(temporaryDirectory(), 'cluster.json')
   const tree = await openTree({ file })
   onTestFinished(() => tree.close())
@@ -21,6 +21,13 @@ test('on a terminal, an edit that opens more than it names happens only after a 
   await addShard(tree, { id: '1', nodes: ['1'], capacityBytes: 9, ifExists: 'refuse' })
   const withUsers = (acl: object[]) => ({ file: { buckets: { 1: { groups: [1], acl } } } })
   await importBuckets(tree, withUsers([{ user: 'mary', token: 'a token', flags: 2 }]))
+
+  for (const json of [false, true])
+    await expect(
+      runEdits({ file, dryRun: false, json }, new AbortController().signal, [
+        (opened, options) => importBuckets(opened, withUsers([]), options),
+      ]),
+    ).rejects.toMatchObject({ message: expect.stringMatching(/anybody may read.*Nothing was changed/s), advice: 'To go ahead, add --yes.' })
 
   async function isOpenAfter(answer: string): Promise<boolean> {
     const terminal = () => Object.assign(new PassThrough(), { isTTY: true })

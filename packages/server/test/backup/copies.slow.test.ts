@@ -39,7 +39,7 @@ test('a disk that lags is never taken alone', async () => {
   await machine.expectRejection(
     /No local copy of shard 1 is complete: .*a lacks 1 queued change; .*b has no store/,
   )
-  expect(await runHosted('backpack', ['machine', 'promote', '--file', directory])).toMatchObject({ code: 0 })
+  expect(await runHosted('backpack', ['machine', 'promote', '--yes', '--file', directory])).toMatchObject({ code: 0 })
   await machine.put({ onA: 'a', both: 'newer' })
   expect((await machine.backUp({ args: ['--keep', '1'], endsWith: 'problems' })).stores).toEqual([a])
   expect(await machine.list()).toMatchObject([
@@ -162,7 +162,7 @@ test('a store that went back in time does not replace the backup', async () => {
   cpSync(earlier, volumes, { recursive: true })
   await machine.expectRejection(/lacks data that it had/)
   await expect(machine.put({})).rejects.toThrow('lacks writes')
-  await runHosted('backpack', ['machine', 'promote', '--file', machine.directory])
+  await runHosted('backpack', ['machine', 'promote', '--yes', '--file', machine.directory])
   await machine.put({ fox: 'a longer needle in the place of the dog' })
   await machine.expectRejection(/lacks data that it had/)
   await machine.backUp({ args: ['--force'], endsWith: 'problems' })

@@ -169,7 +169,7 @@ test('a server that erases keeps one state, and --keep says how much longer eras
   await machine.put(photos(3))
   await machine.backUp(daysAgo(2))
   expect((await machine.backUp(daysAgo(1))).generations).toBe(2)
-  await runHosted('backpack', ['retention', '--erase-after', '24h', '--file', machine.directory])
+  await runHosted('backpack', ['retention', '--erase-after', '24h', '--yes', '--file', machine.directory])
   expect(await machine.backUp(daysAgo(1))).toMatchObject({
     generations: 1,
     notes: [expect.stringContaining('--erase-after')],

@@ -171,7 +171,7 @@ test('a rewind counts what was uploaded after its time and deleted since, and --
   expect(await backpack(...rewind, '--restore-newer', '--yes')).toMatchObject({ code: 0 })
   expect(await server.objects()).toEqual({ old: 'old', new: 'new' })
 
-  const shortened = await backpack('retention', '--keep-deleted', '1h', '--file', directory)
+  const shortened = await backpack('retention', '--keep-deleted', '1h', '--yes', '--file', directory)
   expect([shortened.code, shortened.stderr]).toEqual([
     0,
     expect.stringContaining('shortens the retention from 7 days'),

@@ -68,7 +68,7 @@ test('1.5.0 knows the backup of a promoted disk as uncertain, and keeps the cert
   const { createdAt } = await machine.backUp({ args: ['--keep', '1'] })
   mount()
   unmount(disks[1])
-  await runHosted('backpack', ['machine', 'promote', '--file', directory])
+  await runHosted('backpack', ['machine', 'promote', '--yes', '--file', directory])
   await machine.backUp({ endsWith: 'problems' })
   const { code, stderr } = await released('restore', target, temporaryDirectory())
   expect([code, stderr]).toEqual([3, expect.stringContaining('The backup is uncertain')])

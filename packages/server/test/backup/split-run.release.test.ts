@@ -71,7 +71,7 @@ test('nights compare only what has changed, remove exactly what a survey would, 
   const volume = filesBelow(directory).find((path) => readFileSync(path).includes('<30><30>'))!
   for (const path of [volume, volume.replace(/volume$/, 'index')]) rmSync(path)
   await expect(machine.put({}, { store })).rejects.toThrow('lacks writes')
-  await runHosted('backpack', ['machine', 'promote', '--file', directory])
+  await runHosted('backpack', ['machine', 'promote', '--yes', '--file', directory])
   await machine.put({ later: 'later' }, { store })
   expect((await machine.backUp({ endsWith: 'problems' })).problems).toEqual([
     expect.stringContaining('nobody has deleted'),

@@ -84,7 +84,7 @@ test('an older copy of the only disk does not start until the owner accepts it, 
   unmount(disk)
   mountOlder()
   await expect(serve({ directory, disks: [older] })).rejects.toThrow(refusal)
-  expect(await run(directory, 'machine', 'promote')).toMatchObject({
+  expect(await run(directory, 'machine', 'promote', '--yes')).toMatchObject({
     code: 0,
     stderr: expect.stringContaining('deleted photos will be served') as unknown,
   })
@@ -108,7 +108,7 @@ test('a missing volume is noticed without its log, and a compacted one is not mi
   await using server = await serve({ directory, store })
   await server.send('DELETE', '0.jpg')
   await server.close()
-  expect(await run(directory, 'retention', '--keep-deleted', '0')).toMatchObject({ code: 0 })
+  expect(await run(directory, 'retention', '--keep-deleted', '0', '--yes')).toMatchObject({ code: 0 })
   await machine.compact()
   expect(readdirSync(join(disk, 'volumes'))).not.toContain('00000001.volume')
   await expectHealthy(directory, kept)
@@ -122,7 +122,7 @@ test('after a run of an older release, compaction is no loss, but a rollback to 
   rmSync(join(disk, 'volumes', removedBytesName))
   const beforeUpgrade = copyOf(disk)
   await machine.put({ '0.jpg': 'new' }, { store })
-  expect(await run(directory, 'retention', '--keep-deleted', '0')).toMatchObject({ code: 0 })
+  expect(await run(directory, 'retention', '--keep-deleted', '0', '--yes')).toMatchObject({ code: 0 })
   rmSync(join(disk, 'volumes', removedBytesName))
   await machine.compact()
   await expectHealthy(directory, { ...photos(4, 20_000), '0.jpg': 'new' })
@@ -137,7 +137,7 @@ test('an older copy does not become healthy because its compaction writes more t
   const disk = join(directory, 'store-1')
   await machine.put({ ...photos(3, 20_000), big: 'big'.padEnd(20_000) }, { store })
   await machine.put({ '0.jpg': 'new' }, { store })
-  expect(await run(directory, 'retention', '--keep-deleted', '0')).toMatchObject({ code: 0 })
+  expect(await run(directory, 'retention', '--keep-deleted', '0', '--yes')).toMatchObject({ code: 0 })
   await machine.put({}, { store: { ...store, compactGarbageRatio: undefined } })
   const older = copyOf(disk)
   await machine.put({ dog: 'dog' }, { store: { ...store, compactGarbageRatio: undefined } })
@@ -216,7 +216,7 @@ test('a current sibling supplies a missing volume, but two older copies do not v
   await (await serve({ directory, store })).close()
   mountOlder()
   await expect(serve({ directory, store })).rejects.toThrow(refusal)
-  expect(await run(directory, 'machine', 'promote')).toMatchObject({ code: 0 })
+  expect(await run(directory, 'machine', 'promote', '--yes')).toMatchObject({ code: 0 })
   await using accepted = await serve({ directory, store })
   await expect.poll(() => alarmsOf(directory)).toBe('')
   expect(await accepted.objects()).toEqual(photos(4, 20_000))
@@ -274,7 +274,7 @@ test('the other shards serve beside a refused one, which is promoted without a r
   await expect(server.objects()).rejects.toThrow('503')
   await expect.poll(() => alarmsOf(directory)).toMatch(/SHARD_AWAY .*machine promote/)
   expect(await alarmsOf(directory)).not.toContain('disk replace')
-  expect(await run(directory, 'machine', 'promote')).toMatchObject({ code: 0 })
+  expect(await run(directory, 'machine', 'promote', '--yes')).toMatchObject({ code: 0 })
   await expect.poll(() => server.objects()).toMatchObject({ cat: 'cat' })
   await expect.poll(() => alarmsOf(directory)).toBe('')
 })

@@ -83,7 +83,7 @@ test('a promotion frees a shard whose only current disk was restored from a snap
   await expect
     .poll(async () => (await run('status', '--check')).stdout)
     .toContain('the last current copy was lost')
-  expect(await run('machine', 'promote')).toMatchObject(saying(0, cost))
+  expect(await run('machine', 'promote', '--yes')).toMatchObject(saying(0, cost))
   await untilSettled(directory)
   expect(await anonymous.keys('photos')).toEqual(['cat'])
 })
@@ -167,7 +167,7 @@ test('a snapshot of the running disk waits for the advised promotion, which surv
     saying(1, /may have changes/),
   )
   await waiting.close()
-  expect(await run('machine', 'promote')).toMatchObject(saying(0, /may be a copy or snapshot/))
+  expect(await run('machine', 'promote', '--yes')).toMatchObject(saying(0, /may be a copy or snapshot/))
 
   await using promoted = await serve({ directory })
   await promoted.send('PUT', 'fox', 'fox')
@@ -186,7 +186,7 @@ test('the alarm about a restored disk without a sibling ends with its promotion 
   expect(await run('disk', 'remove', disks[1], '--force')).toMatchObject({ code: 0 })
   putBack(snapshot, disks[0])
   await expect(serve({ directory })).rejects.toThrow('lacks writes')
-  expect(await run('machine', 'promote')).toMatchObject({ code: 0 })
+  expect(await run('machine', 'promote', '--yes')).toMatchObject({ code: 0 })
   await using server = await serve({ directory })
   const status = async () => (await run('status', '--check')).stdout
   await expect.poll(status).toContain('To accept it, run `backpack repair')

@@ -24,7 +24,7 @@ test('an import, a rewind and an undelete leave no change without its event whil
   const one = new TestMachine({ ...member, redis }, storePort)
   const { coordinator } = await one.start()
   await coordinator.whenReady()
-  expect(await one.run('retention', '--keep-deleted', '1d')).toMatchObject({ code: 0 })
+  expect(await one.run('retention', '--keep-deleted', '1d', '--yes')).toMatchObject({ code: 0 })
   await one.put('cat')
   const before = new Date().toISOString()
   await one.put('dog')

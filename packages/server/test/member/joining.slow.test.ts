@@ -165,12 +165,12 @@ test('a machine returns after losing its data directory, after a change of addre
   await one.stop()
 
   const outdated = clusterOn(servers)
-  await runHosted('backpack-cluster', ['model', 'restore', older, ...outdated.words.slice(0, 4)])
+  await runHosted('backpack-cluster', ['model', 'restore', older, '--yes', ...outdated.words.slice(0, 4)])
   await expect(one.start({ member: { ...one.member, root: outdated.root } })).rejects.toThrow('lacks shard 2')
   const { zookeeper, root } = clusterOn(servers)
   const member = { ...one.member, root }
   await expect(one.start({ member })).rejects.toThrow(`model restore ${saved}`)
-  const restore = ['model', 'restore', saved, '--zookeeper', zookeeper, '--root', root]
+  const restore = ['model', 'restore', saved, '--yes', '--zookeeper', zookeeper, '--root', root]
   expect(await runHosted('backpack-cluster', restore)).toMatchObject({ code: 0 })
   const { url, coordinator } = await one.start({ member })
   await coordinator.whenReady()

@@ -78,7 +78,7 @@ test('a promoted machine serves with restrictions, until the other one returns a
   await one.stop()
   mount()
 
-  const { stdout } = await backpack(...promote, '--json')
+  const { stdout } = await backpack(...promote, '--json', '--yes')
   expect(JSON.parse(stdout)).toMatchObject({ promoted: [{ shard: '1', place: two.disk }] })
   await expect.poll(() => photosOn(two)).toEqual(['photo cat', 404])
   await two.put('eel')
@@ -123,7 +123,7 @@ test('while the other machine is off, a complete copy of a disk serves, and an o
   await startFromSnapshot()
   expect(await photosOn(two)).toEqual([503, 503])
   await expect.poll(async () => (await two.run('status', '--check')).stdout).toContain('machine promote')
-  expect(await two.run('machine', 'promote')).toMatchObject(saying(0, /may be a copy or snapshot/))
+  expect(await two.run('machine', 'promote', '--yes')).toMatchObject(saying(0, /may be a copy or snapshot/))
   await expect.poll(() => photosOn(two)).toEqual(['photo cat', 404])
   await two.put('eel')
   await one.start()

@@ -86,6 +86,26 @@ test('a start closes but does not open an existing bucket, and prints the comman
   expect((await run('bucket', 'quota', 'photos')).stdout).toContain('quota of 1 GB')
 })
 
+test('a start withdraws variants although the declaration also adds some', async () => {
+  const { declare, start, run } = site()
+  const withVariants = (photos: object, mark: string) =>
+    declare({ photos: { variants: photos }, marked: { variants: { widths: [4], mark } } })
+  withVariants({ widths: [4, 5], folders: ['shop/', 'drafts/'] }, 'old')
+  const first = await start()
+  for (const name of ['shop/a', 'drafts/a']) await first.signed.status('PUT', `/photos/${name}`, tinyPhoto)
+  await first.stop()
+
+  withVariants({ widths: [4, 8], folders: ['shop/'] }, 'new')
+  const { anonymous } = await start()
+  const paths = ['shop/a?w=4', 'shop/a?w=5', 'shop/a?w=8', 'drafts/a?w=4']
+  expect(await Promise.all(paths.map((path) => anonymous.status('GET', `/photos/${path}`)))).toEqual([
+    200, 403, 403, 403,
+  ])
+  expect((await run('status', '--check')).stdout).toMatch(
+    /only partly applied: in bucket marked, anybody may still get variants .* watermark old/,
+  )
+})
+
 test('a start warns of a declared watermark that the server lacks', async () => {
   const { declare, start } = site()
   declare({

@@ -28,7 +28,7 @@ test('a multipart object is erased in time, and certified only when no disk has 
       code: 1,
       stdout: expect.stringContaining('proves nothing') as unknown,
     })
-  await backpack('retention', '--erase-after', `${periodMs / 1_000}s`, '--file', directory)
+  await backpack('retention', '--erase-after', `${periodMs / 1_000}s`, '--yes', '--file', directory)
   await first.close()
 
   const mount = unmount(disks[1])

@@ -1,4 +1,5 @@
 // What `backpack start` and the commands say about access, and who can read the files that they write.
+import { FileTree } from '@backpack/cluster-model'
 import { runHosted } from '@backpack/test-cluster/command-host'
 import { otherModes } from '@backpack/test-cluster/modes-below'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
@@ -51,6 +52,10 @@ test('doctor warns of a private upload after the server has stopped, and data an
   )
   const opened = 'anybody may get variants (widths 400 800) of every object without a watermark'
   expect(await run('bucket variants photos --widths 400,800')).toMatchObject({
+    code: 1,
+    stderr: expect.stringMatching(/did not name.*Nothing was changed.*add --yes/s) as string,
+  })
+  expect(await run('bucket variants photos --widths 400,800 --yes')).toMatchObject({
     code: 0,
     stdout: expect.stringContaining(`Opens in bucket photos: ${opened}`) as string,
     stderr: expect.stringContaining(`did not name: in bucket photos, ${opened}`) as string,
@@ -60,4 +65,25 @@ test('doctor warns of a private upload after the server has stopped, and data an
   expect((await runHosted('backpack', ['restore', backup, restored])).stdout).toContain(
     `Bucket photos is public: ${opened}`,
   )
+})
+
+test('a bucket that is open beside keys keeps serving, and fails the check until the owner decides', async () => {
+  const directory = join(temporaryDirectory(), 'data')
+  const run = (words: string) => runHosted('backpack', [...words.split(' '), '--file', directory])
+  await (await startedCommand([directory], keyVariables)).stop()
+  await run('bucket add blog')
+  {
+    await using tree = await FileTree.open({ path: join(directory, 'cluster.json') })
+    const { data, version } = (await tree.get('/buckets-map'))!
+    const buckets = JSON.parse(String(data)) as { blog: { acl: unknown[] } }
+    buckets.blog.acl = []
+    await tree.set('/buckets-map', Buffer.from(JSON.stringify(buckets)), version)
+  }
+  const { anonymous } = await startedCommand([directory], keyVariables)
+  expect(await anonymous.status('PUT', '/blog/a', 'a')).toBe(200)
+  const problem = /read and write bucket blog, although keys exist.*bucket allow blog '\*' --write/s
+  expect(await run('status --check')).toMatchObject({ code: 1, stdout: expect.stringMatching(problem) as string })
+  await run('bucket allow blog * --write')
+  await expect.poll(async () => (await run('status --check')).code).toBe(0)
+  expect(await anonymous.status('PUT', '/blog/b', 'b')).toBe(200)
 })

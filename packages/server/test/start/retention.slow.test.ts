@@ -88,7 +88,7 @@ test('a new server keeps deleted objects for 7 days, says so, and the command ch
     expect((await runHosted('backpack', ['retention', ...args, ...file])).code).toBe(2)
   await backpack('retention', '--keep-deleted', '0', '--dry-run', ...file)
   expect((await backpack('retention', ...file)).stdout).toContain('for 30 days')
-  await backpack('retention', '--keep-deleted', '0', ...file)
+  await backpack('retention', '--keep-deleted', '0', '--yes', ...file)
   expect(formatsIn(directory)).toEqual([1, 1])
   expect((await runHosted('backpack', ['doctor', ...file])).stdout).toContain('backpack retention --default')
   expect(await startOnce(directory)).not.toHaveProperty('keepDeletedMs')

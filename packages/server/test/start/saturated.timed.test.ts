@@ -56,7 +56,7 @@ test('a saturated server refills a disk, reports a mass deletion, and erases in 
 
   await expect.poll(() => backpack('status', '--json'), { interval: 500 }).toContain('MASS_DELETION')
 
-  await backpack('retention', '--erase-after', `${erasureMs / 1_000}s`)
+  await backpack('retention', '--erase-after', `${erasureMs / 1_000}s`, '--yes')
   await server.send('DELETE', 'secret.jpg')
   await expect.poll(() => disks.filter(isOn), { timeout: erasureMs, interval: 250 }).toEqual([])
 })

@@ -61,7 +61,7 @@ test.skipIf(!canMount())(
     await expect(started({ directory })).rejects.toThrow(/lacks writes.*too full.*start the server again/)
     free()
     await expect(started({ directory })).rejects.toThrow(/older or incomplete copy(?!.*too full)/)
-    expect(await runHosted('backpack', ['machine', 'promote', '--file', directory])).toMatchObject({
+    expect(await runHosted('backpack', ['machine', 'promote', '--yes', '--file', directory])).toMatchObject({
       code: 0,
     })
     expect(await (await started({ directory })).keys('photos')).toEqual([])

@@ -453,7 +453,7 @@ export class Nemesis {
       async () => {
         await cluster.zookeeper(1).loseData()
         await cluster.zookeeper(1).restart()
-        await cluster.admin('model', 'restore', firstModelPath)
+        await cluster.admin('model', 'restore', firstModelPath, '--yes')
         await Promise.all([passed(sessionEndMs), uploadsEnded, this.#faulty.untilCompared('1')])
         await passed(2 * sweptMs)
         for (let at = 0; at < this.#shardsAdded; at++)

@@ -1,7 +1,7 @@
 // All access lists of a model, for edits that change several of them, and the rules of a model that requires keys.
 import { createHash, randomBytes } from 'node:crypto'
 import { Secret } from '@backpack/protocol'
-import { programOfModel, requiresKeys } from '../../watch/build-snapshot.js'
+import { hasKeys, programOfModel, requiresKeys } from '../../watch/build-snapshot.js'
 import { aclFlags, reservedUser } from '../../cluster-snapshot.js'
 import { nameOfStoredKey, storedKeysIn } from '../../limited-keys.js'
 import { conflictsOf } from '../../private-originals.js'
@@ -41,14 +41,19 @@ export function reservedEntryOf(model: ClusterModel): ListEntry | undefined {
   return { user: reservedUser, token: present?.token ?? generateToken(), flags: aclFlags.write }
 }
 
-/** The users that every new bucket starts with: none, unless the model requires keys. */
-export function initialUsersOf(model: ClusterModel): AccessList {
-  const reserved = reservedEntryOf(model)
-  if (reserved === undefined) return []
+/** Makes a list private while it has no other user. An empty list would admit everybody. */
+export function closingEntryOf(model: ClusterModel): ListEntry {
+  return reservedEntryOf(model) ?? { user: reservedUser, token: generateToken(), flags: aclFlags.write }
+}
+
+/** The users that a new bucket starts with, besides the `given` ones: none, unless the model has keys. */
+export function initialUsersOf(model: ClusterModel, given: readonly unknown[]): AccessList {
+  if (!hasKeys(model)) return []
   const writers = adminListOf(model)
     .filter(({ user, flags }) => user !== '*' && (flags & aclFlags.admin) !== 0)
     .map(({ user, token }) => ({ user, token, flags: aclFlags.write }))
-  return withEntry(writers, reserved)
+  const hasUsers = writers.length + given.length > 0
+  return hasUsers && !requiresKeys(model) ? writers : withEntry(writers, closingEntryOf(model))
 }
 
 export function refuseReservedUser(user: string): void {
@@ -121,11 +126,7 @@ export class AccessLists {
     if (model.adminAcl === 'unreadable')
       refuse(`${treePaths.adminAcl} cannot be parsed: correct it, or restore the model from a backup`)
     this.#model = model
-    this.#reserved = reservedEntryOf(model) ?? {
-      user: reservedUser,
-      token: generateToken(),
-      flags: aclFlags.write,
-    }
+    this.#reserved = closingEntryOf(model)
     this.admin = model.adminAcl ?? { acl: [] }
     this.buckets = new Map(model.buckets)
     for (const [id, acl] of model.acls) if (acl !== 'unreadable') this.#shards.set(id, acl ?? { acl: [] })

@@ -6,7 +6,7 @@ import { describeFlags, type AclEntry, aclFlags, type PublicGrants } from '../..
 import { describePublicVariants, noPublicVariants } from '../../private-originals.js'
 import { accessOfGrants, grantsOf, withExactAccess } from '../../public-grants.js'
 import { aclEntryShape, type BucketEntry, type BucketsMap } from '../../schema/acl-schemas.js'
-import { programOfModel } from '../../watch/build-snapshot.js'
+import { hasKeys, programOfModel } from '../../watch/build-snapshot.js'
 import { bucketsMapCodec } from '../../znode-codec.js'
 import { nameOfStoredKey, storedKeysIn, withoutStoredKey } from '../../limited-keys.js'
 import { treePaths } from '../../znode-paths.js'
@@ -21,6 +21,7 @@ import {
 import { type GatedRequest, requireFeature } from '../feature-gate.js'
 import { type ClusterModel, type RemovalModel, requireInitialised } from '../read-model.js'
 import { type EditPlan, listIds, type PlannedWrite, refuse } from './edit-plan.js'
+import { closeOpenBuckets } from './first-key.js'
 import { describeAnonymousAccess, describeClosing, rightsOfEntry, withGrants } from './public-access.js'
 import { withPrivacy } from './recorded-privacy.js'
 import * as z from 'zod'
@@ -49,7 +50,7 @@ export interface AddBucketRequest extends GrowingRequest, GatedRequest {
   readonly namespace?: string | undefined
   /** Default: all that are enabled, now or later. */
   readonly shardIds?: readonly string[] | undefined
-  /** Default: none, so that everybody may do everything. If the model requires keys, its admins are added as writers. */
+  /** Default: none, so that everybody may do everything. If the model has keys, its admins are added as writers. */
   readonly acl?: readonly AclEntry[] | undefined
   /** Replaces what `acl` allows the user `*`. */
   readonly anonymous?: AnonymousAccess | undefined
@@ -74,7 +75,17 @@ export function whyReserved(name: string): string | undefined {
 }
 
 export function planAddBucket(model: RemovalModel, request: AddBucketRequest): EditPlan {
-  const { name, leavesReserve, anonymous, cannedAcl } = request
+  const { entry, ...report } = addedBucket(model, request)
+  return { writes: writeBuckets(model, [[request.name, entry]], request.leavesReserve), ...report }
+}
+
+/** The entry of a bucket after some steps of an edit, with what the plan says about them. */
+export interface BucketDraft extends Pick<EditPlan, 'done' | 'warnings'> {
+  readonly entry: BucketEntry
+}
+
+export function addedBucket(model: RemovalModel, request: AddBucketRequest): BucketDraft {
+  const { name, anonymous, cannedAcl } = request
   const { entry: blank, warnings } = newBucket(model, request)
   const removed = model.removed?.find(({ namespace }) => namespace === request.namespace)
   const created = removed === undefined ? blank : withPrivacy(model, blank, removed)
@@ -83,19 +94,19 @@ export function planAddBucket(model: RemovalModel, request: AddBucketRequest): E
   const grants = cannedAcl ? { acl: cannedAcl } : anonymous && withExactAccess({}, anonymous)
   const entry = grants === undefined ? created : withGrants(model, created, grants)
   const done = [`Added bucket ${name} with shards ${listIds(entry.shards.map(({ id }) => id))}`]
-  if (reservedEntryOf(model) !== undefined) {
+  if (hasKeys(model)) {
     const ofRights = rightsOfEntry(entry).length === 0 ? 'private' : 'public'
     const kind = entry.objectAcls === undefined ? ofRights : 'public where its object ACLs say so'
     done.push(`It is ${kind}: admin keys may write to it, and "key create NAME --bucket ${name}" adds a key`)
   }
-  return { writes: writeBuckets(model, [[name, entry]], leavesReserve), done, warnings }
+  return { entry, done, warnings }
 }
 
 export function newBucket(
   model: ClusterModel,
   { name, shardIds, acl: given = [], namespace = newNamespace(name) }: AddBucketRequest,
 ): { entry: BucketEntry; warnings: string[] } {
-  const acl = [...initialUsersOf(model), ...given]
+  const acl = [...initialUsersOf(model, given), ...given]
   const { shards, buckets } = requireInitialised(model)
   if (!isBucketName(name)) refuse(`${JSON.stringify(name)} is not a valid bucket name: ${bucketNameRule}`)
   if (buckets?.has(name) === true) refuse(`Bucket ${name} already exists`)
@@ -173,10 +184,15 @@ export function planAllowUser(model: ClusterModel, { name, ...given }: BucketReq
   if (entry.acl.length === 0) warnings.push(describeClosing(name, entry))
   if ((flags & aclFlags.unsigned) !== 0 && (flags & aclFlags.write) !== 0)
     warnings.push(`Everybody can write to bucket ${name} without a signature`)
+  const closing =
+    user === '*' || hasKeys(model)
+      ? undefined
+      : closeOpenBuckets(model, new Map(model.buckets).set(name, changed))
   return {
-    writes: writeBuckets(model, [[name, changed]]),
+    writes: writeBuckets(model, [[name, changed], ...(closing?.closed ?? [])]),
     done: [`User ${JSON.stringify(user)} of bucket ${name} may: ${describeFlags(flags)}`],
-    warnings,
+    warnings: [...warnings, ...(closing?.warnings ?? [])],
+    questions: closing?.questions ?? [],
   }
 }
 

@@ -1,14 +1,16 @@
 // Plans the declared settings of several buckets as one write, from the plans of the single edits. Pure, except for random values.
 import { detailOf } from '@backpack/protocol'
 import { type AnonymousAccess, matchesPattern, withPublicObjects } from '../../anonymous-access.js'
+import { noPublicVariants } from '../../private-originals.js'
 import { accessOfEntry } from '../../public-grants.js'
 import { compareRights } from '../../public-rights.js'
+import type { BucketEntry } from '../../schema/acl-schemas.js'
 import { bucketsMapCodec } from '../../znode-codec.js'
 import type { GatedRequest } from '../feature-gate.js'
 import type { RemovalModel } from '../read-model.js'
 import { planSetEvents, type SetEventsRequest } from './bucket-events.js'
 import { planSetSettings, type SettingsRequest } from './bucket-settings.js'
-import { planAddBucket, planAnonymousAccess, requireBucket, writeBuckets } from './buckets.js'
+import { addedBucket, planAnonymousAccess, requireBucket, writeBuckets } from './buckets.js'
 import { type EditPlan, refuse } from './edit-plan.js'
 import { describeAnonymousAccess, rightsOfEntry } from './public-access.js'
 
@@ -33,18 +35,21 @@ export interface DeclarationRequest extends GatedRequest {
   readonly opensOnly?: { readonly names: readonly string[]; readonly advice: string } | undefined
 }
 
-/** The model after some of the steps. */
+/** The model of a draft has only its own bucket. With all buckets, the steps would cost the square of their number. */
 interface Draft extends Pick<EditPlan, 'done' | 'warnings'> {
   readonly model: RemovalModel
 }
 
 /** `done` names only what changes. */
 export function planDeclaration(model: RemovalModel, { buckets, opensOnly }: DeclarationRequest): EditPlan {
-  let draft: Draft = { model, done: [], warnings: [] }
+  const entries = new Map(model.buckets)
+  const drafts: Draft[] = []
   const reasons: string[] = []
   for (const bucket of buckets) {
     try {
-      draft = withBucket(draft, bucket, opensOnly)
+      const draft = withBucket({ ...model, buckets: entries }, bucket, opensOnly)
+      entries.set(bucket.name, requireBucket(draft.model, bucket.name))
+      drafts.push(draft)
     } catch (error) {
       const own = detailOf(error, 'reasons') as readonly string[] | undefined
       if (own === undefined) throw error
@@ -52,23 +57,26 @@ export function planDeclaration(model: RemovalModel, { buckets, opensOnly }: Dec
     }
   }
   if (reasons.length > 0) refuse(...reasons)
-  const { done, warnings } = draft
   return {
-    writes: writeBuckets(model, [...(draft.model.buckets ?? [])]),
-    done,
-    warnings: [...new Set(warnings)],
+    writes: writeBuckets(model, [...entries]),
+    done: drafts.flatMap(({ done }) => done),
+    warnings: [...new Set(drafts.flatMap(({ warnings }) => warnings))],
   }
 }
 
 function withBucket(
-  before: Draft,
+  model: RemovalModel,
   bucket: DeclaredBucket,
   opensOnly: DeclarationRequest['opensOnly'],
 ): Draft {
   const { name, namespace, settings, webhook } = bucket
-  const exists = before.model.buckets?.has(name) === true
-  let draft = exists ? before : withStep(before, planAddBucket(before.model, { name, namespace }))
-  const isEmpty = exists ? opensOnly?.names.includes(name) === true : namespace === undefined
+  const present = model.buckets?.get(name)
+  const { entry, ...report } =
+    present === undefined
+      ? addedBucket(model, { name, namespace })
+      : { entry: present, done: [], warnings: [] }
+  let draft: Draft = { ...report, model: { ...model, buckets: new Map([[name, entry]]) } }
+  const isEmpty = present === undefined ? namespace === undefined : opensOnly?.names.includes(name) === true
   draft =
     opensOnly === undefined || isEmpty
       ? withAccess(draft, bucket)
@@ -99,7 +107,7 @@ function withAccess(before: Draft, { name, publicObjects, variants }: DeclaredBu
   return staysPublic ? withWarning(draft, describeAnonymousAccess(name, entry)) : draft
 }
 
-/** If the declaration would open anything, only the public folders that it leaves out are closed. */
+/** If the declaration would open anything, only what it withdraws is applied. */
 function withoutOpening(before: Draft, bucket: DeclaredBucket, advice: string): Draft {
   const { name, publicObjects: wanted } = bucket
   const whole = withAccess(before, bucket)
@@ -114,10 +122,23 @@ function withoutOpening(before: Draft, bucket: DeclaredBucket, advice: string): 
   const within = (patterns: readonly string[], others: readonly string[]) =>
     patterns.filter((each) => matchesPattern(others, each))
   const publicObjects = wanted && [...new Set([...within(wanted, objects), ...within(objects, wanted)])]
+  const variants = bucket.variants && sharedVariants(present, declared)
   return withWarning(
-    withAccess(before, { name, settings: [], publicObjects }),
+    withAccess(before, { name, settings: [], publicObjects, variants }),
     `A start does not open the existing bucket ${name} further. The declaration says that ${openings.join(', and ')}. ${advice}`,
   )
+}
+
+/** The variants that both entries publish. A watermark stays, because another one may hide less. */
+function sharedVariants(present: BucketEntry, declared: BucketEntry): DeclaredBucket['variants'] {
+  if ((present.publicVariants ?? declared.publicVariants) === undefined) return undefined
+  const requiredMark = present.requiredMark ?? declared.requiredMark
+  const [before, after] = [rightsOfEntry(present), rightsOfEntry({ ...declared, requiredMark })]
+  const { stays } =
+    declared.publicVariants === undefined ? compareRights(after, before) : compareRights(before, after)
+  const { allowed, patterns = [] } = stays.find(({ kind }) => kind === 'variants') ?? {}
+  const prefixes = patterns.includes('*') ? [] : patterns.map((each) => each.slice(0, -1))
+  return { publicVariants: { ...noPublicVariants, ...allowed, prefixes }, requiredMark }
 }
 
 function withStep({ model, done, warnings }: Draft, plan: EditPlan): Draft {

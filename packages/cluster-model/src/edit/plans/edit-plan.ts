@@ -12,6 +12,8 @@ export interface EditPlan {
   readonly done: readonly string[]
   /** What the admin should know, although the edit is allowed. */
   readonly warnings: readonly string[]
+  /** What the admin must accept first: see `accepted` in EditOptions. */
+  readonly questions?: readonly string[]
 }
 
 export interface PlannedWrite {

@@ -3,7 +3,7 @@ import type { Secret } from '@backpack/protocol'
 import { formatTime } from '@backpack/system'
 import { describeFlags, aclFlags } from '../../cluster-snapshot.js'
 import { type StoredLimitedKey, storedKeysIn, withoutStoredKey } from '../../limited-keys.js'
-import { hasLocalStores } from '../../watch/build-snapshot.js'
+import { hasKeys, hasLocalStores } from '../../watch/build-snapshot.js'
 import {
   AccessLists,
   keyDigest,
@@ -15,6 +15,7 @@ import {
 import { type BucketModel, requireInitialised } from '../read-model.js'
 import { type EditPlan, refuse } from './edit-plan.js'
 import { requireBucket } from './buckets.js'
+import { closeOpenBuckets } from './first-key.js'
 import { describeClosing, rightsOfEntry } from './public-access.js'
 import { type BucketEntry, revokedKeysMax } from '../../schema/acl-schemas.js'
 
@@ -51,7 +52,8 @@ export function planCreateKey(model: BucketModel, request: CreateKeyRequest): Ed
     refuse(`Key ${user} already exists: choose another name, or revoke it first`)
   const done = [`Created key ${user}`]
   const warnings: string[] = []
-  if (hasLocalStores(model) && lists.admin.requires_keys !== true) {
+  const beginsToRequire = hasLocalStores(model) && lists.admin.requires_keys !== true
+  if (beginsToRequire) {
     lists.requireKeys()
     done.push('From now on, new buckets, shard addresses, status and metrics need a key')
   }
@@ -85,7 +87,16 @@ export function planCreateKey(model: BucketModel, request: CreateKeyRequest): Ed
     lists.admin = { ...lists.admin, acl: withEntry(lists.admin.acl, { user, token, flags: aclFlags.admin }) }
     done.push('It may administer, and create and delete buckets')
   }
-  return { writes: lists.writes(), done, warnings: [...warnings, ...warnOfOpenBuckets(lists)] }
+  if (hasKeys(model) && !beginsToRequire)
+    return { writes: lists.writes(), done, warnings: [...warnings, ...warnOfOpenBuckets(lists)] }
+  // An admin gets the buckets that it closes, like the key of a start.
+  const writers = admin ? [{ user, token, flags }] : []
+  const { closed, questions, ...closing } = closeOpenBuckets(model, lists.buckets, writers)
+  for (const [name] of closed) {
+    if (admin) lists.allow(name, { user, token, flags })
+    else lists.close(name)
+  }
+  return { writes: lists.writes(), done, warnings: [...warnings, ...closing.warnings], questions }
 }
 
 /** Undefined for a key without limits. */
@@ -165,8 +176,8 @@ export function checkKey({ user, token }: { readonly user: string; readonly toke
   if (length < 8 || length > 4_096) refuse('A secret key has 8 to 4,096 characters')
 }
 
-export function warnOfOpenBuckets({ admin, buckets }: AccessLists): string[] {
-  if (admin.requires_keys !== true) return []
+export function warnOfOpenBuckets({ model, buckets }: AccessLists): string[] {
+  if (!hasKeys(model)) return []
   return [...buckets].flatMap(([name, { acl }]) =>
     acl.length === 0
       ? `Everybody may still read and write bucket ${name}: "key create NAME --bucket ${name}" closes it`

@@ -2,7 +2,7 @@
 // change together. Pure, except for random tokens.
 import { problemsOf } from '@backpack/system'
 import { accessOfAcl, grantsNothing, sumOfAccess } from '../../anonymous-access.js'
-import { aclFlags, type PublicGrants, reservedUser } from '../../cluster-snapshot.js'
+import { aclFlags, type PublicGrants } from '../../cluster-snapshot.js'
 import { excludesPublicAccess, withoutExposures } from '../../private-originals.js'
 import { describeRights, type PublicRight, rightsOfUsers } from '../../public-rights.js'
 import { accessOfGrants, recordOfGrants } from '../../public-grants.js'
@@ -10,7 +10,7 @@ import type { BucketEntry } from '../../schema/acl-schemas.js'
 import { publicAccessSchema } from '../../schema/bucket-settings.js'
 import { requireFeature } from '../feature-gate.js'
 import type { ClusterModel } from '../read-model.js'
-import { type AccessList, generateToken, reservedEntryOf, withEntry } from './access-lists.js'
+import { type AccessList, generateToken, closingEntryOf, withEntry } from './access-lists.js'
 import { refuse } from './edit-plan.js'
 
 const feature = 'public-access'
@@ -46,7 +46,7 @@ function withAnybody(model: ClusterModel, acl: AccessList, grants: PublicGrants)
     const others = acl.filter(({ user }) => user !== '*')
     if (others.length > 0) return others
     // An empty list would admit everybody.
-    return [reservedEntryOf(model) ?? { user: reservedUser, token: generateToken(), flags: aclFlags.write }]
+    return [closingEntryOf(model)]
   }
   const present = acl.find(({ user }) => user === '*')
   return withEntry(acl, {

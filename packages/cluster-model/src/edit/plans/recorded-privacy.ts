@@ -1,11 +1,10 @@
 // What the record of a removed bucket keeps of its access, so that nothing publishes its private objects after it has returned. Pure.
-import { aclFlags, reservedUser } from '../../cluster-snapshot.js'
 import { excludesPublicAccess } from '../../private-originals.js'
 import { keptPublicBytesMax, type RemovedBucket, recordedSettingsOf } from '../../removed-buckets.js'
 import type { BucketEntry } from '../../schema/acl-schemas.js'
 import { requireFeature } from '../feature-gate.js'
 import type { ClusterModel } from '../read-model.js'
-import { generateToken, reservedEntryOf } from './access-lists.js'
+import { closingEntryOf } from './access-lists.js'
 import { rightsOfEntry } from './public-access.js'
 
 const features = [
@@ -43,5 +42,5 @@ export function withPrivacy(model: ClusterModel, created: BucketEntry, removed: 
 
 /** It admits nobody, whereas an empty list admits everybody. */
 export function closedListOf(model: ClusterModel): BucketEntry['acl'] {
-  return [reservedEntryOf(model) ?? { user: reservedUser, token: generateToken(), flags: aclFlags.write }]
+  return [closingEntryOf(model)]
 }

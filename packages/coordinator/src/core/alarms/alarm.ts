@@ -319,7 +319,7 @@ export const alarmKinds = {
     severity: 'warning',
   },
   MODEL_PROBLEM: {
-    meaning: 'Part of the cluster configuration is invalid, or a stored record cannot be read',
+    meaning: 'Part of the cluster configuration is invalid or unsafe, or a stored record cannot be read',
     severity: 'warning',
   },
   NODE_NEW: {

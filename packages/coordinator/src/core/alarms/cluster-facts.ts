@@ -68,7 +68,7 @@ export interface ClusterFacts {
     ClusterSnapshot,
     'setup' | 'servers' | 'dataDirectory' | 'shards' | 'daemons' | 'problems'
   > &
-    Partial<Pick<ClusterSnapshot, 'buckets' | 'retention' | 'requiresKeys' | 'metricsKeys'>>
+    Partial<Pick<ClusterSnapshot, 'buckets' | 'retention' | 'requiresKeys' | 'hasKeys' | 'metricsKeys'>>
   readonly isTreeUnreachable: boolean
   /** Undefined if no server of the queue responds. */
   readonly queue: QueueFigures | undefined

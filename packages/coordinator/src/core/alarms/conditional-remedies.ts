@@ -19,6 +19,8 @@ import { type Remedy, type Situation, textOf } from './situation.js'
 export function unlessOfRecord(remedy: Remedy): Remedy {
   return (situation) => {
     const { alarm, command } = situation
+    if (alarm.bucket !== undefined)
+      return `Close it with ${command(`key create NAME --bucket ${alarm.bucket}`)}. If it must stay open, run ${command(`bucket allow ${alarm.bucket} '*' --write`)}.`
     return alarm.target === undefined
       ? textOf(remedy, situation)
       : `If a later version has written the record, upgrade. Otherwise check that yourself, and discard the record with ${command(`alarm dismiss ${alarm.target}`)}.`

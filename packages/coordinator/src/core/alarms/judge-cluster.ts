@@ -254,6 +254,13 @@ function alarmsOfModel(facts: ClusterFacts): RaisedAlarm[] {
   return [
     ...(isTreeUnreachable ? [raise('ZOOKEEPER_AWAY', unreachable)] : []),
     ...model.problems.map((problem) => raise('MODEL_PROBLEM', problem)),
+    ...[...(model.hasKeys ? (model.buckets?.values() ?? []) : [])]
+      .filter(({ access }) => access === 'open')
+      .map(({ name: bucket }) =>
+        raise('MODEL_PROBLEM', `Anybody may read and write bucket ${bucket}, although keys exist`, {
+          bucket,
+        }),
+      ),
     ...(facts.unreadableRecords ?? []).map(({ path, question }) =>
       raise('MODEL_PROBLEM', `The record ${path} cannot be read, so it is unknown ${question}`, {
         target: path,

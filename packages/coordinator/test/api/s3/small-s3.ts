@@ -1,5 +1,5 @@
 // A small cluster with buckets and an S3 listener, and a client that sends exactly what it is told.
-import { addBucket, createKey } from '@backpack/cluster-model'
+import { addBucket, createKey, treePaths } from '@backpack/cluster-model'
 import { Secret } from '@backpack/protocol'
 import { requestOnce } from '@backpack/test-cluster/raw-http'
 import { until } from '@backpack/test-cluster/until'
@@ -35,11 +35,21 @@ export async function smallS3({ buckets = { photos: { wendy: 2 } }, fastLane = t
       token: new Secret(tokenOf(user)),
     }))
     await addBucket(tree, { name, acl })
+    if (acl.length === 0) await leaveOpen(name)
     await until(() => coordinator.snapshot.buckets.has(name), `bucket ${name} is known`)
   }
   const address = { host: '127.0.0.1', port: 0, fastLane }
   const s3 = await (plan.combined ? coordinator.listenCombined(address) : coordinator.listenS3(address))
   const host = plan.combined ? { host: 'localhost' } : {}
+
+  /** Empties the list of a bucket. No edit does that while keys exist, but stored configurations have such buckets. */
+  async function leaveOpen(name: string): Promise<void> {
+    const { data, version } = (await tree.get(treePaths.bucketsMap))!
+    const map = JSON.parse(data.toString())
+    map[name].acl = []
+    await tree.set(treePaths.bucketsMap, Buffer.from(JSON.stringify(map)), version)
+    await until(() => coordinator.snapshot.buckets.get(name)?.access === 'open', `bucket ${name} is open`)
+  }
 
   /** `line` is the method and the target. wendy signs unless `user` is given. */
   async function ask(line: string, sent: Sent = {}) {
@@ -82,7 +92,7 @@ export async function smallS3({ buckets = { photos: { wendy: 2 } }, fastLane = t
 
   const outcome = async (line: string, sent?: Sent) => (await ask(line, sent)).outcome
   const metrics = async () => (await fetch(`${cluster.url}/-/metrics`)).text()
-  return { ...cluster, s3, ask, outcome, addAdminKey, storedNames, metrics }
+  return { ...cluster, s3, ask, outcome, addAdminKey, leaveOpen, storedNames, metrics }
 }
 
 export const anonymous = { user: undefined }

@@ -89,9 +89,9 @@ test('public readers get no tags, by any way', async () => {
   expect([text, JSON.stringify(headers)]).toEqual([body, expect.not.stringMatching(/tagging|secret/)])
   for (const line of ['GET /photos/public?tagging', 'DELETE /photos/public?tagging', 'GET /photos?tagging'])
     expect(await outcome(line, anonymous)).toBe('403 AccessDenied')
-  const { tree, coordinator } = await sharedS3()
+  const { tree, leaveOpen } = await sharedS3()
   await addBucket(tree, { name: 'open' })
-  await until(() => coordinator.snapshot.buckets.has('open'), 'the bucket is known')
+  await leaveOpen('open')
   const copy = { ...anonymous, headers: { 'x-amz-copy-source': 'photos/public' } }
   expect([await outcome('PUT /open/copy', copy), await tagsOf('/open/copy')]).toEqual(['200', []])
 })
@@ -141,9 +141,9 @@ test('a bucket has up to 50 tags', async () => {
 })
 
 test('a bucket of 1.1.0 gets tags and lifecycle rules only when every daemon supports them', async () => {
-  const { ask, outcome, tree, coordinator } = await sharedS3()
+  const { ask, outcome, tree, leaveOpen } = await sharedS3()
   await addBucket(tree, { name: 'earlier', namespace: 'earlier' })
-  await until(() => coordinator.snapshot.buckets.has('earlier'), 'the bucket is known')
+  await leaveOpen('earlier')
   await ask('PUT /earlier/a', { body })
   const reader = `${treePaths.modelReaders}/old`
   await tree.create(reader, Buffer.from('{"hostname":"two","pid":8,"features":[]}'), { ephemeral: true })

@@ -29,6 +29,7 @@ async function serverWith(protection: 'nothing' | 'an admin list' | 'required ke
       admin: true,
     })
     await until(() => typeof coordinator.snapshot.adminAccess === 'object', 'the key is known')
+    await cluster.leaveOpen('open')
   }
   expect(coordinator.snapshot.requiresKeys).toBe(protection === 'required keys')
   const ports = {

@@ -26,14 +26,15 @@ test('commands name a namespace that no bucket has, and `bucket add --namespace`
   await tree.remove(treePaths.bucketsMap)
   const [listed, restored, added] = await Promise.all([
     run('bucket', 'namespaces', '--json'),
-    run('model', 'restore', saved),
+    run('model', 'restore', saved, '--yes'),
     run('bucket', 'add', 'photos', '--dry-run'),
   ])
   expect(JSON.parse(listed.stdout)).toEqual([{ namespace, bucket: null, shards: ['1'] }])
   for (const { stderr } of [restored, added]) expect(stderr).toContain(`--namespace ${namespace} --shards 1`)
   for (const command of readPage('appendix/daemons-operations.md').get('Recovering a bucket') ?? []) {
     const typed = command.replace(/photos\.\.\w+/, namespace).replace('--shards 1,2', '--shards 1')
-    expect(await run(...typed.split(' ').slice(1))).toMatchObject({ code: 0 })
+    const consent = typed.includes(' add ') ? ['--yes'] : []
+    expect(await run(...typed.split(' ').slice(1), ...consent)).toMatchObject({ code: 0 })
   }
   await until(() => coordinator.snapshot.buckets.has('photos'), 'the bucket is known')
   expect((await ask('GET /photos/a', { user: undefined })).text).toBe('kept')

@@ -16,7 +16,7 @@ import {
   unansweredDoubtOf,
   withAudit,
 } from '@backpack/cluster-model'
-import { CliError, confirm, printJson, printLine, printNote, showName } from '@backpack/command-line'
+import { CliError, requireConsent, printJson, printLine, printNote, showName } from '@backpack/command-line'
 import { describeDoubt } from '@backpack/coordinator/core'
 import { placeOf } from '@backpack/coordinator/internal'
 import { costOfMissedWrites } from '../../takeover/operator-messages.js'
@@ -35,7 +35,7 @@ export async function promoteRefused(
   args: { readonly dryRun: boolean; readonly json: boolean; readonly yes: boolean },
 ): Promise<boolean> {
   const { tree, snapshot, directory, signal } = context
-  const { dryRun, json, yes } = args
+  const { dryRun, json } = args
   const records = await readDiskRecords(tree).catch(ignoreUnreadable)
   const disks = disksOf(snapshot).filter(({ shard }) => isRefused(records, shard))
   if (disks.length === 0) return false
@@ -48,9 +48,7 @@ export async function promoteRefused(
     costOfMissedWrites,
     'Photos that were made private may be public again. Keep the original disk if it still exists',
   ].map(showName)
-  const answer =
-    dryRun || yes || json ? undefined : await confirm(`${warnings.join('.\n')}.\nContinue?`, signal)
-  if (answer === false) throw new CliError('Nothing was changed.')
+  const unseen = await requireConsent(warnings, args, signal)
   if (!dryRun) {
     await accept({ tree, snapshot }, disks, 'copy-promoted')
     await whenRunning(
@@ -65,7 +63,7 @@ export async function promoteRefused(
     outdatedSinceMs: null,
   }))
   if (json) printJson({ dryRun, promoted, done, warnings })
-  else printReport({ changed: true, done, warnings: answer === true ? [] : warnings }, args)
+  else printReport({ changed: true, done, warnings: unseen }, args)
   return true
 }
 

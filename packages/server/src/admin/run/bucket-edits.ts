@@ -19,7 +19,7 @@ import {
   type EditOptions,
   type EditReport,
 } from '@backpack/cluster-model'
-import { CliError, parseArguments, pathArgument, usageError } from '@backpack/command-line'
+import { CliError, parseArguments, pathArgument, usageError, requireConsent } from '@backpack/command-line'
 import { isNamespaceFor, messageOf, Secret } from '@backpack/protocol'
 import { HttpNodeClient, queryStoreFeatures } from '@backpack/store-client'
 import {
@@ -39,7 +39,7 @@ import * as z from 'zod'
 import { checkRequiredMark } from '../check-required-mark.js'
 import { clusterSecretOf, coreShape } from '../cluster-options.js'
 import { readToken } from '../read-input.js'
-import { editShape, hasOwnerAccepted, runEdits } from '../run-edit.js'
+import { editShape, runEdits } from '../run-edit.js'
 import { type Server, withServer } from '../with-server.js'
 import { describeUnused, surveyNamespaces } from '../../start/survey-namespaces.js'
 
@@ -186,12 +186,11 @@ export async function runBucketObjectAcls(given: unknown, signal: AbortSignal): 
       : await withServer(args, (server) => findEmptyPrefixes(server, name, prefix), { signal }).catch(
           () => [],
         )
-  const isAccepted =
-    doubts.length > 0 && !args.dryRun && !args.json && (await hasOwnerAccepted(doubts, signal))
+  const unseen = await requireConsent(doubts, args, signal)
   return runEdits(args, signal, [
     async (tree, options) => {
       const edited = await edit(tree, options)
-      const report = { ...edited, warnings: [...(isAccepted ? [] : doubts), ...edited.warnings] }
+      const report = { ...edited, warnings: [...unseen, ...edited.warnings] }
       if (!keepPublic || options.dryRun === true) return report
       const warnings = await withServer(args, announce, { signal }).catch((error: unknown) => [
         `The change is saved, but the stores could not be told, so repeat the command: ${messageOf(error)}`,

@@ -4,7 +4,7 @@ import { CliError, parseArguments, showName } from '@backpack/command-line'
 import type { CoreBucket } from '@backpack/coordinator/core'
 import { coreShape } from '../cluster-options.js'
 import { commandText } from '../command-text.js'
-import { hasOwnerAccepted, printReport, withConfirmation } from '../run-edit.js'
+import { printReport, withConfirmation } from '../run-edit.js'
 import { type Server, withServer } from '../with-server.js'
 import { gatedSchema } from './bucket-edits.js'
 
@@ -28,8 +28,6 @@ export async function runBucketStripSlashes(given: unknown, signal: AbortSignal)
     const bucket = core.bucket(name)
     const content = present.origin === undefined ? await contentOf(bucket, '', signal) : 'an origin'
     if (content !== undefined) throw refusal(content)
-    if (!args.dryRun && !args.json && args.yes !== true)
-      await hasOwnerAccepted([`This cannot be undone, and version 1.6.0 will refuse bucket ${name}`], signal)
     const report = await set(true)
     // An upload may have come between the check and the edit.
     const late = args.dryRun ? undefined : await contentOf(bucket, '/', signal)

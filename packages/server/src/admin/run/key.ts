@@ -22,7 +22,7 @@ import { describeKeys, type Grant, type KeyLimits } from '@backpack/coordinator/
 import { countOf } from '@backpack/system'
 import * as z from 'zod'
 import { clusterShape } from '../cluster-options.js'
-import { editShape, printReport, runEdits, withConfirmation } from '../run-edit.js'
+import { askingOwner, editShape, printReport, runEdits, withConfirmation } from '../run-edit.js'
 import { withServer } from '../with-server.js'
 
 const nameSchema = z.object({ name: z.string(), ...editShape })
@@ -43,13 +43,10 @@ export async function runKeyCreate(given: unknown, signal: AbortSignal): Promise
     throw usageError('A key needs --bucket NAME, --admin, or both. For Prometheus, use --metrics.')
   const limits = { prefix, noDelete: !args.delete, metrics, expiresAtMs: expires && Date.now() + expires }
   const secretKey = generateToken()
+  const request = { accessKey, secretKey, buckets, readOnly, admin, ...limits }
   const options = { dryRun: args.dryRun, signal, actor: processActor('command') }
   await withServer(args, async ({ tree }) => {
-    const created = await createKey(
-      tree,
-      { accessKey, secretKey, buckets, readOnly, admin, ...limits },
-      options,
-    )
+    const created = await askingOwner(args, options, (asking) => createKey(tree, request, asking))
     const report = await withConfirmation(tree, created, options)
     if (args.json)
       return printJson({

@@ -8,7 +8,7 @@ import {
   shardCopiesOf,
   unverifiedProblem,
 } from '@backpack/cluster-model'
-import { CliError, confirm, parseArguments, printJson, showName } from '@backpack/command-line'
+import { CliError, requireConsent, parseArguments, printJson, showName } from '@backpack/command-line'
 import { describeLag } from '@backpack/coordinator/core'
 import { placeOf } from '@backpack/coordinator/internal'
 import { pollUntil } from '@backpack/system'
@@ -51,11 +51,9 @@ export function runMachinePromote(given: unknown, signal: AbortSignal): Promise<
       ...checkClock(plan, args.force),
       ...(await checkSplit(context, plan, args.force)),
     ].map(showName)
-    const answer =
-      dryRun || args.yes || json ? undefined : await confirm(`${warnings.join('.\n')}.\nContinue?`, signal)
-    if (answer === false) throw new CliError('Nothing was changed.')
+    const unseen = await requireConsent(warnings, args, signal)
     // The other machine may have returned while the owner was thinking.
-    if (answer === true && !isDeepStrictEqual(await planPromotions(context), plan))
+    if (unseen.length === 0 && !isDeepStrictEqual(await planPromotions(context), plan))
       throw new CliError('The copies have changed meanwhile.', { advice: 'Repeat the command.' })
     if (!dryRun) {
       const restored = plan.promotions.filter(({ isRestored }) => isRestored)
@@ -68,7 +66,7 @@ export function runMachinePromote(given: unknown, signal: AbortSignal): Promise<
         `${nameOfStore(context.snapshot, 'Node', node.id)} is now the current copy of shard ${shard.id}.`,
       ),
     )
-    if (!json) return printReport({ changed: true, done, warnings: answer === true ? [] : warnings }, args)
+    if (!json) return printReport({ changed: true, done, warnings: unseen }, args)
     const promoted = plan.promotions.map(({ shard, node, sinceMs }) => ({
       shard: shard.id,
       place: placeOf(node, context.directory).place,

@@ -10,8 +10,7 @@ import {
   setRetention,
 } from '@backpack/cluster-model'
 import {
-  CliError,
-  confirm,
+  requireConsent,
   keepingArgument,
   durationArgument,
   parseArguments,
@@ -70,10 +69,7 @@ export async function runRetention(given: unknown, signal: AbortSignal): Promise
     }
     const { dryRun } = args
     const loss = await describeLoss(args, { present: await readRetention(tree), change }, signal)
-    const asks = loss !== undefined && !dryRun && !args.yes && !args.json
-    const answer = asks ? await confirm(`${loss}. Continue?`, signal) : undefined
-    if (answer === false) throw new CliError('Nothing was changed.')
-    const unasked = loss === undefined || answer === true ? [] : [loss]
+    const unasked = await requireConsent(loss === undefined ? [] : [loss], args, signal)
     const report = await setRetention(tree, change, { dryRun, signal, actor: processActor('command') })
     const warnings = dryRun ? [] : await awaitStores(server, await readRetention(tree), signal)
     printReport({ ...report, warnings: [...unasked, ...report.warnings, ...warnings] }, args)

@@ -10,11 +10,10 @@ import {
   publicRightsOf,
   readCluster,
 } from '@backpack/cluster-model'
-import { CliError, printNote, showName } from '@backpack/command-line'
+import { CliError, printNote, showName, requireConsent } from '@backpack/command-line'
 import { messageOf } from '@backpack/protocol'
 import { anySignal, countOf } from '@backpack/system'
 import { DirectorySource, type Source, type SourceOptions } from '@backpack/transfer'
-import { hasOwnerAccepted } from '../run-edit.js'
 import type { OtherSide } from './other-side.js'
 
 const examplesMax = 3
@@ -77,15 +76,15 @@ export function warnOfExport({ objectAcls }: NamedBucket, { kind }: OtherSide): 
   return [{ text, opens }]
 }
 
-/** Asks on a terminal if private objects may become readable. Returns the texts that the owner has yet to see. Throws CliError for a no. */
+/** Asks if private objects may become readable. Returns the texts that the owner has yet to see. Throws like requireConsent(). */
 export async function askOfAcls(
   warnings: readonly AclWarning[],
   { json, yes, target }: Asking,
   signal: AbortSignal,
 ): Promise<string[]> {
   const texts = warnings.map(({ text }) => showName(text))
-  if (json || yes === true || !warnings.some(({ opens }) => opens)) return texts
-  if (!(await hasOwnerAccepted(texts, signal))) return texts
+  if (yes === true || !warnings.some(({ opens }) => opens)) return texts
+  await requireConsent(texts, { json }, signal)
   if (target !== undefined) await requireUnchanged(target.tree, target.bucket)
   return []
 }

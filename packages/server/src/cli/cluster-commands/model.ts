@@ -2,7 +2,7 @@
 import {
   type Command,
   type CommandGroup,
-  accessEditOptions,
+  askingEditOptions,
   clusterSecretOption,
   jsonOption,
   editOptions,
@@ -27,7 +27,7 @@ const restoreCommand: Command = {
   usage: 'restore <path>',
   describe: 'Restore a saved configuration to a cluster that has no servers or shards',
   positionals: { path },
-  options: { ...clusterSecretOption, ...accessEditOptions },
+  options: { ...clusterSecretOption, ...askingEditOptions },
   examples: [['$0 model restore /backup/model.json', 'Recover after ZooKeeper has lost all its data']],
   load: async () => (await import('../../admin/run/model.js')).runModelRestore,
 }

@@ -6,6 +6,5 @@ export const stripSlashesCommand: SharedCommand = {
   positionals: { name: { type: 'string', describe: 'The name of the bucket' } },
   options: { ...clusterSecretOption, ...editOptions },
   examples: [['$0 bucket strip-slashes photos', 'Prepare the bucket for a move from MinIO']],
-  epilogue:
-    'The setting is permanent. Listings and events show keys without leading slashes. Version 1.6.0 refuses such a bucket.',
+  epilogue: 'The setting is permanent. Listings and events show keys without leading slashes.',
 }

@@ -1,5 +1,5 @@
 import {
-  accessEditOptions,
+  askingEditOptions,
   clusterSecretOption,
   editOptions,
   jsonOption,
@@ -35,7 +35,7 @@ const addCommand: SharedCommand = {
       describe: 'A namespace from `bucket namespaces`, to serve its photos again; default: a new, empty one',
     },
     ...clusterSecretOption,
-    ...accessEditOptions,
+    ...askingEditOptions,
   },
   examples: [
     [
@@ -86,7 +86,7 @@ const allowCommand: SharedCommand = {
       type: 'string',
       describe: "A file that contains the user's token (the S3 secret key), or - for standard input",
     },
-    ...editOptions,
+    ...askingEditOptions,
   },
   examples: [
     ['$0 bucket allow photos writer --write --token-file F', 'Give an application read and write access'],
@@ -149,7 +149,7 @@ const objectAclsCommand: SharedCommand = {
     off: { type: 'boolean', default: false, describe: 'Ignore the ACLs of objects again' },
     force: { type: 'boolean', default: false, describe: 'With --off, accept that the ACLs are forgotten' },
     ...clusterSecretOption,
-    ...editOptions,
+    ...askingEditOptions,
   },
   examples: [
     ['$0 bucket object-acls photos', 'For an application that marks each file as public or private'],
@@ -206,7 +206,7 @@ const variantsCommand: SharedCommand = {
     },
     off: { type: 'boolean', default: false, describe: 'Give variants the access of their originals again' },
     ...clusterSecretOption,
-    ...accessEditOptions,
+    ...askingEditOptions,
   },
   optionGroups: {
     'Public variants': ['widths', 'qualities', 'ratios', 'prefix', 'mark'],
@@ -300,7 +300,7 @@ const originCommand: SharedCommand = {
     },
     ...clusterSecretOption,
     ...redisAccessOptions,
-    ...accessEditOptions,
+    ...askingEditOptions,
   },
   optionGroups: {
     'The move': ['prefix', 'acls', 'public', 'rate', 'partial-listings'],
@@ -418,7 +418,7 @@ const importCommand: SharedCommand = {
       describe:
         "Replace a shard's nodes where they differ from the file, and replace ACLs that cannot be parsed",
     },
-    ...accessEditOptions,
+    ...askingEditOptions,
   },
   examples: [
     ['$0 bucket import buckets.json --dry-run', 'Preview the changes'],

@@ -1,4 +1,10 @@
-import { editOptions, jsonOption, type SharedCommand, type SharedGroup } from '@backpack/command-line'
+import {
+  askingEditOptions,
+  editOptions,
+  jsonOption,
+  type SharedCommand,
+  type SharedGroup,
+} from '@backpack/command-line'
 
 const name = { type: 'string', describe: 'The name of the key, which is also its S3 access key' } as const
 
@@ -29,7 +35,7 @@ const createCommand: SharedCommand = {
     },
     expires: { type: 'string', describe: 'How long the key is valid, such as 90d or 12h' },
     metrics: { type: 'boolean', default: false, describe: 'Allow the key only to read /-/metrics' },
-    ...editOptions,
+    ...askingEditOptions,
   },
   optionGroups: { Limits: ['prefix', 'delete', 'expires', 'metrics'] },
   examples: [

@@ -29,7 +29,7 @@ export const retentionCommand: SharedCommand = {
     ['$0 retention --keep-deleted 0 --erase-after 0', 'Clear both periods, as before a rollback to 1.2.0'],
   ],
   epilogue: [
-    'The setting applies to every store, without a restart. A shorter period permanently discards the older part of the trash, so the command asks first on a terminal, and warns in a script.',
+    'The setting applies to every store, without a restart. A shorter period permanently discards the older part of the trash, so the command asks first. A script needs --yes.',
     '',
     'A store that is down gets the change when it returns. The command waits up to 20 seconds for the others, and warns about each store that lacks the change.',
   ].join('\n'),

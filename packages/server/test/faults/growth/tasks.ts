@@ -87,7 +87,7 @@ export function sweepOfParts(name: string): Task {
   return {
     stage: 'untouched',
     async prepare(site) {
-      await site.run('backpack retention --erase-after 30d')
+      await site.run('backpack retention --erase-after 30d --yes')
       const work = await jobAfterDeletes(name, 'multipart').prepare(site)
       return () => work().then(() => site.run('backpack retention --erase-after 0'))
     },

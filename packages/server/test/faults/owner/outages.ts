@@ -148,7 +148,7 @@ export const outages = {
     await prepareBy(server, 'PUT', `/${bucket}/photo`, text)
     await prepareBy(server, 'DELETE', `/${bucket}/photo`)
     const repairDisks = breakDisks(server, disks, 'unwritable')
-    await prepare(server, 'retention', '--keep-deleted', '0', '--erase-after', '2s')
+    await prepare(server, 'retention', '--keep-deleted', '0', '--erase-after', '2s', '--yes')
     const attempt = () => (holdsText(disks, text) ? 'a deleted photo is not erased' : undefined)
     const end = async () => {
       await repairDisks()

@@ -371,7 +371,7 @@ export class Owner implements Record<StepName, (choice: number) => Promise<Permi
 
   async retention(choice: number) {
     const days = pick([2, 7, 30], choice)!
-    if ((await this.site.admin('retention', '--keep-deleted', `${days}d`)).code === 0)
+    if ((await this.site.admin('retention', '--keep-deleted', `${days}d`, '--yes')).code === 0)
       this.reference.keepDays(days)
   }
 

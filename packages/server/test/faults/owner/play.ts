@@ -230,7 +230,7 @@ async function checkEvents({ site, application }: Owner): Promise<void> {
 async function checkErasure(owner: Owner): Promise<void> {
   const { site, reference } = owner
   site.note('# The erasure')
-  await site.admin('retention', '--keep-deleted', '0', '--erase-after', '2s')
+  await site.admin('retention', '--keep-deleted', '0', '--erase-after', '2s', '--yes')
   const doomed = keys.slice(0, 3)
   for (const key of doomed) {
     const { status } = await site.send('DELETE', key)

@@ -159,7 +159,7 @@ test('while a daemon lacks the feature, public access can be withdrawn but not g
 })
 
 test('the first user of an open bucket is told what stays public', async () => {
-  const { outcome, tree, coordinator } = await withPolicy()
+  const { outcome, tree, leaveOpen } = await withPolicy()
   const token = new Secret('the token of a first user')
   const edits = {
     allowed: (name: string) => allowUser(tree, { name, user: 'alma', token, flags: 2 }),
@@ -167,7 +167,7 @@ test('the first user of an open bucket is told what stays public', async () => {
   }
   for (const [name, edit] of Object.entries(edits)) {
     await addBucket(tree, { name })
-    await until(() => coordinator.snapshot.buckets.has(name), 'the bucket is known')
+    await leaveOpen(name)
     expect(await outcome(`PUT /${name}?acl`, acl('public-read-write'))).toBe('200')
     expect((await edit(name)).warnings.join()).toContain(
       'anybody may still read every object and list every object',
