@@ -5,7 +5,7 @@ import { bundleSource } from '@backpack/test-cluster/bundle-source'
 
 let bundle: string | undefined
 
-function runMeasured(work: 'busy' | 'at rest'): string {
+function runMeasured(work: 'busy' | 'at rest' | 'bursts'): string {
   bundle ??= bundleSource(join(import.meta.dirname, 'helpers/measured-main.ts'))
   return execFileSync(process.execPath, [bundle, work], { encoding: 'utf8', timeout: 60_000 })
 }
@@ -24,4 +24,11 @@ test('a busy process reports its event loop lag', () => {
   expect(secondsOf('p50')).toBeGreaterThan(0)
   expect(secondsOf('min')).toBeLessThanOrEqual(secondsOf('mean'))
   expect(secondsOf('mean')).toBeLessThanOrEqual(secondsOf('max'))
+})
+
+test('a rest between two busy periods is no lag', () => {
+  const seconds = Number(runMeasured('bursts'))
+  expect(seconds).toBeGreaterThan(0)
+  // Measuring pauses for at least two of the four seconds.
+  expect(seconds).toBeLessThan(1.9)
 })

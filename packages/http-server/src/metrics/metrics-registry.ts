@@ -2,7 +2,7 @@
 // docs/reference/metrics.md is generated from the calls of its methods, so names and help texts must be string literals.
 import { collectDefaultMetrics, Counter, Gauge, Histogram, type Metric, Registry } from 'prom-client'
 import type { ResponseCounts } from './response-counts.js'
-import { monitorEventLoopDelay, performance } from 'node:perf_hooks'
+import { type IntervalHistogram, monitorEventLoopDelay, performance } from 'node:perf_hooks'
 import { shareTick } from '@backpack/system'
 
 const checkEveryMs = 1_000
@@ -10,6 +10,9 @@ const busyRatio = 0.1
 /** With this period, the timer of prom-client never fires. */
 const neverMs = 2 ** 31 - 1
 const kinds = ['min', 'max', 'mean', 'stddev', 'p50', 'p90', 'p99'] as const
+
+/** In nanoseconds, except for the count of samples. */
+type Lag = Readonly<Record<(typeof kinds)[number] | 'count', number>>
 
 let processRegistry: Registry | undefined
 
@@ -165,21 +168,20 @@ function processMetrics(): Metric[] {
  */
 function measureEventLoopLag(registry: Registry): void {
   const delays = monitorEventLoopDelay()
+  /** The busy periods since the last scrape, without the present one. */
+  let earlier: Lag | undefined
   let before = performance.eventLoopUtilization()
   shareTick(checkEveryMs, () => {
     const { utilization } = performance.eventLoopUtilization(before)
     before = performance.eventLoopUtilization()
     if (utilization > busyRatio) delays.enable()
-    else delays.disable()
+    else if (delays.disable()) {
+      earlier = sumOfLag(earlier, delays)
+      // Otherwise the first sample of the next period would span the whole pause.
+      delays.reset()
+    }
   })
 
-  const valueOf = (kind: (typeof kinds)[number]): number => {
-    if (delays.count === 0) return 0
-    const { min, max, mean, stddev } = delays
-    const values = { min, max, mean, stddev }
-    const ns = kind in values ? values[kind as keyof typeof values] : delays.percentile(Number(kind.slice(1)))
-    return ns / 1e9
-  }
   for (const [at, kind] of kinds.entries()) {
     const name = `nodejs_eventloop_lag_${kind}_seconds`
     registry.removeSingleMetric(name)
@@ -189,9 +191,28 @@ function measureEventLoopLag(registry: Registry): void {
       help: `Event loop delay since the last scrape, while the process was busy: ${kind}`,
       registers: [registry],
       collect() {
-        this.set(valueOf(kind))
-        if (isLast) delays.reset()
+        this.set((sumOfLag(earlier, delays)?.[kind] ?? 0) / 1e9)
+        if (!isLast) return
+        earlier = undefined
+        delays.reset()
       },
     })
+  }
+}
+
+/** Histograms of the event loop cannot be added. So the deviation and the percentiles are those of the worst period. */
+function sumOfLag(earlier: Lag | undefined, delays: IntervalHistogram): Lag | undefined {
+  if (delays.count === 0) return earlier
+  const count = delays.count + (earlier?.count ?? 0)
+  const worst = (kind: keyof Lag, ns: number) => Math.max(ns, earlier?.[kind] ?? 0)
+  return {
+    count,
+    min: Math.min(delays.min, earlier?.min ?? Infinity),
+    max: worst('max', delays.max),
+    mean: (delays.mean * delays.count + (earlier ? earlier.mean * earlier.count : 0)) / count,
+    stddev: worst('stddev', delays.stddev),
+    p50: worst('p50', delays.percentile(50)),
+    p90: worst('p90', delays.percentile(90)),
+    p99: worst('p99', delays.percentile(99)),
   }
 }

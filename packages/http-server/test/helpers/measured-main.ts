@@ -25,4 +25,15 @@ async function metricsOfBusy(): Promise<string> {
   return text
 }
 
-console.log(process.argv[2] === 'busy' ? await metricsOfBusy() : await wakesAtRest())
+/** The longest lag in seconds, over two busy periods with a rest of 4 s between them. */
+async function lagAroundRest(): Promise<string> {
+  for (const restMs of [4_000, 0]) {
+    for (const endMs = performance.now() + 1_500; performance.now() < endMs; await delay(10))
+      for (const stalledMs = performance.now() + 5; performance.now() < stalledMs; );
+    await delay(restMs)
+  }
+  return `${/^nodejs_eventloop_lag_max_seconds (.*)$/m.exec(await metrics.render())?.[1]}`
+}
+
+const works = { busy: metricsOfBusy, 'at rest': wakesAtRest, bursts: lagAroundRest }
+console.log(await works[process.argv[2] as keyof typeof works]())
