@@ -25,7 +25,7 @@ export function anonymousAccessOf({ access, publicAccess }: NamedBucket): Anonym
 
 export function joinAccess(
   anybody: Pick<AclEntry, 'flags'> | undefined,
-  { objects, listings, location }: PublicAccess = noAnonymousAccess,
+  { objects, listings, location, uploads }: PublicAccess = noAnonymousAccess,
 ): AnonymousAccess {
   const flags = anybody?.flags ?? 0
   const reads = (flags & aclFlags.unsigned) !== 0
@@ -35,12 +35,16 @@ export function joinAccess(
     listings: sortedPatterns(writes ? ['*', ...listings] : listings),
     location: location || writes,
     writes,
+    ...(uploads && { uploads }),
   }
 }
 
-/** As at Amazon, READ on a bucket allows listing it. Unlike there, it also allows reading the objects. */
+/** As at Amazon, READ on a bucket allows listing it, and WRITE allows changing its objects. Neither allows reading them. */
 export function accessOfAcl(acl: PublicGrants['acl']): AnonymousAccess {
   if (acl === undefined) return noAnonymousAccess
+  const listing = { ...noAnonymousAccess, listings: ['*'] }
+  if (acl === 'list') return listing
+  if (acl === 'list-write') return { ...listing, uploads: true }
   return { objects: ['*'], listings: ['*'], location: true, writes: acl === 'public-read-write' }
 }
 
@@ -53,11 +57,12 @@ export function sumOfAccess(...parts: readonly (AnonymousAccess | undefined)[]):
     listings: sortedPatterns(all.flatMap(({ listings }) => listings)),
     location: all.some(({ location }) => location),
     writes,
+    ...(all.some(({ uploads }) => uploads) && { uploads: true }),
   }
 }
 
-export function grantsNothing({ objects, listings, location, writes }: AnonymousAccess): boolean {
-  return objects.length + listings.length === 0 && !location && !writes
+export function grantsNothing({ objects, listings, location, writes, uploads }: AnonymousAccess): boolean {
+  return objects.length + listings.length === 0 && !location && !writes && !uploads
 }
 
 function sortedPatterns(patterns: readonly string[]): string[] {

@@ -99,6 +99,8 @@ export interface PublicAccess {
   readonly listings: readonly string[]
   /** Whether anybody may ask for the region, as clients do before they read. */
   readonly location: boolean
+  /** Anybody may upload, overwrite and delete objects. Unlike `writes`, this includes no reading. */
+  readonly uploads?: true | undefined
 }
 
 export interface AnonymousAccess extends PublicAccess {
@@ -110,7 +112,8 @@ export interface AnonymousAccess extends PublicAccess {
 export interface PublicGrants {
   /** It has no `text` if version 1.2.0 granted the access, or if an operator has withdrawn a part of it. */
   readonly policy?: { readonly text?: string | undefined; readonly access: AnonymousAccess } | undefined
-  readonly acl?: 'public-read' | 'public-read-write' | undefined
+  /** Clients set the first two, by the names of the last two. Those also allow reading every object, and are only kept. */
+  readonly acl?: 'list' | 'list-write' | 'public-read' | 'public-read-write' | undefined
   /** From `bucket allow --prefix`, the console and addBucket(). */
   readonly direct?: AnonymousAccess | undefined
   /** From `bucket allow NAME '*'`. */
@@ -239,8 +242,8 @@ export interface BucketSettings {
   readonly requiredMark?: string | undefined
   /** Uploads are refused if the objects and the unfinished uploads would have more bytes. Only the operator sets it. */
   readonly quotaBytes?: number | undefined
-  /** @internal Leading slashes are no part of a key: see normalKeyOf(). Only the operator sets it, while the bucket is empty. */
-  readonly stripsSlashes?: true | undefined
+  /** @internal Leading slashes are no part of a key: see normalKeyOf(). With `true`, repeated slashes inside it stay. Only the operator sets it. */
+  readonly stripsSlashes?: true | 'repeated' | undefined
   /** Default: any file. Objects that are stored already are not affected. */
   readonly acceptedImages?: AcceptedImages | undefined
   readonly publicAccess?: PublicAccess | undefined

@@ -1,4 +1,4 @@
-// MinIO takes `/a.jpg` and `a.jpg` for one key. See "Leading slashes" in docs/design/formats/buckets.md. Pure.
+// MinIO takes `/a.jpg` and `a.jpg` for one key, and also `/a//1.jpg` and `a/1.jpg`. See "Leading slashes" in docs/design/formats/buckets.md. Pure.
 import { ClusterError } from '@backpack/protocol'
 import type { BucketSettings } from './cluster-snapshot.js'
 
@@ -7,7 +7,9 @@ export function normalKeyOf(
   bucket: Pick<BucketSettings, 'stripsSlashes'> | undefined,
   sentKey: string,
 ): string {
-  return bucket?.stripsSlashes === true ? sentKey.replace(/^\/+/, '') : sentKey
+  if (bucket?.stripsSlashes === undefined || !sentKey.startsWith('/')) return sentKey
+  const key = sentKey.replace(/^\/+/, '')
+  return bucket.stripsSlashes === 'repeated' ? key.replace(/\/+/g, '/') : key
 }
 
 /** For a key or a prefix that is taken literally, and so would match nothing. Throws NAME_INVALID. */

@@ -16,9 +16,9 @@ import { publicAccessSchema } from './schema/bucket-settings.js'
 
 const accessSchema = publicAccessSchema.extend({ writes: z.boolean() })
 const recordSchema = z.object({
-  format: z.literal(1),
+  format: z.literal([1, 2]),
   policy: z.object({ text: z.string().optional(), access: accessSchema }).optional(),
-  acl: z.enum(['public-read', 'public-read-write']).optional(),
+  acl: z.enum(['list', 'list-write', 'public-read', 'public-read-write']).optional(),
   direct: accessSchema.optional(),
   user: z.enum(['read', 'write']).optional(),
 })
@@ -41,7 +41,13 @@ export function grantsOf(entry: BucketEntry): PublicGrants {
 
 /** The field `grants` for an entry that has the sum of `grants` already. Undefined if the entry implies them. */
 export function recordOfGrants(entry: BucketEntry, grants: PublicGrants): object | undefined {
-  const recordOf = ({ policy, acl, direct, user }: PublicGrants) => ({ format: 1, policy, acl, direct, user })
+  const recordOf = ({ policy, acl, direct, user }: PublicGrants) => ({
+    format: acl === 'list' || acl === 'list-write' ? 2 : 1,
+    policy,
+    acl,
+    direct,
+    user,
+  })
   const record = recordOf(grants)
   return JSON.stringify(record) === JSON.stringify(recordOf(inferGrants(entry))) ? undefined : record
 }
@@ -101,5 +107,6 @@ function partOf(access: AnonymousAccess, { notIn }: { readonly notIn: AnonymousA
     listings: access.listings.filter((pattern) => !notIn.listings.includes(pattern)),
     location: access.location && !notIn.location,
     writes: access.writes && !notIn.writes,
+    ...(access.uploads && !notIn.uploads && { uploads: true }),
   }
 }

@@ -5,7 +5,7 @@ import { describePublicVariants } from './private-originals.js'
 
 /** Something that needs no secret. docs/server/access.md has a table of the kinds. */
 export interface PublicRight {
-  readonly kind: 'write' | 'read' | 'list' | 'location' | 'acl' | 'kept' | 'origin' | 'variants'
+  readonly kind: 'write' | 'upload' | 'read' | 'list' | 'location' | 'acl' | 'kept' | 'origin' | 'variants'
   /** The patterns of the keys, or of the prefixes of listings. A pattern is an exact text, or a prefix followed by `*`. */
   readonly patterns: readonly string[]
   /** Only for `variants`, like `mark`. */
@@ -48,11 +48,15 @@ export function rightsOfUsers(
 ): PublicRight[] {
   // Anybody can claim the name of a user who needs no signature.
   const ofUsers = users === 'open' ? [] : users.map((each) => joinAccess(each))
-  const { objects, listings, location, writes } = sumOfAccess(...ofUsers, joinAccess(undefined, publicAccess))
+  const { objects, listings, location, writes, uploads } = sumOfAccess(
+    ...ofUsers,
+    joinAccess(undefined, publicAccess),
+  )
   if (users === 'open' || writes) return described({ kind: 'write', patterns: everything })
   const rights: Right[] = [
     { kind: 'read', patterns: objects },
     { kind: 'list', patterns: listings },
+    { kind: 'upload', patterns: uploads ? everything : [] },
   ]
   // The region is worth a mention only if nothing else is public.
   if (location && objects.length + listings.length === 0)
@@ -80,6 +84,7 @@ function described(right: Right): PublicRight[] {
   const marked = mark === undefined ? 'without a watermark' : `with the watermark ${mark}`
   const texts = {
     write: 'read, list and write everything',
+    upload: 'upload, overwrite and delete every object',
     read: `read ${objects}`,
     list: `list ${objects}`,
     location: 'get the region',
@@ -126,7 +131,7 @@ function splitRight(right: Right, others: readonly Right[]): { within: Right[]; 
 
 /** Whether one kind of right allows all that another does, for the same keys. Variants depend on their lists too. */
 function includesKind(wider: Right['kind'], kind: Right['kind']): boolean {
-  if (wider === 'read') return kind !== 'write' && kind !== 'list'
+  if (wider === 'read') return kind !== 'write' && kind !== 'upload' && kind !== 'list'
   return wider === 'write' || (wider === kind && kind !== 'variants')
 }
 

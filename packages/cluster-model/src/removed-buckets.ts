@@ -39,7 +39,7 @@ const removedBucketSchema = z.object({
   removedAtMs: z.number(),
 })
 
-const recordsSchema = z.object({ format: z.literal([1, 2]), buckets: z.array(removedBucketSchema) })
+const recordsSchema = z.object({ format: z.literal([1, 2, 3]), buckets: z.array(removedBucketSchema) })
 
 export const removedBucketsCodec = jsonCodec(recordsSchema)
 
@@ -71,7 +71,8 @@ export function encodeRemovedBuckets(added: RemovedBucket, present: readonly Rem
   const dropped = new Set(earlier.slice(recordsMax.longestLived))
   const buckets = all.filter((each) => !dropped.has(each))
   // Version 1.6.0 would recover such a bucket without the setting, and drop it from the record.
-  const format = buckets.some(({ stripsSlashes }) => stripsSlashes) ? 2 : 1
+  const settings = new Set(buckets.map(({ stripsSlashes }) => stripsSlashes))
+  const format = settings.has('repeated') ? 3 : settings.has(true) ? 2 : 1
   return Buffer.from(JSON.stringify({ format, buckets }))
 }
 

@@ -72,6 +72,7 @@ export {
   maintenanceDefaults,
   quietOption,
   redisAccessOptions,
+  encryptedDisksOption,
   s3DomainOption,
   s3Options,
   storeOptions,

@@ -107,6 +107,16 @@ export const trustedProxyOption = {
   },
 } as const
 
+/** For every daemon that serves S3. */
+export const encryptedDisksOption = {
+  'encrypted-disks': {
+    type: 'boolean',
+    default: false,
+    describe:
+      'Declare that all disks with photos are encrypted, so that S3 accepts x-amz-server-side-encryption: AES256; Backpack itself encrypts nothing',
+  },
+} as const
+
 /** For every daemon that checks keys. */
 export const requestLogOption = {
   'request-log': {

@@ -16,7 +16,14 @@ import {
   type ClusterTree,
   type ReplicationQueue,
 } from '@backpack/cluster-model'
-import { type BlobHeaders, ClusterError, isReachable, metadataOfOptions, Secret } from '@backpack/protocol'
+import {
+  type BlobHeaders,
+  ClusterError,
+  isReachable,
+  metadataOfOptions,
+  Secret,
+  refuseDemands,
+} from '@backpack/protocol'
 import type { NodeBlob } from '@backpack/store-client'
 import type { CombinedParts } from './api/combined/start-combined.js'
 import type { CombinedListening, CombinedOptions, Listening, ListenOptions } from './api/common/open-port.js'
@@ -196,6 +203,7 @@ export class Coordinator implements AsyncDisposable {
     options: PutBlobOptions = {},
   ): Promise<PutReceipt> {
     this.#assertOpen()
+    refuseDemands(options)
     const { contentType, sizeBytes, shardId, copies } = options
     if (copies !== undefined && (!Number.isInteger(copies) || copies < 1)) {
       throw new ClusterError('COPIES_INVALID', 'copies must be a whole number, 1 or more')

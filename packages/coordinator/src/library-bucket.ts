@@ -1,6 +1,9 @@
 // A bucket as the library presents it. Object attributes belong to S3: callers of the library can neither set nor see them.
 import { normalKeyOf } from '@backpack/cluster-model'
+import { refuseDemands } from '@backpack/protocol'
 import type { Bucket, CoreBucket, ObjectAttributes } from './core/index.js'
+
+const conditions = ['ifMatch', 'ifNoneMatch']
 
 /** `call` runs an operation on the bucket that has the name at that time. */
 export function libraryBucket(
@@ -11,10 +14,11 @@ export function libraryBucket(
   return {
     name,
     put: (photoName, body, options) =>
-      call((bucket) => bucket.put(keyIn(bucket, photoName), body, publicOptions(options))).then(
+      call((bucket) => bucket.put(keyIn(bucket, photoName), body, publicOptions(options, conditions))).then(
         withoutAttributes,
       ),
     get: async (photoName, options) => {
+      refuseDemands(options)
       const open = await call((bucket) => bucket.open(keyIn(bucket, photoName), options))
       return open && { ...open, photo: withoutAttributes(open.photo) }
     },
@@ -23,7 +27,7 @@ export function libraryBucket(
       return photo && withoutAttributes(photo)
     },
     delete: (photoName, options) =>
-      call((bucket) => bucket.delete(keyIn(bucket, photoName), publicOptions(options))),
+      call((bucket) => bucket.delete(keyIn(bucket, photoName), publicOptions(options, conditions))),
     undelete: (photoName, options) => call((bucket) => bucket.undelete(keyIn(bucket, photoName), options)),
     deletedVersions: (photoName) => call((bucket) => bucket.deletedVersions(keyIn(bucket, photoName))),
     listTrash: (...args) => call((bucket) => bucket.listTrash(...args)),
@@ -40,7 +44,7 @@ export function libraryBucket(
         call(({ uploads }) => uploads.putPart(part, body, publicOptions(options))).then(withoutAttributes),
       parts: async (...args) => (await call(({ uploads }) => uploads.parts(...args))).map(withoutAttributes),
       complete: (upload, parts, options) =>
-        call(({ uploads }) => uploads.complete(upload, parts, publicOptions(options))).then(
+        call(({ uploads }) => uploads.complete(upload, parts, publicOptions(options, conditions))).then(
           withoutAttributes,
         ),
       abort: (...args) => call(({ uploads }) => uploads.abort(...args)),
@@ -49,7 +53,11 @@ export function libraryBucket(
   }
 }
 
-function publicOptions<Options extends object>(options: Options | undefined): Options | undefined {
+function publicOptions<Options extends object>(
+  options: Options | undefined,
+  supported: readonly string[] = [],
+): Options | undefined {
+  refuseDemands(options, [...supported, 'checksumsOf'])
   return options && { ...options, attributes: undefined, comparesS3Etag: undefined, checksumsOf: undefined }
 }
 

@@ -32,6 +32,7 @@ export {
   unexpectedBody,
 } from './requests/request-fault.js'
 export { faultOfHead, type ListenerRules, RequestRules } from './requests/request-rules.js'
+export { digestHeaders, digestsIn } from './bodies/body-digests.js'
 export { faultOfWriteHeader } from './requests/write-headers.js'
 export type { ServerLimits } from './server-limits.js'
 export { type CertificateFiles, readCertificate, readPem } from './tls/certificate-files.js'

@@ -279,6 +279,7 @@ export {
   type Validators,
 } from './headers/ranges-and-conditions.js'
 export { type Feature, supportedFeatures, unsupportedAmong } from './features.js'
+export { refuseDemands } from './refuse-demands.js'
 export { hostNameOf, isS3Domain, s3DomainRule } from './s3-domain.js'
 export {
   defaultRetention,

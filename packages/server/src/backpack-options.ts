@@ -42,6 +42,8 @@ export interface BackpackOptions {
   readonly connectionsMax?: number | undefined
   /** Addresses and networks of reverse proxies on other machines, whose `X-Forwarded-For` identifies the client for per-client limits. Default: none. */
   readonly trustedProxies?: readonly string[] | undefined
+  /** Declares that all disks with photos are encrypted, so that S3 accepts `x-amz-server-side-encryption: AES256`. Default: false. */
+  readonly encryptedDisks?: boolean | undefined
   /** Without a key, also serves requests that a proxy forwards from other machines. They get full access. Default: false. */
   readonly allowForwarded?: boolean | undefined
   /** Existing directories that each store a copy. Default: one copy in the data directory. */

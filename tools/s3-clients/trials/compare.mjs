@@ -308,8 +308,6 @@ const requests = {
     return works(minio.removeBucket('locked'))
   },
   '`getBucketNotification()` and related calls': () => works(minio.getBucketNotification(Bucket)),
-  'An upload with `x-amz-server-side-encryption`, without a KMS': async () =>
-    (await put('new/secret', { ServerSideEncryption: 'AES256' })).ServerSideEncryption ?? 'Ignored',
   'An upload with the ACL `public-read`': async () => {
     await put('new/acl', { ACL: 'public-read' })
     return seen(`${endpoint}/${Bucket}/new/acl`)

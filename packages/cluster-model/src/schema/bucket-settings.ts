@@ -33,6 +33,7 @@ export const publicAccessSchema = z.object({
   objects: publicPatterns,
   listings: publicPatterns,
   location: z.boolean(),
+  uploads: z.literal(true).optional(),
 })
 
 // Strict, because a list without one of its restrictions would publish too much.
@@ -150,7 +151,7 @@ export const bucketSettingsShape = {
   requiredMark: z.string().min(1).max(255).optional(),
   acceptedImages: acceptedImagesSchema.optional(),
   quotaBytes: z.int().min(1).optional(),
-  stripsSlashes: z.literal(true).optional(),
+  stripsSlashes: z.literal([true, 'repeated']).optional(),
   publicAccess: publicAccessSchema.optional(),
   publicVariants: publicVariantsSchema.optional(),
   origin: originSchema.optional(),

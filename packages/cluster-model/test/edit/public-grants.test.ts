@@ -16,7 +16,7 @@ const accessWith = (writes: fc.Arbitrary<boolean>) =>
 const anyAccess = accessWith(fc.boolean())
 const anyGrants = fc.record({
   policy: maybe(fc.record({ text: fc.string(), access: accessWith(fc.constant(false)) })),
-  acl: maybe(fc.constantFrom('public-read' as const, 'public-read-write' as const)),
+  acl: maybe(fc.constantFrom(...(['list', 'list-write', 'public-read', 'public-read-write'] as const))),
   direct: maybe(anyAccess.filter((each) => !grantsNothing(each))),
   user: maybe(fc.constantFrom('read' as const, 'write' as const)),
   startup: fc.boolean(),

@@ -47,6 +47,7 @@ const optionsSchema = z.object({
   s3: addressArgument.optional(),
   s3Domain: s3DomainArgument,
   trustedProxy: trustedProxyArgument,
+  encryptedDisks: z.boolean().default(false),
   combined: addressArgument.optional(),
   tlsCert: pathArgument.optional(),
   tlsKey: pathArgument.optional(),

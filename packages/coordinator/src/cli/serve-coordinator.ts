@@ -54,6 +54,7 @@ export async function serveCoordinator(settings: DaemonSettings, signal: AbortSi
     spoolReserveBytes,
     s3Domains: settings.s3Domain,
     trustedProxies: settings.trustedProxy,
+    encryptedDisks: settings.encryptedDisks,
     requestLog: settings.requestLog,
     ...(statsd === undefined ? {} : { statsd }),
   }

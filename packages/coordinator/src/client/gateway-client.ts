@@ -10,6 +10,7 @@ import {
   signedText,
   signText,
   checkName,
+  refuseDemands,
 } from '@backpack/protocol'
 import { exactBody } from '@backpack/store-client'
 import type { IncomingHttpHeaders } from 'node:http'
@@ -149,6 +150,7 @@ export class GatewayClient implements AsyncDisposable {
   async upload(key: string, body: Uint8Array | Readable, options: UploadOptions = {}): Promise<Uploaded> {
     const { bucket, contentType } = options
     checkUpload({ ...options, key })
+    refuseDemands(options)
     const sizeBytes = body instanceof Uint8Array ? body.byteLength : options.sizeBytes
     if (!(body instanceof Uint8Array) && !isStream(body)) {
       throw new TypeError(

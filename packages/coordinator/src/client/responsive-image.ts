@@ -176,7 +176,7 @@ const unsignedSchema = z.object({
 /**
  * Returns URLs of a photo in several widths, which browsers may cache. No variant is enlarged. Nothing is sent to the server.
  * With `baseUrl` the URLs are unsigned, and the allow-list must have the widths. Otherwise they are presigned, and open only these
- * variants if the bucket has `backpack bucket variants --signed-only`. Without that setting, the image configuration's `widths` apply.
+ * variants.
  * Throws TypeError for invalid arguments.
  */
 export function responsiveImage(

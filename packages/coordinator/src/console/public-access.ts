@@ -123,15 +123,11 @@ async function choose(
 
 /** What the end of the present kind takes with it. On the command line, that is a step of its own. */
 function lossesOf(bucket: NamedBucket, next: AccessKind): string[] {
-  const { objectAcls, publicVariants, requiredMark } = bucket
+  const { objectAcls, requiredMark } = bucket
   const losses: string[] = []
   if (objectAcls !== undefined)
     losses.push(
       'The ACLs of all objects are forgotten for good. Your new choice also applies to the objects that are private now',
-    )
-  if (publicVariants !== undefined)
-    losses.push(
-      'Signed links to variants will open their originals, until they expire or their key is revoked',
     )
   if (requiredMark !== undefined) losses.push(`The watermark ${requiredMark} is no longer required`)
   if (next === 'acls' && publicRightsOf(bucket).length > 0)

@@ -133,6 +133,8 @@ export interface Core {
   readonly tree: ClusterTree
   /** The domains of virtual-hosted buckets, in lower case. The longest comes first, because one may be within another. */
   readonly s3Domains: readonly string[]
+  /** Whether the operator has declared the disks encrypted. */
+  readonly encryptedDisks: boolean
   /** Proxies on this machine, and those of the option `trustedProxies`. */
   readonly proxies: TrustedProxies
   readonly limits: CoordinatorLimits
@@ -242,7 +244,7 @@ export type BodyReceiver = Pick<
 
 export function coreOf(
   context: CoreContext,
-  { s3Domains, trustedProxies, clusterSecret, isWorker }: ResolvedOptions,
+  { s3Domains, encryptedDisks, trustedProxies, clusterSecret, isWorker }: ResolvedOptions,
   usage: Core['usage'],
 ): Core {
   const { tree, watch, nodes, health, receiver, served, limits, log } = context
@@ -303,6 +305,7 @@ export function coreOf(
     snapshot: () => watch.snapshot,
     tree,
     s3Domains,
+    encryptedDisks,
     proxies: new TrustedProxies([...loopbackNetworks, ...trustedProxies]),
     limits,
     isWorker,

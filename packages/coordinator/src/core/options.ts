@@ -82,6 +82,8 @@ export interface CoordinatorOptions {
   s3Domains?: readonly string[] | undefined
   /** Addresses and networks of reverse proxies on other machines, whose `X-Forwarded-For` identifies the client for per-client limits. Default: none. */
   trustedProxies?: readonly string[] | undefined
+  /** Declares that all disks with photos are encrypted, so that S3 accepts `x-amz-server-side-encryption: AES256`. Default: false. */
+  encryptedDisks?: boolean | undefined
   /** A file to which a line of JSON is appended for each request, with its key, operation, name, address and status. Default: none. */
   requestLog?: string | undefined
   /** @internal The stores of this process, which are called without HTTP. */
@@ -133,6 +135,7 @@ const optionsSchema = z.strictObject({
     .array(z.string().refine(isNetwork, `must be ${networkRule}`))
     .readonly()
     .default([]),
+  encryptedDisks: z.boolean().default(false),
   requestLog: z.string().min(1).optional(),
   limits: limitOverridesSchema(allLimits).default({}).transform(resolveLimits),
 } satisfies ShapeOf<CoordinatorOptions>)

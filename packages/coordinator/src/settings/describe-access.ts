@@ -55,7 +55,7 @@ export function unsignedUsersOf(access: ShardAccess, flag: keyof typeof aclFlags
 /** The public rights in one word. */
 export function exposureOf(bucket: NamedBucket): 'open' | 'public-read' | 'partly-public' | 'private' {
   const rights = publicRightsOf(bucket)
-  if (rights.some(({ kind }) => kind === 'write')) return 'open'
+  if (rights.some(({ kind }) => kind === 'write' || kind === 'upload')) return 'open'
   if (rights.some(({ kind, patterns }) => kind === 'read' && patterns.includes('*'))) return 'public-read'
   return rights.length > 0 ? 'partly-public' : 'private'
 }

@@ -3,7 +3,7 @@ import type { BucketSettings, ClusterSnapshot } from '@backpack/cluster-model'
 import { usageError } from '@backpack/command-line'
 import { sideMax } from '@backpack/images'
 import * as z from 'zod'
-import { readRatio } from '../api/images/parameters.js'
+import { readRatio } from '../api/common/image-parameters.js'
 import { parseVariantText } from '../api/images/parse-variant.js'
 import { examineSecret } from './examine-secret.js'
 import { variantArgument } from './variant-argument.js'
@@ -90,10 +90,6 @@ export async function variantsWarnings(
 ): Promise<string[]> {
   const secret = await examineSecret({ setup, servers }, undefined)
   const warnings: string[] = []
-  if (off && buckets.get(name)?.publicVariants !== undefined)
-    warnings.push(
-      'Signed links to variants can now open their originals, until they expire or their key is revoked',
-    )
   if (!off && secret.state !== 'ok')
     warnings.push('A store has no cluster secret, so anybody who can reach its port can read the originals')
   for (const text of variants.filter(isFullSize))

@@ -10,6 +10,7 @@ import type { PagesParentApi, PagesWorkerApi } from './shared-pages.js'
 type SharedOptions =
   | 'clusterSecret'
   | 'copies'
+  | 'encryptedDisks'
   | 'images'
   | 'limits'
   | 'requestLog'

@@ -41,6 +41,11 @@ const rules: ReadonlyMap<string, Rule> = new Map<string, Rule>([
   ]),
 ])
 
+/** Only the S3 API evaluates these protections and checks. */
+const demandOfS3 =
+  /^x-(?:backpack-if-(?:none-)?match$|amz-(?:server-side-encryption|object-lock-|checksum-|grant-|if-match-|expected-bucket-owner$|mfa$))/
+const noDemand = /^(?:off|false|)$/i
+
 const unknownDigest: Fault = {
   code: 'BAD_REQUEST',
   error: 'The digest of the body is malformed, or its algorithm is not MD5, SHA-256 or SHA-512',
@@ -49,13 +54,16 @@ const unknownDigest: Fault = {
 /** Undefined if all headers of the write are supported. */
 export function faultOfWrite(method: string, headers: IncomingHttpHeaders): Fault | undefined {
   for (const name in headers) {
-    const fault = rules.get(name)?.(String(headers[name]).trim(), method)
+    const value = String(headers[name]).trim()
+    if (demandOfS3.test(name) && !noDemand.test(value))
+      return notTaken(name, 'leave it out, or use the S3 API')
+    const fault = rules.get(name)?.(value, method)
     if (fault !== undefined) return fault
   }
   return undefined
 }
 
-/** The same for one header. Its name is in lower case. */
+/** The same for one header of an S3 request. Its name is in lower case. */
 export function faultOfWriteHeader(method: string, name: string, value: string): Fault | undefined {
   return rules.get(name)?.(value.trim(), method)
 }

@@ -118,7 +118,7 @@ export async function openServer(given: ServerOptions): Promise<OpenServer> {
     const replicator = await Replicator.open(daemon)
     closers.push(() => replicator.close())
     if (member !== undefined && !isCommand) closers.push(() => waitForSiblings(tree, watch, options.onNote))
-    const { images, limits, s3Domains, trustedProxies } = options
+    const { images, limits, s3Domains, trustedProxies, encryptedDisks } = options
     const spoolDirectory = options.spoolDirectory ?? join(directory, dataFiles.spool)
     const otherJobs = () => [...jobs.status(), ...replicator.jobs]
     const serving = {
@@ -127,6 +127,7 @@ export async function openServer(given: ServerOptions): Promise<OpenServer> {
       limits,
       s3Domains,
       trustedProxies,
+      encryptedDisks,
       requestLog: options.requestLog,
     }
     const coordinator = await Coordinator.open({ ...daemon, ...serving, otherJobs, mayLead: !isCommand })

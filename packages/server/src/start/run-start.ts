@@ -64,6 +64,7 @@ const schema = z
     s3Domain: s3DomainArgument,
     trustedProxy: trustedProxyArgument,
     allowForwarded: z.boolean(),
+    encryptedDisks: z.boolean(),
     disk: repeatable,
     replica: repeatable,
     grow: repeatable.refine(
@@ -107,6 +108,7 @@ export async function runStart(given: unknown, signal: AbortSignal): Promise<num
     workers: workerCountOf(options.workers),
     s3Domains: options.s3Domain,
     trustedProxies: options.trustedProxy,
+    encryptedDisks: options.encryptedDisks,
     requestLog: options.requestLog,
     allowForwarded: options.allowForwarded,
     disks: options.disk,

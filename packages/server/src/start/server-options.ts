@@ -40,6 +40,7 @@ export interface ServerOptions extends AlertOptions {
   readonly images?: ImageOptions | undefined
   readonly s3Domains?: readonly string[] | undefined
   readonly trustedProxies?: readonly string[] | undefined
+  readonly encryptedDisks?: boolean | undefined
   readonly requestLog?: string | undefined
   readonly backups?: readonly BackupSchedule[] | undefined
   /** Undefined: the record of the last `backpack start` stays. */

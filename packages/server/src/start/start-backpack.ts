@@ -48,6 +48,7 @@ const optionsSchema = z
       .readonly()
       .optional(),
     allowForwarded: z.boolean().optional(),
+    encryptedDisks: z.boolean().optional(),
     disks: z.array(text).readonly().optional(),
     replicas: z.array(text).readonly().optional(),
     clusterSecret: clusterSecretSchema.optional(),

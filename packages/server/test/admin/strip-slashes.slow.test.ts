@@ -1,4 +1,5 @@
 // `bucket strip-slashes` on a server. tools/test/s3-clients/minio-comparison.release.test.ts compares the result with MinIO.
+import { openTree, setBucketSettings } from '@backpack/cluster-model'
 import { runHosted } from '@backpack/test-cluster/command-host'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import aws4 from 'aws4'
@@ -35,7 +36,7 @@ async function startedServer() {
     const response = await fetch(server.url + path, init)
     return `${response.status} ${await response.text()}`
   }
-  return { ...server, run, send }
+  return { ...server, directory, run, send }
 }
 
 test('only an empty bucket can opt in, and it keeps the setting when it is recovered', async () => {
@@ -59,6 +60,9 @@ test('only an empty bucket can opt in, and it keeps the setting when it is recov
   await signed.status('PUT', '/moved///a', 'a')
   await run('bucket strip-slashes moved')
   expect(await signed.keys('moved')).toEqual(['a'])
+  await signed.status('PUT', '/moved//u//1.jpg', '1')
+  expect([await signed.get('/moved/u/1.jpg'), await signed.get('/moved/u//1.jpg')]).toEqual(['1', 404])
+  await signed.status('DELETE', '/moved/u/1.jpg')
 
   const before = new Date().toISOString()
   expect([await signed.status('DELETE', '/moved//a'), await signed.status('DELETE', '/moved')]).toEqual([
@@ -70,6 +74,36 @@ test('only an empty bucket can opt in, and it keeps the setting when it is recov
   }
   const again = s3Client(url, { accessKeyId: 'again', secretAccessKey: secretKey })
   expect(await again.get('/moved//a')).toBe('a')
+})
+
+test('a bucket that keeps repeated slashes goes on doing so while it has such a key', async () => {
+  const { run, signed, directory } = await startedServer()
+  await run('bucket add plain')
+  const tree = await openTree({ file: join(directory, 'cluster.json') })
+  for (const name of ['photos', 'plain'])
+    await setBucketSettings(tree, { name, settings: { stripsSlashes: true } })
+  await tree.close()
+  await expect.poll(() => signed.status('HEAD', '/plain//')).toBe(400)
+  await signed.status('PUT', '/photos//u//1.jpg', '1')
+  await signed.status('PUT', '/plain/u/1.jpg', '1')
+  expect(await run('bucket strip-slashes photos', 1)).toContain('u//1.jpg')
+  await run('bucket strip-slashes plain')
+  for (const name of ['photos', 'plain']) expect(await signed.get(`/${name}//u//1.jpg`)).toBe('1')
+})
+
+test('a rewind from a backup names the keys that the bucket now refuses, and restores the rest', async () => {
+  const { run, signed, directory } = await startedServer()
+  const backup = temporaryDirectory()
+  for (const name of ['/a.jpg', 'c.jpg']) await signed.status('PUT', `/photos/${name}`, name)
+  expect((await runHosted('backpack', ['backup', directory, backup])).code).toBe(0)
+  const before = new Date().toISOString()
+  for (const name of ['/a.jpg', 'c.jpg']) await signed.status('DELETE', `/photos/${name}`)
+  const tree = await openTree({ file: join(directory, 'cluster.json') })
+  await setBucketSettings(tree, { name: 'photos', settings: { stripsSlashes: true } })
+  await tree.close()
+  const printed = await run(`rewind photos --to ${before} --from-backup ${backup} --yes`, 3)
+  expect(printed).toMatch(/\/a\.jpg[^]*strips leading slashes/)
+  expect(await signed.keys('photos')).toEqual(['c.jpg'])
 })
 
 test('access checks see the key without its slashes, and signatures the path as it was sent', async () => {

@@ -73,6 +73,7 @@ const guides = {
     const site = blockOf('caddyfile')
       .replace('photos.example.com {', `localhost:${port} {\nbind 127.0.0.1\ntls ${certFile} ${keyFile}`)
       .replace('127.0.0.1:12002', new URL(upstream).host)
+    expect(Number(/keepalive (\d+)s/.exec(site)?.[1])).toBeLessThan(72)
     // freePort() holds the UDP port, which HTTP/3 would need.
     const options = 'admin off\nauto_https disable_redirects\nservers {\nprotocols h1 h2\n}'
     writeFileSync(join(directory, 'Caddyfile'), `{\n${options}\n}\n${site}`)

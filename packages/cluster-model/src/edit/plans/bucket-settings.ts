@@ -82,7 +82,8 @@ const rules: Readonly<Record<keyof PlainSettings, SettingRule>> = {
   },
   stripsSlashes: {
     describe: (name, { stripsSlashes }) =>
-      `In bucket ${name}, /a.jpg and a.jpg are ${stripsSlashes === true ? 'the same key' : 'different keys'}`,
+      `In bucket ${name}, /a.jpg and a.jpg are ${stripsSlashes === undefined ? 'different keys' : 'the same key'}` +
+      (stripsSlashes === 'repeated' ? ', and so are /a//1.jpg and a/1.jpg' : ''),
     gate: { feature: 'stripped-slashes', action: 'Stripping slashes' },
   },
   hasObjectTags: {

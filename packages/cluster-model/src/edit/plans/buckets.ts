@@ -175,8 +175,8 @@ export function planAllowUser(model: ClusterModel, { name, ...given }: BucketReq
     const access = accessOfGrants(present)
     const listings = access.listings.filter((pattern) => pattern !== '*')
     const others =
-      access.writes && !writes
-        ? withExactAccess(present, { ...access, listings, location: false, writes })
+      (access.writes || access.uploads) && !writes
+        ? withExactAccess(present, { ...access, listings, location: false, writes, uploads: undefined })
         : present
     changed = withGrants(model, changed, { ...others, user: writes ? 'write' : 'read', startup: false })
   }

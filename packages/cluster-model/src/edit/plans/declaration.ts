@@ -115,8 +115,6 @@ function withoutOpening(before: Draft, bucket: DeclaredBucket, advice: string): 
   const openings = compareRights(rightsOfEntry(present), rightsOfEntry(declared)).opens.map(
     ({ text }) => `anybody may ${text}`,
   )
-  if (present.publicVariants !== undefined && declared.publicVariants === undefined)
-    openings.push('signed links to variants open their originals')
   if (openings.length === 0) return whole
   const { objects } = accessOfEntry(present)
   const within = (patterns: readonly string[], others: readonly string[]) =>

@@ -37,7 +37,8 @@ export function withGrants(model: ClusterModel, entry: BucketEntry, wanted: Publ
 
 function withoutWrites(grants: PublicGrants): PublicGrants {
   const { acl, direct } = grants
-  return { ...grants, acl: acl && 'public-read', direct: direct && { ...direct, writes: false } }
+  const reading = acl === 'list' || acl === 'list-write' ? 'list' : 'public-read'
+  return { ...grants, acl: acl && reading, direct: direct && { ...direct, writes: false } }
 }
 
 function withAnybody(model: ClusterModel, acl: AccessList, grants: PublicGrants): AccessList {

@@ -62,6 +62,8 @@ export function checkRight(
   // A wrong signature is reported even where none is needed.
   if (
     isPublic(bucket, right, subject) &&
+    // The console's writes have no `use`. They move and restore objects, which would reveal them.
+    (right !== 'write' || use !== undefined) &&
     (sender === undefined || verifiedAnywhere(snapshot, sender) !== undefined)
   )
     return bucket
@@ -87,6 +89,7 @@ export function isPublic({ publicAccess, objectAcls }: NamedBucket, right: Right
   if (right === 'getPublicObject') return objectAcls !== undefined
   if (publicAccess === undefined) return false
   if (right === 'getObject') return matchesPattern(publicAccess.objects, subject)
+  if (right === 'write') return publicAccess.uploads === true
   if (right === 'listObjects') return matchesPattern(publicAccess.listings, subject)
   if (right === 'headBucket') return publicAccess.listings.includes('*')
   return right === 'getLocation' && publicAccess.location

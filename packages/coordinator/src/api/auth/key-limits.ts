@@ -15,6 +15,9 @@ import type { Signature } from './signature.js'
  */
 export type KeyUse = 'visit' | 'list' | 'read' | 'create' | 'change' | 'change each'
 
+export const noDeleteAdvice =
+  'A program that replaces or deletes files of its own, such as restic or tus, needs a key without --no-delete'
+
 const keysBySnapshot = new WeakMap<object, ReadonlyMap<string, readonly LimitedKey[]>>()
 
 /** The limited key of the bucket that has signed the request. It may have expired. */
@@ -70,8 +73,10 @@ export function refusalOf(key: LimitedKey, use: KeyUse | undefined, subject: str
   if (use === undefined) return `The key ${user} has limits, and this request needs a key without limits`
   const changes = use === 'change' || use === 'change each'
   if ((changes || use === 'create') && !write) return `The key ${user} is read-only`
-  if (changes && noDelete) return `The key ${user} may not delete or change objects`
+  if (changes && noDelete) return `The key ${user} may not delete or change objects. ${noDeleteAdvice}`
   if (use === 'visit' || use === 'change each' || subject.startsWith(prefix)) return undefined
+  if (`${subject}/` === prefix)
+    return `The key ${user} may use only the folder ${JSON.stringify(prefix)}: end its name with the slash`
   return use === 'list'
     ? `The key ${user} may list only with a prefix that begins with ${JSON.stringify(prefix)}`
     : `The key ${user} may use only the objects whose keys begin with ${JSON.stringify(prefix)}`

@@ -3,7 +3,8 @@ import { type Shard } from '@backpack/cluster-model'
 import { ClusterError, refuseConditions, uncached } from '@backpack/protocol'
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import { checkAccess, type Credentials, isPersonal } from '../auth/check-access.js'
-import { readCredentials } from '../auth/read-credentials.js'
+import { firstOf, readCredentials } from '../auth/read-credentials.js'
+import { isImageParameter } from '../common/image-parameters.js'
 import type { GatewayContext } from './gateway-context.js'
 import { type GatewayTarget, parseGatewayTarget } from './gateway-request.js'
 import type { Core } from '../../core/index.js'
@@ -54,6 +55,7 @@ function authorize(context: GatewayContext, request: FastifyRequest, { raw }: Fa
       if (right === 'write') refuseConditions(request.headers)
       request.shard = shardOf(context.core, request.target)
       checkAccess(request.shard?.access ?? 'closed', { credentials, right })
+      if (right === 'read' && request.shard?.access !== 'open') refuseVariantLink(request.target)
       return
     }
     case 'admin': {
@@ -71,6 +73,19 @@ function authorize(context: GatewayContext, request: FastifyRequest, { raw }: Fa
     default:
       checkAccess('open', { credentials, right: 'read' })
   }
+}
+
+/** The signature of a link is also valid in a header, so only its signed `user` shows that it is a link. */
+function refuseVariantLink({ query = [] }: GatewayTarget): void {
+  // Here, a number in `size` is the length of a slice.
+  const isOfVariant = query.some(
+    ([name, value]) => isImageParameter(name) && (name === 'size' ? /\D/.test(value) : value !== ''),
+  )
+  if (isOfVariant && firstOf(query, 'user') !== undefined)
+    throw new ClusterError(
+      'ACCESS_DENIED',
+      'A link to a variant does not open the original: send it to an image server',
+    )
 }
 
 /**

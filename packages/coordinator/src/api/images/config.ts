@@ -8,7 +8,7 @@ import { dirname, resolve } from 'node:path'
 import * as z from 'zod'
 import { withDefaultLimits } from './default-limits.js'
 import { type Marks, markSchema, readMarks } from './marks.js'
-import { expectedRatio, readRatio } from './parameters.js'
+import { expectedRatio, readRatio } from '../common/image-parameters.js'
 import { parseVariantText } from './parse-variant.js'
 import type { ImageLimits, ImageOptions } from '../../core/index.js'
 

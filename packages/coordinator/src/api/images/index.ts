@@ -4,7 +4,7 @@ import type { ImageService } from './serve/image-service.js'
 import type { Core } from '../../core/index.js'
 
 export type { ImageContext, ImageService }
-export { isImageParameter } from './parameters.js'
+export { isImageParameter } from '../common/image-parameters.js'
 
 /** `strict` applies unless the configuration has that key. */
 export async function openImageService(

@@ -19,7 +19,7 @@ import {
   type QueryPairs,
   readParameters,
   type Values,
-} from './parameters.js'
+} from '../common/image-parameters.js'
 
 export interface ParsedQuery {
   /** Undefined if the query requests the original. */

@@ -1,5 +1,4 @@
 // Handles every S3 request: target → signature → operation → permission → response. Errors are converted to XML documents here.
-import { faultOfWriteHeader } from '@backpack/http-server'
 import {
   codeOf,
   detailOf,
@@ -18,16 +17,18 @@ import { isForeignAuthorization, type Signature } from '../auth/signature.js'
 import { noteSigningTime } from '../auth/signing-time.js'
 import { isLinkV2, readLinkV2, signedHeaderV2 } from '../auth/sigv2.js'
 import { readClaim, SignatureV4 } from '../auth/sigv4.js'
-import { asApiError, apiStatuses, ApiError } from '../common/api-error.js'
+import { asApiError, apiStatuses, ApiError, noSuchKey } from '../common/api-error.js'
 import { countedStatus, isDropped } from '../common/count-traffic.js'
 import type { RequestHead } from '../common/fast-path.js'
 import { type ResponseHeaders, type ApiResponse, type ApiRequest, asHeaderValue } from '../common/messages.js'
 import { normalTarget } from '../common/normal-target.js'
+import { checkProtection, encryptionHeader } from '../common/protection.js'
 import { bucketOfHost, invalidUri, parseTarget, type Target } from '../common/target.js'
-import { crc32Header } from './body/checksums.js'
+import { checksumOfNothing, crc32Header } from './body/checksums.js'
 import { hasBody, refuseBody, checkBucketConfiguration, pathStyleRequired } from './body/unexpected-body.js'
 import { senderOf } from '../auth/client-actor.js'
 import { allowedBucket, type Call } from './call.js'
+import { checkWriteHeaders, refuseUnusedConditions } from './check-headers.js'
 import { createBucket } from './operations/buckets.js'
 import { checkVersionId, refuseDeferredDelete } from './operations/conditions.js'
 import { copySourceHeader } from './operations/copy-object.js'
@@ -43,24 +44,7 @@ import { errorDocument, xmlType } from './xml.js'
 const objectOperation = /^(?:Put|Get|Copy|Delete)Object$/
 
 const movedHeader =
-  /^x-amz-(?!(?:algorithm|credential|date|expires|signedheaders|signature|content-sha256)$)/i
-const lockHeader = /^x-amz-(?:bucket-)?object-lock-/i
-const noLock = /^(?:off|false|)$/i
-/** The SDK for JavaScript puts the checksum of an empty body into every link for an upload. */
-const checksumOfNothing = 'AAAAAA=='
-
-/** To ignore one of these would lose data, or leave it without a protection that its owner relies on. */
-const unimplemented: ReadonlySet<string> = new Set([
-  'if-unmodified-since',
-  'x-amz-if-match-initiated-time',
-  'x-amz-if-match-last-modified-time',
-  'x-amz-if-match-size',
-  'x-amz-server-side-encryption-customer-key',
-  'x-amz-write-offset-bytes',
-])
-
-/** S3 has rules of its own for these. */
-const checkedLater: ReadonlySet<string> = new Set(['content-encoding', 'content-md5'])
+  /^(?:content-md5$|x-amz-(?!(?:algorithm|credential|date|expires|signedheaders|signature|content-sha256)$))/i
 
 const foreignAuthorizationAdvice =
   'The Authorization header is not an S3 signature, and was ignored. If the client signed the request, a proxy has replaced the header.'
@@ -170,10 +154,20 @@ async function operate(
   try {
     return await perform(call, route)
   } catch (error) {
+    if (operation === getObject) await reportListableAsMissing(call, error)
     // ACLs have replaced the public grant during the read. Its result may have been a private object, so the read is repeated.
     if (right !== 'getObject' || readingRight(core.snapshot(), signature, target) === right) throw error
     return await perform({ ...call, right: 'getPublicObject' }, route)
   }
+}
+
+/** As at Amazon, a stranger who may list a bucket learns that a key is missing, even if its objects are private. */
+async function reportListableAsMissing({ core, signature, target }: Call, error: unknown): Promise<void> {
+  if (signature !== undefined || !(error instanceof ApiError) || error.apiCode !== 'AccessDenied') return
+  const isListable = () =>
+    core.snapshot().buckets.get(target.bucket)?.publicAccess?.listings.includes('*') === true
+  if (isListable() && (await core.bucket(target.bucket).head(target.key)) === undefined && isListable())
+    throw noSuchKey(target.key)
 }
 
 async function perform(
@@ -187,12 +181,13 @@ async function perform(
     // CORS rules apply to objects. A page that they allow to upload may not change the rules.
     const cors = right === 'write' ? core.snapshot().buckets.get(target.bucket)?.cors : undefined
     refuseForeignPage(cors ?? [], request)
-    checkWriteHeaders(request)
+    checkWriteHeaders(call)
     if (call.use === 'create') refuseDeferredDelete(call)
     // For objects, the core checks this just before it writes.
     if (right !== 'write') await requireWaiting(request.requester)
   }
-  refuseObjectLock(request, target)
+  checkProtection(core, request, target)
+  refuseUnusedConditions(request, operation)
   refuseMinioHeader(request)
   checkVersionId(target.query.get('versionId') || undefined)
   if (right === undefined) return await operation(call, perform)
@@ -213,7 +208,10 @@ async function perform(
     request.requester.authorize = authorize
     request.requester.keyOf = keyOf
   }
-  return await operation(call, perform)
+  const response = await operation(call, perform)
+  // checkProtection() has accepted it, so the disks are encrypted.
+  if (request.headers.get(encryptionHeader) === 'AES256') response.headers[encryptionHeader] = 'AES256'
+  return response
 }
 
 /** Undefined for an anonymous request. Throws ApiError. */
@@ -313,29 +311,4 @@ function withHeadersOfLink(request: ApiRequest, signature: Signature, target: Ta
     headers.set(name, asHeaderValue(value))
   }
   return (headers ?? signed) === request.headers ? request : { ...request, headers: headers ?? signed }
-}
-
-/** Throws ApiError if a write requests an unsupported feature. */
-function checkWriteHeaders({ method, headers }: ApiRequest): void {
-  for (const [name, value] of headers) {
-    if (unimplemented.has(name))
-      throw new ApiError('NotImplemented', `Backpack does not implement the header ${name}`, { Header: name })
-    // The content type of a POST also becomes that of an object, and stores reject the form content type.
-    const fault = checkedLater.has(name)
-      ? undefined
-      : faultOfWriteHeader(name === 'content-type' ? 'PUT' : method, name, value)
-    if (fault !== undefined) throw new ApiError('InvalidRequest', fault.error)
-  }
-}
-
-/** Throws NotImplemented if a header or a parameter requests an object lock. */
-function refuseObjectLock({ headers }: ApiRequest, { parameters }: Target): void {
-  for (const [name, value] of headers) refuseLock(name, value)
-  for (const [name, value] of parameters) refuseLock(name, value)
-}
-
-function refuseLock(name: string, value: string): void {
-  if (!lockHeader.test(name) || noLock.test(value)) return
-  const message = `Backpack has no object lock, so ${name} would protect nothing: leave it out`
-  throw new ApiError('NotImplemented', message, { Header: name })
 }

@@ -92,13 +92,24 @@ const ofBucket = routes({
   'DELETE tagging': [deleteBucketTagging, 'manage'],
 })
 
+const putOrCopyObject = uploadOrCopy(putObject, copyObject)
+
+/** They evaluate If-Match and If-None-Match. */
+export const conditionalOperations: ReadonlySet<Operation> = new Set([
+  getObject,
+  getObjectAttributes,
+  putOrCopyObject,
+  completeMultipartUpload,
+  deleteObject,
+])
+
 const ofObject = routes({
   HEAD: limited('read', [getObject, 'getObject']),
   GET: limited('read', [getObject, 'getObject']),
   'GET acl': limited('read', [getAcl, 'read']),
   'GET attributes': limited('read', [getObjectAttributes, 'read']),
   'GET uploadId': limited('read', [listParts, 'list']),
-  PUT: limited('create', [uploadOrCopy(putObject, copyObject), 'write', 'upload']),
+  PUT: limited('create', [putOrCopyObject, 'write', 'upload']),
   'PUT acl': limited('change', [putObjectAcl, 'write', 'document']),
   'PUT uploadId': limited('create', [uploadOrCopy(uploadPart, uploadPartCopy), 'write', 'upload']),
   'POST uploads': limited('create', [createMultipartUpload, 'write']),

@@ -24,7 +24,15 @@ test('a link grants access only to what it was signed for', async () => {
   const read = linkTo('GET', '/get/1/cat.jpg')
   const write = linkTo('PUT', '/upload/1/cat.jpg')
   expect(await request(gatewayPort, 'GET', read)).toBe(200)
+  const variant = signLink({
+    ...{ method: 'GET', path: '/get/1/cat.jpg', query: { w: '400' }, user: 'wendy', token: tokenOf('wendy') },
+    expiresAtSeconds: Math.floor(Date.now() / 1000) + secondsAhead,
+  })
+  const [unsigned = '', signature] = variant.split('&signature=')
+  const headers = { authorization: `Backpack wendy:${signature}` }
+  expect((await send(gatewayPort, 'GET', unsigned, { headers })).status).toBe(403)
   const others = {
+    'the original of a variant': [gatewayPort, 'GET', variant],
     'another bucket': [gatewayPort, 'GET', read.replace('/1/', '/2/')],
     'another name': [gatewayPort, 'GET', read.replace('cat', 'tax')],
     'another purpose': [gatewayPort, 'GET', read.replace('/get/', '/lookup/')],

@@ -8,7 +8,7 @@ import { transformUrl } from 'unpic'
 import { expect, test } from 'vitest'
 import { parseTarget } from '../../../src/api/common/target.js'
 import { type ImageConfig, readImageConfig } from '../../../src/api/images/config.js'
-import { implementedNames, isImageParameter } from '../../../src/api/images/parameters.js'
+import { implementedNames, isImageParameter } from '../../../src/api/common/image-parameters.js'
 import {
   allowedVariant,
   ignoredHeader,

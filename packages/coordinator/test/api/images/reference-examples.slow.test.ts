@@ -4,7 +4,7 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import sharp from 'sharp'
 import { expect, test } from 'vitest'
-import { parameterNames } from '../../../src/api/images/parameters.js'
+import { parameterNames } from '../../../src/api/common/image-parameters.js'
 import { shown, smallImages } from './small-images.js'
 
 const page = readFileSync(new URL('../../../../../docs/reference/images.md', import.meta.url), 'utf8')

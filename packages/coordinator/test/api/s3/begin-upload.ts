@@ -9,10 +9,12 @@ export async function beginUpload(start: typeof ownS3, key: string) {
     'UploadId',
   )
   const upload = `/photos/${key}?uploadId=${id}`
-  const part = async (number: number, body: Buffer | string) =>
+  const part = async (number: number, body: Buffer | string, headers = {}) =>
     partXml(
       number,
-      (await s3.ask(`PUT ${upload}&partNumber=${number}`, { body, framing: 'unsigned' })).headers['etag']!,
+      (await s3.ask(`PUT ${upload}&partNumber=${number}`, { body, headers, framing: 'unsigned' })).headers[
+        'etag'
+      ]!,
     )
   const complete = (parts: string, headers = {}) =>
     s3.ask(`POST ${upload}`, { headers, body: `<CompleteMultipartUpload>${parts}</CompleteMultipartUpload>` })

@@ -72,7 +72,7 @@ test('parts get the checksum of their upload without declaring it, and a complet
   expect(`${all('ChecksumSHA256').join()}-1`).toBe(compositeOf('one'))
 })
 
-test('a checksum that only the client has computed is not stored', async () => {
+test('a checksum that only the client has computed is refused', async () => {
   const { coordinator } = await sharedS3()
   const { uploadId, complete } = await begin('claimed', withSha256)
   const address = { name: 'claimed', uploadId, number: 1 }
@@ -80,7 +80,8 @@ test('a checksum that only the client has computed is not stored', async () => {
   const done = await complete(listing(partXml(1, etag), sha256('lie')), {
     'x-amz-checksum-sha256': compositeOf('lie'),
   })
-  expect(done.outcome).toBe('200')
+  expect(done.outcome).toBe('400 InvalidPart')
+  expect((await complete(partXml(1, etag))).outcome).toBe('200')
   for (const target of ['claimed', 'claimed?partNumber=1'])
     expect(await checksumsOf(target)).toEqual({ crc32: crc32Of('one'), type: 'FULL_OBJECT' })
 })

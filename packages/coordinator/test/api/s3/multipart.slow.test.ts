@@ -40,7 +40,7 @@ test.each([
   const listed: string[] = []
   for (const [at, piece] of pieces.entries())
     listed.push(
-      (await part(at + 1, piece)).replace(
+      (await part(at + 1, piece, { [header]: digests[at]!.toString('base64') })).replace(
         '<ETag>',
         `<${field}>${digests[at]!.toString('base64')}</${field}><ETag>`,
       ),

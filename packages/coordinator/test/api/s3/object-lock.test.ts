@@ -1,7 +1,9 @@
-// Backpack has no object lock, so a request that asks for one must not succeed.
+// A request that asks for a protection or a check must get it, or fail.
 import { expect, test } from 'vitest'
 import { sharedFixture } from '../../helpers/shared-fixture.js'
 import { beginUpload, ownS3 } from './begin-upload.js'
+import { formOf, formType, signPolicy } from './forms.js'
+import { smallS3 } from './small-s3.js'
 
 const sharedS3 = sharedFixture(ownS3)
 
@@ -11,6 +13,13 @@ test.each([
   ['x-amz-object-lock-legal-hold', 'ON'],
   ['x-amz-bucket-object-lock-enabled', 'True'],
   ['x-amz-bucket-object-lock-token', 'any'],
+  ['x-amz-server-side-encryption', 'AES256'],
+  ['x-amz-server-side-encryption', 'aws:kms'],
+  ['x-amz-server-side-encryption-aws-kms-key-id', 'mine'],
+  ['x-amz-server-side-encryption-customer-algorithm', 'AES256'],
+  ['x-amz-copy-source-server-side-encryption-customer-key', 'a2V5'],
+  ['x-amz-object-ownership', 'BucketOwnerEnforced'],
+  ['x-amz-mfa', '1 123456'],
 ])('%s: %s is not implemented, in a header or in the query', async (name, value) => {
   const { outcome, upload } = await beginUpload(sharedS3, 'locked')
   const headers = { [name]: value }
@@ -41,11 +50,87 @@ test('headers that ask for no protection are accepted', async () => {
     'x-amz-object-lock-legal-hold': 'OFF',
     'x-amz-acl': 'private',
     'x-amz-storage-class': 'GLACIER',
-    'x-amz-server-side-encryption': 'AES256',
+    'x-amz-expected-bucket-owner': 'backpack',
   }
   expect(await outcome('PUT /photos/a', { headers })).toBe('200')
   expect(await outcome('PUT /photos/a', { headers, expiresIn: 60 })).toBe('200')
   expect(await outcome('PUT /plain', { headers: { 'x-amz-bucket-object-lock-enabled': 'False' } })).toBe(
     '200',
   )
+})
+
+const wrongDigest = { 'content-digest': `sha-256=:${Buffer.alloc(32).toString('base64')}:` }
+
+test.each([
+  ['PUT /photos/b', { 'x-amz-expected-bucket-owner': '111122223333' }, '403 AccessDenied'],
+  ['GET /photos/b', { 'x-amz-expected-bucket-owner': '111122223333' }, '403 AccessDenied'],
+  [
+    'PUT /photos/b',
+    { 'x-amz-copy-source': 'photos/a', 'x-amz-source-expected-bucket-owner': '1' },
+    '403 AccessDenied',
+  ],
+  ['PUT /photos/b', { 'x-amz-acl': 'authenticated-read' }, '501 NotImplemented'],
+  ['PUT /photos/b', { 'x-amz-grant-read': 'id="otto"' }, '501 NotImplemented'],
+  ['PUT /photos/b', { 'x-amz-checksum-blake3': 'AAAA' }, '400 InvalidRequest'],
+  ['PUT /photos/b', { 'x-amz-trailer': 'x-amz-checksum-blake3' }, '400 InvalidRequest'],
+  ['PUT /photos/b', wrongDigest, '400 BadDigest'],
+  ['PUT /photos/b', { 'x-backpack-copies': '2' }, '501 NotImplemented'],
+  ['PUT /photos/b?If-Match=abc', {}, '400 InvalidRequest'],
+  [
+    'PUT /photos/b',
+    { 'x-amz-copy-source': 'photos/a', 'x-amz-checksum-crc32': 'AAAAAQ==' },
+    '400 InvalidRequest',
+  ],
+  [
+    'PUT /photos/b',
+    { 'x-amz-copy-source': 'photos/a', 'x-amz-copy-source-range': 'bytes=0-0' },
+    '501 NotImplemented',
+  ],
+  ['POST /photos/b?uploads', { 'x-amz-checksum-algorithm': 'BLAKE3' }, '400 InvalidRequest'],
+  ['POST /photos/b?uploads', { 'if-none-match': '*' }, '501 NotImplemented'],
+  ['DELETE /photos?cors', { 'if-match': '"abc"' }, '501 NotImplemented'],
+])('%s with %j gets %s', async (line, headers, result) => {
+  const { outcome } = await sharedS3()
+  expect([await outcome(line, { headers }), await outcome('HEAD /photos/b')]).toEqual([result, '404'])
+})
+
+test('forms, the plain API and the library refuse such demands too', async () => {
+  const { outcome, url, coordinator } = await sharedS3()
+  const encryption = { 'x-amz-server-side-encryption': 'AES256' }
+  for (const demand of [encryption, { 'if-unmodified-since': new Date(0).toUTCString() }]) {
+    const fields = { key: 'c', ...demand }
+    const body = formOf([
+      ...Object.entries({ ...fields, ...signPolicy([{ bucket: 'photos', ...fields }]) }),
+      ['file', 'c', 'c'],
+    ])
+    expect(
+      await outcome('POST /photos', { user: undefined, body, headers: { 'content-type': formType } }),
+    ).toBe('501 NotImplemented')
+  }
+  for (const headers of [
+    encryption,
+    { 'x-amz-checksum-crc32': 'AAAAAQ==' },
+    { 'x-backpack-if-none-match': '*' },
+  ])
+    expect((await fetch(`${url}/c`, { method: 'PUT', body: 'c', headers })).status).toBe(400)
+  const photos = coordinator.bucket('photos')
+  const bytes = Buffer.from('c')
+  for (const call of [
+    () => photos.put('c', bytes, { ServerSideEncryption: 'AES256' } as never),
+    () => photos.put('c', bytes, { IfNoneMatch: '*' } as never),
+    () => photos.uploads.begin('c', { ifNoneMatch: '*' } as never),
+    () => coordinator.put('c', bytes, { ifNoneMatch: '*' } as never),
+  ])
+    await expect(call()).rejects.toMatchObject({ code: 'INVALID_OPTIONS' })
+})
+
+test('disks that are declared encrypted satisfy AES256, but no demand for a key', async () => {
+  const { ask, outcome } = await smallS3({ options: { encryptedDisks: true } })
+  const name = 'x-amz-server-side-encryption'
+  expect(await ask('PUT /photos/a', { headers: { [name]: 'AES256' } })).toMatchObject({
+    outcome: '200',
+    headers: { [name]: 'AES256' },
+  })
+  for (const headers of [{ [name]: 'aws:kms' }, { [`${name}-customer-algorithm`]: 'AES256' }])
+    expect(await outcome('PUT /photos/a', { headers })).toBe('501 NotImplemented')
 })

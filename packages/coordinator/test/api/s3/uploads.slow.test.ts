@@ -153,7 +153,7 @@ describe.each([true, false])('with fast path: %s', (fastLane) => {
   })
 })
 
-test('each algorithm is verified in a header and in a trailer, and unknown ones are accepted', async () => {
+test('each algorithm is verified in a header and in a trailer, and unknown ones are refused', async () => {
   const { ask, outcome } = await smallS3()
   const body = '123456789'
   const sums = {
@@ -178,7 +178,7 @@ test('each algorithm is verified in a header and in a trailer, and unknown ones 
   }
   expect(
     await outcome('PUT /photos/a', { body, framing: 'unsigned', trailer: 'x-amz-checksum-new:AA==' }),
-  ).toBe('200')
+  ).toBe('400 InvalidRequest')
 })
 
 test('a link has its metadata in the query, and the checksum of an empty body', async () => {

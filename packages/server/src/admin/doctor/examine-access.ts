@@ -34,7 +34,12 @@ function judgeAccess(snapshot: ClusterSnapshot, areShardsServed: boolean): Findi
   const warn = (says: string, remedy: string) => findings.push({ check, state: 'warn', says, remedy })
   const program = programFor(snapshot)
   const importLists = `${program} bucket import FILE`
-  for (const { name, access } of buckets.values()) {
+  for (const { name, access, publicAccess } of buckets.values()) {
+    if (publicAccess?.uploads === true)
+      warn(
+        `Everybody can write to bucket ${name}, because of its ACL`,
+        `End that: ${program} bucket deny ${name} '*'`,
+      )
     if (access === 'open')
       warn(
         `Everybody can read and write bucket ${name}`,

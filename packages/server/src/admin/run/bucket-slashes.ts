@@ -1,5 +1,5 @@
 // `bucket strip-slashes`. Afterwards no request can name an object whose key begins with a slash, so the bucket must not have one.
-import { processActor, readCluster, setBucketSettings } from '@backpack/cluster-model'
+import { type NamedBucket, processActor, readCluster, setBucketSettings } from '@backpack/cluster-model'
 import { CliError, parseArguments, showName } from '@backpack/command-line'
 import type { CoreBucket } from '@backpack/coordinator/core'
 import { coreShape } from '../cluster-options.js'
@@ -12,7 +12,7 @@ export async function runBucketStripSlashes(given: unknown, signal: AbortSignal)
   const { name, ...args } = parseArguments(gatedSchema.extend(coreShape), given)
   const options = { dryRun: args.dryRun, signal, actor: processActor('command') }
   const refusal = (content: string) =>
-    new CliError(`Bucket ${name} has ${content}, and only an empty bucket can begin to strip slashes.`, {
+    new CliError(`Bucket ${name} has ${content}, so stripping slashes could make objects unreachable.`, {
       advice: `Use a new bucket: ${commandText(args, ['bucket', 'add', 'NAME'])}`,
     })
   async function work(server: Server): Promise<void> {
@@ -20,19 +20,21 @@ export async function runBucketStripSlashes(given: unknown, signal: AbortSignal)
     const present = (await readCluster(tree)).buckets.get(name)
     if (present === undefined) throw new CliError(`There is no bucket ${showName(name)}.`)
     const core = await server.core()
-    const set = async (stripsSlashes: true | undefined) => {
+    const set = async (stripsSlashes: NamedBucket['stripsSlashes']) => {
       const request = { name, settings: { stripsSlashes }, storeFeatures: await core.replicas.features() }
       return withConfirmation(tree, await setBucketSettings(tree, request, options), options)
     }
-    if (present.stripsSlashes === true) return printReport(await set(true), args)
+    if (present.stripsSlashes === 'repeated') return printReport(await set('repeated'), args)
     const bucket = core.bucket(name)
-    const content = present.origin === undefined ? await contentOf(bucket, '', signal) : 'an origin'
+    const findObstacle = (prefix: string) =>
+      present.stripsSlashes === true ? findRepeatedSlash(bucket, signal) : contentOf(bucket, prefix, signal)
+    const content = present.origin === undefined ? await findObstacle('') : 'an origin'
     if (content !== undefined) throw refusal(content)
-    const report = await set(true)
+    const report = await set('repeated')
     // An upload may have come between the check and the edit.
-    const late = args.dryRun ? undefined : await contentOf(bucket, '/', signal)
+    const late = args.dryRun ? undefined : await findObstacle('/')
     if (late === undefined) return printReport(report, args)
-    await set(undefined)
+    await set(present.stripsSlashes)
     throw refusal(late)
   }
   return withServer(args, work, { signal })
@@ -49,5 +51,21 @@ async function contentOf(
   if ((await bucket.uploads.list({ prefix, limit: 1 })).uploads.length > 0) return 'unfinished uploads'
   for await (const { name } of await bucket.listTrash({ prefix: '/', signal }))
     return `${showName(name)} in its trash`
+  return undefined
+}
+
+/** For a bucket that strips only leading slashes. There, the key `/a//1.jpg` reaches `a//1.jpg`, and must go on doing so. */
+async function findRepeatedSlash(bucket: CoreBucket, signal: AbortSignal): Promise<string | undefined> {
+  if ((await bucket.uploads.list({ limit: 1 })).uploads.length > 0) return 'unfinished uploads'
+  let after: string | undefined
+  do {
+    signal.throwIfAborted()
+    const { photos, next } = await bucket.list({ after })
+    const found = photos.find(({ name }) => name.includes('//'))
+    if (found !== undefined) return `the key ${showName(found.name)}`
+    after = next
+  } while (after !== undefined)
+  for await (const { name } of await bucket.listTrash({ signal }))
+    if (name.includes('//')) return `${showName(name)} in its trash`
   return undefined
 }

@@ -129,11 +129,9 @@ function renderNamed(buckets: readonly NamedBucket[]): string[] {
     const origins = cors.flatMap((rule) => rule.origins).join(' ') || 'none'
     return rowsOf([name, shards.map(({ id }) => id).join(','), origins], access)
   })
-  const sentences = buckets.map((bucket) => {
-    const links =
-      bucket.publicVariants === undefined ? '' : ' A signed link to a variant does not open its original.'
-    return showName(`${describePublicBucket(bucket.name, publicRightsOf(bucket))}.${links}`)
-  })
+  const sentences = buckets.map((bucket) =>
+    showName(`${describePublicBucket(bucket.name, publicRightsOf(bucket))}.`),
+  )
   return [...formatTable(['bucket', 'shards', 'CORS', 'user', 'may', 'token'], rows), '', ...sentences, '']
 }
 
@@ -146,7 +144,7 @@ function renderOrigins(buckets: readonly NamedBucket[]): string[] {
 
 function renderLimits(buckets: readonly NamedBucket[]): string[] {
   const lines = buckets.flatMap(({ name, quotaBytes, limitedKeys, stripsSlashes }) => [
-    ...(stripsSlashes === true ? [`Bucket ${name} strips leading slashes from keys.`] : []),
+    ...(stripsSlashes !== undefined ? [`Bucket ${name} strips leading slashes from keys.`] : []),
     ...(quotaBytes === undefined ? [] : [`Bucket ${name} has a quota of ${formatBytes(quotaBytes)}.`]),
     ...(limitedKeys === undefined
       ? []

@@ -47,7 +47,7 @@ export async function runImport(given: unknown, signal: AbortSignal): Promise<nu
     return await withBucket({ ...args, acls: args.acls === true }, signal, async (target, { tree }) => {
       const hasKey = side.kind === 's3' && side.address.key !== undefined
       const bucket = target.model()
-      if (bucket.stripsSlashes === true)
+      if (bucket.stripsSlashes !== undefined)
         await refuseClash(source, target, { spoolDirectory: args.spool, signal })
       const arrival = { bucket, options: args, hasKey, signal }
       await announceAcls(await warnOfArrival(source, arrival), { ...args, target: { tree, bucket } }, signal)

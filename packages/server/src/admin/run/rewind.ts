@@ -148,6 +148,11 @@ async function planAndRewind(
   const showPlan = (planned: RewindReport, leftOut?: LeftOutAdvice) => {
     const plan = inClockTime(planned)
     say([...renderPlan(folder, plan), ...(from === undefined ? [] : describeBackup(from, found, toMs))])
+    const stripsSlashes = (recovery?.removed ?? core.snapshot().buckets.get(name))?.stripsSlashes
+    if (stripsSlashes !== undefined && plan.sample.some((each) => each.name.startsWith('/')))
+      printNote(
+        'Warning: The bucket strips leading slashes now, so keys that begin with one are left out as unavailable. To get them, restore the backup into a new directory, export them, and import them here.',
+      )
     if (json && (!yes || !plan.hasSpace))
       printJson({ dryRun: true, ...about, ...reportJson(plan, leftPrivate), leftOut })
     if (!plan.hasSpace) throw noSpace(plan)

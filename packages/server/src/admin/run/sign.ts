@@ -3,7 +3,6 @@ import {
   type ClusterSnapshot,
   idTextSchema,
   type NamedBucket,
-  programFor,
   readCluster,
   type Shard,
 } from '@backpack/cluster-model'
@@ -179,14 +178,9 @@ async function tokenFor(args: SignArguments, right: { readonly writes: boolean }
     : tokenOf(shardOf(snapshot, args.shard), args.user, right)
 }
 
-/** Throws CliError if the link would be refused, or could open the original. */
-function tokenOfBucket(snapshot: ClusterSnapshot, name: string, { user, variant }: SignArguments): Secret {
+/** Throws CliError if the link would be refused. */
+function tokenOfBucket(snapshot: ClusterSnapshot, name: string, { user }: SignArguments): Secret {
   const bucket = bucketIn(snapshot, name)
-  if (variant !== undefined && bucket.publicVariants === undefined) {
-    throw new CliError(`In bucket ${name}, a link to a variant can also open the original.`, {
-      advice: `First run: ${programFor(snapshot)} bucket variants ${name} --signed-only`,
-    })
-  }
   const entry = typeof bucket.access === 'string' ? undefined : bucket.access.users.get(user)
   if (entry === undefined)
     throw new CliError(

@@ -44,7 +44,10 @@ export async function checkOrigin(
   signal: AbortSignal,
 ): Promise<CheckedOrigin> {
   const options = optionsOf(args, snapshot.buckets.get(args.name)?.origin?.options)
-  if (options?.prefix?.startsWith('/') === true && snapshot.buckets.get(args.name)?.stripsSlashes === true)
+  if (
+    options?.prefix?.startsWith('/') === true &&
+    snapshot.buckets.get(args.name)?.stripsSlashes !== undefined
+  )
     throw usageError(`prefix: bucket ${args.name} strips leading slashes, so leave them out`)
   const address = await addressOf({ source: args.source, options }, args, signal)
   const own = [

@@ -9,7 +9,9 @@ export function warnOfMinioDefaults(
   args: CoreArguments,
 ): string[] {
   return [
-    stripsSlashes !== true &&
+    stripsSlashes === true &&
+      `MinIO takes /a//1.jpg for a/1.jpg, and bucket ${name} does not. Run \`${commandText(args, ['bucket', 'strip-slashes', name])}\` again`,
+    stripsSlashes === undefined &&
       `MinIO takes /a.jpg and a.jpg for the same key, and bucket ${name} does not. If your application's keys may begin with a slash, run \`${commandText(args, ['bucket', 'strip-slashes', name])}\` before the move`,
     cors.length === 0 &&
       `By default, MinIO accepts requests from the pages of every site, and bucket ${name} from none. If browsers upload or fetch objects, run \`${commandText(args, ['bucket', 'cors', name, '*'])}\`, or name your sites in place of the star`,

@@ -5,7 +5,7 @@ import { startOptionTable as options } from '../../options/option-table.js'
 /** The options by task, with the common ones first. */
 const optionGroups = {
   Serving: ['host', 'port', 'tls-cert', 'tls-key', 'public-read', 'buckets'],
-  'Disks and copies': ['disk', 'replica', 'grow', 'cluster-secret-file'],
+  'Disks and copies': ['disk', 'replica', 'grow', 'cluster-secret-file', 'encrypted-disks'],
   Cluster: [
     'advertise',
     'zookeeper',

@@ -90,7 +90,13 @@ async function visit(site: Site, machine: TestServer, keyOf: (name: string) => s
       const other = (await verdictOf(machine.url, request)).status
       if (status < 400 ? other >= 400 : other !== status) report(request, other)
     }
-    if (status === 403) {
+    // Whoever may list the bucket learns that an object is missing, but not that its variant is.
+    const isOnlyListable =
+      status === 404 &&
+      probe.kind === 'original' &&
+      (await verdictOf(machine.url, { path: '/photos' })).status === 200 &&
+      (await verdictOf(machine.url, { path: `${same[0]!.path}?fm=json` })).status === 403
+    if (status === 403 || isOnlyListable) {
       for (const request of [...narrower, ...plain]) {
         const other = (await verdictOf(plain.includes(request) ? plainUrl : machine.url, request)).status
         if (other < 400) report(request, other)

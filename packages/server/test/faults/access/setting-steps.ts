@@ -84,7 +84,7 @@ export async function deletePolicy(owner: Owner): Promise<void> {
 export async function putBucketAcl(owner: Owner): Promise<void> {
   const acl = owner.random.pick(['private', 'public-read'])
   await owner.check(await owner.site.request('PUT', '/photos?acl', { headers: { 'x-amz-acl': acl } }), {
-    opens: ({ kind }) => acl === 'public-read' && kind !== 'write',
+    opens: ({ kind }) => acl === 'public-read' && kind === 'listing',
     mayClose: () => acl === 'private',
     mayBeRefused: hasOtherAccess(owner),
   })

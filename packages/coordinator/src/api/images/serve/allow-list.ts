@@ -2,7 +2,7 @@
 // variant, so neither the proportions of originals nor rounding let a client generate more of them. Pure.
 import { boundedSides, enlarges, sideMax, type Variant } from '@backpack/images'
 import type { ImageConfig } from '../config.js'
-import { readRatio } from '../parameters.js'
+import { readRatio } from '../../common/image-parameters.js'
 
 export interface AllowList {
   readonly widths: readonly number[]

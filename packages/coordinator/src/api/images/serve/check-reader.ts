@@ -1,6 +1,6 @@
 // Resolves an address to a photo, and checks that the sender may read it. Access to an original includes its variants, so a signed
-// link stays valid when variant parameters are added. They may also be covered by the signature. In a bucket with
-// `publicVariants`, such a signature, like no signature, gives at most a VariantReading.
+// link stays valid when variant parameters are added. A link whose signature covers them gives only a VariantReading. In a bucket
+// with `publicVariants`, so does a request without a signature.
 import type { PublicVariants, ShardAccess } from '@backpack/cluster-model'
 import { anybody, checkAccess, type Credentials, isPersonal, mayAccess } from '../../auth/check-access.js'
 import { expiresHeader, readCredentials } from '../../auth/read-credentials.js'
@@ -17,7 +17,7 @@ import type { ApiRequest } from '../../common/messages.js'
 import { bucketOfHost, type Target } from '../../common/target.js'
 import type { Core, OriginalAddress } from '../../../core/index.js'
 import type { ImageConfig } from '../config.js'
-import { isImageParameter } from '../parameters.js'
+import { isImageParameter } from '../../common/image-parameters.js'
 import {
   bucketParameter,
   isKeyInAny,
@@ -41,6 +41,8 @@ interface Address extends OriginalAddress {
 }
 
 interface Permission extends Address {
+  /** Whether the original may stand in for a variant that cannot be generated. */
+  readonly mayFallBack: boolean
   /** Whether other clients may get a different response. */
   readonly isPersonal: boolean
   readonly linkEnd: LinkEnd | undefined
@@ -50,13 +52,13 @@ interface Permission extends Address {
   readonly confirm?: () => Promise<Reading>
 }
 
-/** The right to the original and its variants. No response has bytes or metadata of the original without it. */
-export interface ObjectReading extends Permission {
+/** The right to the original and its variants. */
+interface ObjectReading extends Permission {
   readonly right: 'object'
 }
 
 /** The right to the one variant that a signature covers, or to the public ones. */
-export interface VariantReading extends Permission {
+interface VariantReading extends Permission {
   readonly right: 'signed variant' | 'public variants'
 }
 
@@ -97,6 +99,7 @@ export function checkReader(core: Core, config: ImageConfig, request: ImageReque
     shardId,
     publicVariants,
     right,
+    mayFallBack: right === 'object' || !hasPrivateOriginals,
     isPersonal: isForSender,
     linkEnd: isForSender ? endOfLink(signatureOver?.(asSent), bucket, target.key) : undefined,
     isSignedByKey,
@@ -120,19 +123,38 @@ export function checkReader(core: Core, config: ImageConfig, request: ImageReque
     ({ credentials: credentialsOver(query, request, target), right: 'read' }) as const
   const isAllowed = (query: Query) => mayAccess(access, requesterOf(query))
 
-  function isSignedByKey(): boolean {
+  function isSignedOver(query: Query): boolean {
     const keys = shardId === undefined ? (bucket?.access ?? 'closed') : access
-    return [asSent, bare].some((query) => {
-      const signature = readSignatureOver(query)
-      if (verifiedIn(keys, signature) !== undefined || isLimitedReader(signature)) return true
-      const { credentials } = requesterOf(query)
-      const entry = typeof keys === 'string' ? undefined : keys.users.get(credentials.user)
-      return entry !== undefined && entry.user !== anybody && credentials.isSignedWith(entry.token)
-    })
+    const signature = readSignatureOver(query)
+    if (verifiedIn(keys, signature) !== undefined || isLimitedReader(signature)) return true
+    const { credentials } = requesterOf(query)
+    const entry = typeof keys === 'string' ? undefined : keys.users.get(credentials.user)
+    return entry !== undefined && entry.user !== anybody && credentials.isSignedWith(entry.token)
   }
 
-  function readObject(): ObjectReading {
-    if (isS3Signed(asSent) || isS3Signed(bare)) return reading('object', true)
+  function isSignedByKey(): boolean {
+    return isSignedOver(asSent) || isSignedOver(bare)
+  }
+
+  // A signature does not fix the order of repeated parameters, which decides the variant.
+  const isExact = target.query.size === target.parameters.length && !target.query.has('offset')
+  // That of a gateway link also leaves out empty parameters.
+  const isFilled = () => asSent.every(([, value]) => value !== '')
+
+  function readObject(): Reading {
+    const isS3Link = target.query.has('X-Amz-Signature')
+    // The signature of a gateway link is also valid in a header, so only its signed `user` shows that it is a link.
+    const isLink = isS3Link || target.query.has('user')
+    const namesVariant = asSent.some(([each, value]) => isImageParameter(each) && (isS3Link || value !== ''))
+    if (isLink && namesVariant && isSignedOver(asSent)) {
+      checkAccess('open', requesterOf(asSent))
+      if (isExact && (!target.query.has('user') || isFilled())) return reading('signed variant', true)
+      throw new ClusterError(
+        'ACCESS_DENIED',
+        'A link to a variant cannot have repeated or empty parameters, or an offset',
+      )
+    }
+    if (isS3Signed(bare) || isS3Signed(asSent)) return reading('object', true)
     const requester = requesterOf(bare)
     if (hasObjectAcls === true && !isAllowed(asSent) && !mayAccess(access, requester)) {
       checkAccess('open', requester)
@@ -150,12 +172,7 @@ export function checkReader(core: Core, config: ImageConfig, request: ImageReque
     const isV2Variant = hasVariant && isLinkV2(target)
     const isLinkToOriginal = bare.every(([each]) => linkParameters.has(each)) && isAllowed(bare)
     if (isLinkToOriginal || (!isV2Variant && isS3Signed(bare))) return reading('object', true)
-    // A signature does not fix the order of repeated parameters, which decides the variant.
-    const isExact =
-      !isV2Variant && target.query.size === target.parameters.length && !target.query.has('offset')
-    // That of a gateway link also leaves out empty parameters.
-    const isFilled = asSent.every(([, value]) => value !== '')
-    if (isExact && (isS3Signed(asSent) || (isFilled && isAllowed(asSent))))
+    if (!isV2Variant && isExact && (isS3Signed(asSent) || (isFilled() && isAllowed(asSent))))
       return reading('signed variant', true)
     const requester = requesterOf(bare)
     // Refuses a request whose `expires` has passed.

@@ -16,6 +16,7 @@ import type { ResponseHeaders, ApiResponse, ApiRequest } from '../../common/mess
 import { ApiError, apiStatuses } from '../../common/api-error.js'
 import { isDropped } from '../../common/count-traffic.js'
 import { normalTarget } from '../../common/normal-target.js'
+import { checkProtection } from '../../common/protection.js'
 import { parseTarget, pathOf, subdomainOf, type Target } from '../../common/target.js'
 import { withMark } from '../marks.js'
 import type { ImageContext } from '../open-images.js'
@@ -109,6 +110,7 @@ async function read(
 ): Promise<ImageResponse> {
   const snapshot = core.snapshot()
   const claimed = checkReader(core, images.config, request, target)
+  checkProtection(core, request, target)
   try {
     return await readAs(core, images, { request, target, claimed })
   } catch (error) {
@@ -131,6 +133,7 @@ async function readAs(
     const present = checkReader(core, images.config, request, target)
     if (
       present.right !== claimed.right ||
+      present.mayFallBack !== claimed.mayFallBack ||
       present.isPublicOnly !== claimed.isPublicOnly ||
       markOfBucket() !== bucketMark
     )
@@ -239,26 +242,25 @@ interface VariantRequest {
 /** The one place that chooses between a variant and the original. Undefined if the original was replaced meanwhile. */
 async function serve(
   images: ImageContext,
-  given: ResponseContext,
+  responseContext: ResponseContext,
   wanted: VariantRequest | undefined,
 ): Promise<ImageResponse | undefined> {
-  const { request, reading } = given
-  if (reading.right !== 'object') {
-    assert(wanted !== undefined)
-    return serveVariant(images, given, wanted).catch((error: unknown) => {
-      throw withoutDecoderMessage(error)
-    })
+  const { request, reading } = responseContext
+  if (wanted === undefined) {
+    assert(reading.right === 'object')
+    return originalResponse(responseContext)
   }
-  const responseContext = { ...given, reading }
-  if (wanted === undefined) return originalResponse(responseContext)
   try {
     return await serveVariant(images, responseContext, wanted)
   } catch (error) {
-    if (wanted.choice.requested.isFacts === true) throw error
     const svgHeaders = svgFallbackHeaders(error, wanted.choice.requested, request.headers.get('accept'))
-    const mayFallBack = svgHeaders !== undefined || images.config.unresizable === 'original'
-    if (codeOf(error) !== 'IMAGE_UNSUPPORTED' || !mayFallBack) throw error
-    return originalResponse(responseContext, svgHeaders)
+    const fallsBack =
+      reading.mayFallBack &&
+      wanted.choice.requested.isFacts !== true &&
+      codeOf(error) === 'IMAGE_UNSUPPORTED' &&
+      (svgHeaders !== undefined || images.config.unresizable === 'original')
+    if (fallsBack) return originalResponse(responseContext, svgHeaders)
+    throw reading.right === 'object' ? error : withoutDecoderMessage(error)
   }
 }
 

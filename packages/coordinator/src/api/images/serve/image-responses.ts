@@ -18,7 +18,7 @@ import {
 import { addCacheHeaders } from '@backpack/store-client'
 import type { ResponseHeaders, ApiResponse, ApiRequest } from '../../common/messages.js'
 import { type VariantPicture, mayHaveExif } from '../variant-maker.js'
-import type { ObjectReading, Reading } from './check-reader.js'
+import type { Reading } from './check-reader.js'
 import { cacheControlOfLink } from '../../auth/link-caching.js'
 import { attachmentNamed, attachmentOfOriginal } from '../../common/download-name.js'
 import {
@@ -32,10 +32,10 @@ import {
 /** How long an image may be cached while its AVIF variant is being generated. */
 const interimSeconds = 60
 
-export interface ResponseContext<Right extends Reading = Reading> {
+export interface ResponseContext {
   readonly request: ApiRequest
   readonly original: Original
-  readonly reading: Right
+  readonly reading: Reading
   /** The `v` of the query. */
   readonly version: string | undefined
   /** The headers that the query asks for. */
@@ -81,9 +81,9 @@ export function variantResponse(
   return { status: 200, headers, body: data, variant }
 }
 
-/** The only response with bytes or headers of the original, so it takes the right to them. Undefined if it was replaced or deleted meanwhile. */
+/** The only response with bytes or headers of the original. Undefined if it was replaced or deleted meanwhile. */
 export async function originalResponse(
-  responseContext: ResponseContext<ObjectReading>,
+  responseContext: ResponseContext,
   overrides: ResponseHeaders = {},
 ): Promise<ApiResponse | undefined> {
   const { request, original } = responseContext

@@ -5,7 +5,7 @@ import { LRUCache } from 'lru-cache'
 import { createHash, timingSafeEqual } from 'node:crypto'
 import type { Target } from '../../common/target.js'
 import type { ImageConfig } from '../config.js'
-import { affectsVariant, isHarmless, readParameters } from '../parameters.js'
+import { affectsVariant, isHarmless, readParameters } from '../../common/image-parameters.js'
 import { type ParsedQuery, parseQuery } from '../parse-variant.js'
 import { isListed, listedSubstitute, type Permitted } from './allow-list.js'
 

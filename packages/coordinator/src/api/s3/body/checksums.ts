@@ -23,7 +23,10 @@ export const crc32Header = 'x-amz-checksum-crc32'
 export const algorithmHeader = 'x-amz-checksum-algorithm'
 export const typeHeader = 'x-amz-checksum-type'
 
-/** By header. Other algorithms are accepted without a check. */
+/** The SDK for JavaScript puts the CRC-32 of an empty body into every link for an upload. */
+export const checksumOfNothing = 'AAAAAA=='
+
+/** By header. */
 export const checksumKinds: ReadonlyMap<string, ChecksumKind> = new Map<string, ChecksumKind>([
   [crc32Header, { sizeBytes: 4, polynomial: 0xedb8_8320n }],
   [

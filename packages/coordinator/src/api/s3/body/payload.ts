@@ -1,4 +1,5 @@
 // The body of a request, without its framing, verified against everything that the headers and trailers declare.
+import { digestHeaders, digestsIn } from '@backpack/http-server'
 import { crc32, formatChecksum, type XmlElement } from '@backpack/protocol'
 import { batchedBytesMax } from '@backpack/store-client'
 import { buffer } from 'node:stream/consumers'
@@ -149,6 +150,7 @@ class Payload {
     if (isFramed) this.#decoder = new ChunkDecoder({ sizeBytes, chain: isSigned ? chain() : undefined })
     else if (payloadHash !== 'UNSIGNED-PAYLOAD') this.#expectHash(payloadHash)
     this.#expectMd5(headers.get('content-md5'))
+    this.#expectDigests(headers)
     if (!ignoresChecksums) this.#expectChecksums(headers)
     this.#algorithm = algorithm ?? this.#algorithm
   }
@@ -270,8 +272,18 @@ class Payload {
     this.#checks.push({ header: 'Content-MD5', expected, algorithm: 'MD5' })
   }
 
+  #expectDigests(headers: RequestHeaders): void {
+    for (const header of digestHeaders) {
+      const text = header === 'content-md5' ? undefined : headers.get(header)
+      if (text === undefined) continue
+      for (const { algorithm, value } of digestsIn(header, text) ?? [])
+        this.#checks.push({ header, expected: value, algorithm: algorithm.toUpperCase() })
+    }
+  }
+
   #expectChecksums(headers: RequestHeaders): void {
     const trailing = trailersNamedIn(headers)
+    for (const name of trailing) kindOf(name.replace('x-amz-checksum-', ''))
     for (const { header, algorithm } of checksumHeaders) {
       const text = headers.get(header)
       const isTrailing = trailing.includes(header)

@@ -17,7 +17,7 @@ import { wholeNumberIn } from '../../common/target.js'
 import { documentOf } from '../body/payload.js'
 import { bucketOf, type Call, allowedBucket } from '../call.js'
 import { setSettings, untilSeen } from '../edit-bucket.js'
-import { cannedAclOf } from '../public-access/canned-acl.js'
+import { cannedAclOf, storedAclOf } from '../public-access/canned-acl.js'
 import { malformedXml, textOf, element, fields, xmlResponse, xmlTime } from '../xml.js'
 import { owner } from './fixed-responses.js'
 
@@ -75,7 +75,7 @@ export async function createBucket(call: Call): Promise<ApiResponse> {
   if (reserved !== undefined) throw new ApiError('InvalidBucketName', reserved)
   const acl = creator === 'anybody' ? {} : { acl: [{ ...creator, flags: aclFlags.write }] }
   const canned = cannedAclOf(call.request.headers)
-  const cannedAcl = canned === 'private' ? undefined : canned
+  const cannedAcl = storedAclOf(canned)
   let earlier: NamedBucket | undefined
   try {
     const storeFeatures = await core.replicas.features()

@@ -4,7 +4,7 @@ import { type ObjectChecksum, type PartsToComplete, s3EtagOf } from '../../../co
 import { ApiError } from '../../common/api-error.js'
 import type { RequestHeaders, ApiResponse } from '../../common/messages.js'
 import { wholeNumberIn } from '../../common/target.js'
-import { algorithms, checksumFields, checksumOf } from '../body/checksums.js'
+import { algorithms, checksumFields, checksumOf, kindOf } from '../body/checksums.js'
 import { documentOf } from '../body/payload.js'
 import { bucketOf, type Call, urlOf } from '../call.js'
 import { keptAlive } from '../keep-alive.js'
@@ -83,6 +83,8 @@ function readPart(part: XmlElement): NamedPart {
   const given = textOf(part, 'ETag')
   if (!/^\d{1,9}$/.test(number) || given === undefined)
     throw malformedXml('each Part needs a PartNumber and an ETag')
+  for (const { name, text } of part.children)
+    if (name.startsWith('Checksum') && text.trim() !== '') kindOf(name.slice('Checksum'.length))
   const checksums = new Map<string, string>()
   for (const algorithm of algorithms) {
     const value = textOf(part, `Checksum${algorithm}`)?.trim()

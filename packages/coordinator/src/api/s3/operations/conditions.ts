@@ -7,6 +7,7 @@ import {
   s3ModifiedAtMs,
   type WriteConditions,
 } from '../../../core/index.js'
+import { noDeleteAdvice } from '../../auth/key-limits.js'
 import { ApiError } from '../../common/api-error.js'
 import type { RequestHeaders } from '../../common/messages.js'
 import { type Call, limitsOf } from '../call.js'
@@ -24,7 +25,7 @@ export function writeConditionsOf(call: Call): WriteConditions & InternalOptions
   )
   const key = limitsOf(call)
   if (key?.noDelete !== true) return { comparesS3Etag: true, ifMatch, ifNoneMatch }
-  const overwriteRefusal = `The key ${key.user} may not overwrite objects`
+  const overwriteRefusal = `The key ${key.user} may not overwrite objects. ${noDeleteAdvice}`
   if (ifMatch !== undefined) throw new ApiError('AccessDenied', overwriteRefusal)
   // A client that has set this condition itself expects its usual failure.
   return ifNoneMatch === '*' ? { ifNoneMatch } : { ifNoneMatch: '*', overwriteRefusal }

@@ -1,6 +1,6 @@
 // Properties that tools query before they start, and that are the same for all buckets here.
 import type { ApiResponse } from '../../common/messages.js'
-import { ownerId } from '../public-access/canned-acl.js'
+import { ownerId } from '../../common/protection.js'
 import { element, fields, xmlResponse } from '../xml.js'
 
 /** Nothing records who uploaded an object. */

@@ -21,12 +21,13 @@ import {
   s3EtagOf,
   s3ModifiedAtMs,
 } from '../../../core/index.js'
-import { verifiedIn } from '../../auth/bucket-rights.js'
+import { verifiedAnywhere, verifiedIn } from '../../auth/bucket-rights.js'
 import { limitedKeyAllows } from '../../auth/key-limits.js'
 import { cacheControlOfLink, endOfLink } from '../../auth/link-caching.js'
 import { attachmentOfOriginal } from '../../common/download-name.js'
-import { linkParametersV2 } from '../../auth/sigv2.js'
+import { isLinkV2, linkParametersV2 } from '../../auth/sigv2.js'
 import { ApiError } from '../../common/api-error.js'
+import { isImageParameter } from '../../common/image-parameters.js'
 import { type ResponseHeaders, type ApiResponse, asHeaderValue } from '../../common/messages.js'
 import { wholeNumberIn } from '../../common/target.js'
 import { checksumOf, headerOf, typeHeader } from '../body/checksums.js'
@@ -80,17 +81,26 @@ export async function getObject(call: Call): Promise<ApiResponse> {
 }
 
 /**
- * S3 ignores unknown parameters, so a link that was signed for an image variant would open the original. This is an allow-list, so
- * that it also covers misspelt and future parameters.
+ * S3 ignores unknown parameters, so a link that was signed for an image variant would open the original. In a bucket with private
+ * originals, this is an allow-list, so that it also covers misspelt and future parameters.
  */
 function refuseVariantLink(call: Call): void {
-  if (call.signature?.claim.isLink !== true) return
-  const [unknown] =
-    call.target.parameters.find(([name]) => !knownParameter.test(name) && !linkParametersV2.has(name)) ?? []
-  if (unknown === undefined || allowedBucket(call).publicVariants === undefined) return
+  const { core, signature, target } = call
+  if (signature?.claim.isLink !== true) return
+  const others = [...target.query.keys()].filter(
+    (name) => !knownParameter.test(name) && !linkParametersV2.has(name),
+  )
+  if (others.length === 0) return
+  // Version 2 signs no image parameter, and a bucket without keys verifies no signature.
+  const isCovered = () => !isLinkV2(target) && verifiedAnywhere(core.snapshot(), signature) !== undefined
+  const refused =
+    allowedBucket(call).publicVariants === undefined
+      ? others.find((name) => isImageParameter(name) && isCovered())
+      : others[0]
+  if (refused === undefined) return
   throw new ApiError(
     'AccessDenied',
-    `In this bucket, a link with the parameter ${JSON.stringify(unknown)} does not open the original. ` +
+    `A link with the parameter ${JSON.stringify(refused)} does not open the original. ` +
       'Variants are served by the combined port and by image servers',
   )
 }

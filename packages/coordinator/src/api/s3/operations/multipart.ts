@@ -57,9 +57,8 @@ export async function createMultipartUpload(call: Call): Promise<ApiResponse> {
     fields({ Bucket: bucket, Key: key, UploadId: uploadId }),
   )
   // Some clients learn from the response which checksum their parts must have.
-  const algorithm = checksum?.algorithm ?? headers.get(algorithmHeader) ?? ''
-  if (/^\w+$/.test(algorithm)) response.headers[algorithmHeader] = algorithm
-  if (checksum !== undefined) response.headers[typeHeader] = checksum.type
+  if (checksum !== undefined)
+    Object.assign(response.headers, { [algorithmHeader]: checksum.algorithm, [typeHeader]: checksum.type })
   return addAbortDate(response, call, { name: key, uploadId })
 }
 

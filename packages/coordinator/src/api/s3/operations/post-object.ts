@@ -25,12 +25,12 @@ import { element, fields as xmlFields, parseXml, xmlDeclaration, xmlType } from 
 const otherBytesMax = 64 * 1024
 
 const storedField =
-  /^(?:cache-control|content-(?:disposition|encoding|language|md5|type)|expires|if-(?:none-)?match|x-backpack-.*|x-amz-(?!(?:algorithm|credential|date|signature)$).*)$/s
+  /^(?:cache-control|content-(?:disposition|encoding|language|md5|type)|(?:content-|repr-)?digest|expires|if-.*|x-backpack-.*|x-amz-(?!(?:algorithm|credential|date|signature)$).*)$/s
 /** These would make the PutObject a copy, or change how its body is read. */
 const refusedField = /^x-amz-(?:copy-source|content-sha256$|decoded-content-length$|trailer$)/
 /** A policy covers no header of the request. */
 const misplacedHeader =
-  /^(?:if-(?:none-)?match$|x-backpack-|x-amz-(?!(?:cf-id|content-sha256|date|user-agent)$))/
+  /^(?:if-(?:match|none-match|unmodified-since)$|content-md5$|(?:content-|repr-)?digest$|x-backpack-|x-amz-(?!(?:cf-id|content-sha256|date|user-agent)$))/
 
 const formFaults: ReadonlyMap<unknown, ApiCode> = new Map<unknown, ApiCode>([
   ['files', 'IncorrectNumberOfFilesInPostRequest'],

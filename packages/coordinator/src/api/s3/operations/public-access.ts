@@ -15,7 +15,7 @@ import { isUtf8 } from 'node:buffer'
 import { buffer } from 'node:stream/consumers'
 import { isPublicObject, type Photo } from '../../../core/index.js'
 import { may } from '../../auth/bucket-rights.js'
-import { isReadableByAnybody } from '../../auth/public-reading.js'
+import { isReadableByAnybody, publicVariantsOf } from '../../auth/public-reading.js'
 import { ApiError } from '../../common/api-error.js'
 import type { ApiResponse } from '../../common/messages.js'
 import { documentOf, uploadOf } from '../body/payload.js'
@@ -26,7 +26,6 @@ import { owner, ownerFields } from './fixed-responses.js'
 import { element, fields, xmlResponse } from '../xml.js'
 import { formatPolicy, parsePolicy, policyBytesMax } from '../public-access/bucket-policy.js'
 import { aclOf, allUsers, type CannedAcl, cannedAclOf, withAcl } from '../public-access/canned-acl.js'
-import { warnOfIgnoredAcl } from '../public-access/ignored-acls.js'
 import { attributeOfAcl } from '../public-access/object-acl.js'
 import { retag } from './tagging.js'
 
@@ -119,12 +118,14 @@ export async function putObjectAcl(call: Call): Promise<ApiResponse> {
     return { status: 200, headers: {} }
   }
   const present = presentAcl(bucket, photo)
+  if (acl === 'private' && publicVariantsOf(bucket, call.target.key) !== undefined)
+    throw new ApiError(
+      'NotImplemented',
+      'Anybody can get the variants of this object, and no ACL hides them. Delete the object, or move it to a private bucket, ' +
+        'or out of the folders of `bucket variants --prefix`',
+    )
   // WRITE means nothing on an object, so GetObjectAcl never reports it.
-  if (acl === present || (acl === 'public-read' && present !== 'private')) {
-    // The variants of a private original may be public.
-    if (acl === 'private') warnOfIgnoredAcl(call, acl)
-    return { status: 200, headers: {} }
-  }
+  if (acl === present || (acl === 'public-read' && present !== 'private')) return { status: 200, headers: {} }
   throw new ApiError(
     'NotImplemented',
     `This bucket has no ACLs for single objects, and this one is ${present}. ` +

@@ -60,16 +60,8 @@ export async function deleteBucketTagging(call: Call): Promise<ApiResponse> {
 }
 
 export async function retag(call: Call, changes: Parameters<CoreBucket['retag']>[1]): Promise<void> {
-  refuseConditions(call)
   const { key } = call.target
   if (!(await bucketOf(call).retag(key, changes, { client: call.request.client }))) throw noSuchKey(key)
-}
-
-function refuseConditions({ request: { headers } }: Call): void {
-  const conditions = ['if-match', 'if-none-match', 'x-backpack-if-match', 'x-backpack-if-none-match']
-  const name = conditions.find((each) => headers.has(each))
-  if (name !== undefined)
-    throw new ApiError('NotImplemented', 'Tags and ACLs cannot be changed conditionally', { Header: name })
 }
 
 function taggingResponse(tags: Tags | undefined): ApiResponse {

@@ -33,13 +33,13 @@ export interface CheckedUpload extends CompletedChecksums {
   readonly confirmed: readonly ObjectChecksum[]
 }
 
-/** What CreateMultipartUpload requests, with an empty value. Undefined for an unknown algorithm. Throws InvalidRequest. */
+/** What CreateMultipartUpload requests, with an empty value. Undefined if it names no algorithm. Throws InvalidRequest. */
 export function plannedChecksumOf(headers: RequestHeaders): ObjectChecksum | undefined {
   const algorithm = headers.get(algorithmHeader)?.toUpperCase()
   const type = statedTypeOf(headers)
   if (algorithm === undefined && type !== undefined)
     throw new ApiError('InvalidRequest', `${typeHeader} can only be used with ${algorithmHeader}`)
-  if (algorithm === undefined || !algorithms.includes(algorithm)) return undefined
+  if (algorithm === undefined) return undefined
   const types = typesOf(algorithm)
   if (type !== undefined && !types.includes(type))
     throw new ApiError('InvalidRequest', `The ${type} checksum type cannot be used with ${algorithm}`)
@@ -73,16 +73,23 @@ export async function checkUpload(
   let kept: CompletedChecksums | undefined
   for (const algorithm of candidates) {
     const stored = parts.map((part) => checksumOfPart(part, algorithm))
-    const values = listed.map(({ number, checksums }, at) => {
-      const value = stored[at] ?? checksums.get(algorithm)
-      if ((checksums.get(algorithm) ?? value) === value) return value
-      throw new ApiError('InvalidPart', `The checksum of part ${number} does not match`)
-    })
     const declared = headers.get(headerOf(algorithm))
+    for (const [at, { number, checksums }] of listed.entries()) {
+      if (stored[at] === undefined && (declared ?? checksums.get(algorithm)) !== undefined)
+        throw new ApiError(
+          'InvalidPart',
+          `Part ${number} has no ${algorithm} to verify: name the algorithm in CreateMultipartUpload, or leave the checksum out`,
+        )
+      if ((checksums.get(algorithm) ?? stored[at]) !== stored[at])
+        throw new ApiError('InvalidPart', `The checksum of part ${number} does not match`)
+    }
+    if (!stored.every((value) => value !== undefined)) continue
     const match =
-      declared === undefined ? undefined : await findMatch(declared, { algorithm, values, sizesBytes })
+      declared === undefined
+        ? undefined
+        : await findMatch(declared, { algorithm, values: stored, sizesBytes })
     if (match !== undefined) confirmed.push(match)
-    if (kept !== undefined || !stored.every((value) => value !== undefined)) continue
+    if (kept !== undefined) continue
     const isPlanned = algorithm === planned?.algorithm
     const unplannedType = algorithm === 'CRC32' ? 'FULL_OBJECT' : typesOf(algorithm)[0]
     const type = match?.type ?? (isPlanned ? planned.type : unplannedType)
@@ -96,19 +103,18 @@ export async function checkUpload(
   return { ...kept, confirmed }
 }
 
-interface PartChecksums<Value = string> {
+interface PartChecksums {
   readonly algorithm: string
-  readonly values: readonly Value[]
+  readonly values: readonly string[]
   readonly sizesBytes: readonly number[]
 }
 
-/** Clients omit `-N` from a composite checksum, so both types are tried. Undefined if the checksum of a part is unknown. */
+/** Clients omit `-N` from a composite checksum, so both types are tried. */
 async function findMatch(
   declared: string,
-  { algorithm, values, sizesBytes }: PartChecksums<string | undefined>,
-): Promise<ObjectChecksum | undefined> {
+  { algorithm, values, sizesBytes }: PartChecksums,
+): Promise<ObjectChecksum> {
   decodeChecksum(algorithm, declared.replace(/-\d+$/, ''))
-  if (!values.every((value) => value !== undefined)) return undefined
   const types: ChecksumType[] = kindOf(algorithm).polynomial ? ['COMPOSITE', 'FULL_OBJECT'] : ['COMPOSITE']
   for (const type of types) {
     const checksum = await combine(type, { algorithm, values, sizesBytes })

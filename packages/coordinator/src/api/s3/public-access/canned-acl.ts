@@ -3,6 +3,7 @@ import { type AnonymousAccess, grantsNothing, type PublicGrants } from '@backpac
 import { childrenOf, type XmlElement } from '@backpack/protocol'
 import { ApiError } from '../../common/api-error.js'
 import type { RequestHeaders } from '../../common/messages.js'
+import { ownerId } from '../../common/protection.js'
 import { malformedXml, textOf } from '../xml.js'
 
 export type CannedAcl = 'private' | 'public-read' | 'public-read-write'
@@ -13,7 +14,6 @@ interface Grant {
   readonly permission: string
 }
 
-export const ownerId = 'backpack'
 export const allUsers = 'http://acs.amazonaws.com/groups/global/AllUsers'
 
 const cannedAcls: ReadonlyMap<string, CannedAcl> = new Map([
@@ -26,11 +26,15 @@ const cannedAcls: ReadonlyMap<string, CannedAcl> = new Map([
 ])
 const otherCannedAcls = ['authenticated-read', 'aws-exec-read', 'log-delivery-write']
 const permissions = ['READ', 'WRITE', 'READ_ACP', 'WRITE_ACP', 'FULL_CONTROL']
+const grantHeaders = permissions.map((permission) => ({
+  permission,
+  header: `x-amz-grant-${permission.toLowerCase().replace('_', '-')}`,
+}))
 
 /** Undefined if the request has no ACL. Throws InvalidArgument, InvalidRequest, MalformedXML and NotImplemented. */
 export function cannedAclOf(headers: RequestHeaders, document?: XmlElement): CannedAcl | undefined {
   const name = headers.get('x-amz-acl') || undefined
-  const granted = permissions.flatMap((permission) => grantsOfHeader(headers, permission))
+  const granted = grantHeaders.flatMap((each) => grantsOfHeader(headers, each))
   if ([name, granted[0], document].filter((form) => form !== undefined).length > 1)
     throw new ApiError('InvalidRequest', 'Specify only one of x-amz-acl, grant headers and a document')
   if (document !== undefined) return aclOfGrants(grantsOfDocument(document))
@@ -54,14 +58,25 @@ export function roughAclOf(headers: RequestHeaders): 'public' | 'private' | unde
 
 /** The ACL that a client has set. */
 export function aclOf({ acl, policy }: PublicGrants): CannedAcl {
-  return acl ?? impliedAcl(policy)
+  if (acl === 'list') return 'public-read'
+  return acl === 'list-write' ? 'public-read-write' : (acl ?? impliedAcl(policy))
 }
 
-/** Leaves the other grants as they are, unless they may be those of an ACL that version 1.2.0 has set. */
+/** A new ACL of a bucket, as it is stored. */
+export function storedAclOf(acl: CannedAcl | undefined): PublicGrants['acl'] {
+  if (acl === 'public-read') return 'list'
+  return acl === 'public-read-write' ? 'list-write' : undefined
+}
+
+/**
+ * Leaves the other grants as they are, unless they may be those of an ACL that version 1.2.0 has set. Repeating the present ACL changes
+ * nothing: a stored one may publish the objects of a live site, whose application sets it at each start.
+ */
 export function withAcl(present: PublicGrants, acl: CannedAcl): PublicGrants {
+  if (aclOf(present) === acl) return present
   const { policy } = present
-  const changed = { ...present, acl: acl === 'private' ? undefined : acl }
-  if (policy === undefined || ['private', acl].includes(impliedAcl(policy))) return changed
+  const changed = { ...present, acl: storedAclOf(acl) }
+  if (policy === undefined || impliedAcl(policy) === 'private') return changed
   const access = prefixesOf(policy.access)
   return { ...changed, policy: grantsNothing(access) ? undefined : { access } }
 }
@@ -85,9 +100,11 @@ function prefixesOf(access: AnonymousAccess): AnonymousAccess {
   }
 }
 
-function grantsOfHeader(headers: RequestHeaders, permission: string): Grant[] {
-  const header = `x-amz-grant-${permission.toLowerCase().replace('_', '-')}`
-  return (headers.get(header)?.split(',') ?? []).map((text) => {
+function grantsOfHeader(
+  headers: RequestHeaders,
+  { header, permission }: (typeof grantHeaders)[number],
+): Grant[] {
+  return ((headers.get(header) || undefined)?.split(',') ?? []).map((text) => {
     const [, type, value] = /^(id|uri|emailaddress)="?([^"]+)"?$/i.exec(text.trim()) ?? []
     if (type === undefined)
       throw new ApiError('InvalidArgument', `${header} must list grantees as id="…" or uri="…"`)

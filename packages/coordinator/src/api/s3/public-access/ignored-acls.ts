@@ -23,10 +23,8 @@ interface Warnings {
 const warningsByTree = new WeakMap<Core['tree'], Warnings>()
 
 /** Call it when the request has been accepted. Logs and records at most one an hour for each bucket and ACL, without delaying the response. */
-export function warnOfIgnoredAcl(
-  { core, request, target: { bucket: name, key } }: Call,
-  acl = roughAclOf(request.headers),
-): void {
+export function warnOfIgnoredAcl({ core, request, target: { bucket: name, key } }: Call): void {
+  const acl = roughAclOf(request.headers)
   if (acl === undefined) return
   const bucket = core.snapshot().buckets.get(name)
   const contradiction = bucket && contradictionOf(bucket, key, acl)

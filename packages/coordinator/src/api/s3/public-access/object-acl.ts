@@ -3,13 +3,13 @@ import { attributeHeaders, ClusterError } from '@backpack/protocol'
 import { publicAcl } from '../../../core/index.js'
 import { ApiError } from '../../common/api-error.js'
 import type { Call } from '../call.js'
-import { type CannedAcl, cannedAclOf, roughAclOf } from './canned-acl.js'
+import { type CannedAcl, cannedAclOf } from './canned-acl.js'
 
-/** The attribute `acl` of an upload or a copy. In a bucket with object ACLs, it throws HEADERS_INVALID, and like cannedAclOf(). */
+/** The attribute `acl` of an upload or a copy. Throws like cannedAclOf(), and HEADERS_INVALID in a bucket with object ACLs. */
 export function aclOfUpload({ core, request: { headers }, target }: Call): string | undefined {
   if (core.snapshot().buckets.get(target.bucket)?.objectAcls === undefined) {
     // The bucket ignores the ACL, unless it turns out to have ACLs by the time of the write.
-    return roughAclOf(headers) === 'public' ? publicAcl : undefined
+    return (cannedAclOf(headers) ?? 'private') === 'private' ? undefined : publicAcl
   }
   if (headers.has(attributeHeaders.acl))
     throw new ClusterError(

@@ -1,4 +1,5 @@
 // A backup as the source of a rewind. The earlier state comes from the backup, and the present one from a listing of the bucket.
+import { normalKeyOf } from '@backpack/cluster-model'
 import {
   attributeHeaders,
   compareCodePoints,
@@ -109,6 +110,7 @@ export function savedSource(
       }
       const compare = async (pair: Pair) => {
         signal?.throwIfAborted()
+        if (normalKeyOf(bucketOf(scope), pair.name) !== pair.name) return refusedKeyOf(pair, options)
         const lost = await lostWriteOf(scope, pair, fetchedVersions)
         if (lost !== undefined) return withSaved(lost, pair)
         const found = await changeOf(scope, pair, toMs)
@@ -141,6 +143,20 @@ export function savedSource(
         }
       }),
   }
+}
+
+/** The change for a key from before the bucket stripped slashes. It cannot return, and must not keep the others from returning. */
+function refusedKeyOf({ name, saved, newer }: Pair, { restoreNewer }: RewindOptions): Change | undefined {
+  if (earlierOf(name, saved) === 'absent' && (restoreNewer !== true || newer === undefined)) return undefined
+  const current = {
+    version: noVersion,
+    writtenAtMs: 0,
+    isDeletion: true,
+    photo: undefined,
+    pointer: undefined,
+    lacksCopy: false,
+  }
+  return { name, current, earlier: 'lost', isCertain: true }
 }
 
 /** If so, a name of which the bucket has no trace was not deleted after that time. */

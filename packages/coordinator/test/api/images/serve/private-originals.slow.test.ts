@@ -10,7 +10,7 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { expect, onTestFinished, test } from 'vitest'
-import { implementedNames } from '../../../../src/api/images/parameters.js'
+import { implementedNames } from '../../../../src/api/common/image-parameters.js'
 import { signLink } from '../../../../src/client/sign-link.js'
 import { serveOnePort } from '../../../../../server/src/start/serve-one-port.js'
 import { backpackCluster } from '../../../../../server/test/admin/backpack-cluster.js'
@@ -266,10 +266,26 @@ test('a signed link opens exactly one variant', async () => {
   const command = `sign --bucket photos --name cat.jpg --variant thumb --user ${user} --expires 30d`
   expect(await shown(get(await run(command)))).toBe('jpeg 20x20')
   await run('bucket variants photos --off')
-  expect(await attempt(command)).toMatchObject({
-    code: 1,
-    stderr: expect.stringContaining('--signed-only') as unknown,
-  })
+  expect(await shown(get(await run(command)))).toBe('jpeg 20x20')
+  for (const sign of [signers.s3, signers.gateway]) {
+    const link = await sign('/photos/cat.jpg', 'w=30')
+    for (const port of [ports.combined, ports.images]) {
+      expect(await shown(get(link, port))).toBe('jpeg 30x15')
+      expect((await get(link.replace('w=30', 'w='), port)).status).toBe(403)
+      expect((await get(await sign('/photos/gps.jpg', 'px=3'), port)).body).not.toEqual(
+        originals.get('gps.jpg'),
+      )
+      expect((await get(await sign('/photos/film.mov', 'w=30'), port)).body).toEqual(
+        originals.get('film.mov'),
+      )
+      expect((await get(await sign('/photos/html.svg', 'w=30'), port, takesSvg)).body).toEqual(
+        originals.get('html.svg'),
+      )
+    }
+    expect((await get(link, ports.s3)).status).toBe(403)
+  }
+  for (const link of [whole, `/photos/gps.jpg?${signLinkV2('GET /photos/gps.jpg')}`])
+    expect(await shown(get(`${link}&w=30`))).toMatch(/^jpeg 30x/)
   for (const words of ['', ' 400', ' w=4&hh=3', ' --widths 0', ' --qualities 75 thumb', ' thumb --off'])
     expect((await attempt(`bucket variants photos${words}`)).code, words).toBe(2)
 })

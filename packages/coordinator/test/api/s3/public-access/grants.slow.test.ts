@@ -23,7 +23,6 @@ import { allow, arn, downloadPolicy, policyOf } from './policies.js'
 
 const readAll = policyOf(allow('s3:GetObject', `${arn}/*`))
 const readPublic = policyOf(allow('s3:GetObject', `${arn}/public/*`))
-const everything = ['public/a', 'secret', 'list']
 const anybody = { user: '*', token: new Secret('unused'), flags: 1 }
 const refused = '400 InvalidRequest'
 
@@ -43,6 +42,7 @@ async function newBucket() {
   await seen(
     addBucket(tree, { name, acl: [{ user: 'wendy', token: new Secret(tokenOf('wendy')), flags: 2 }] }),
   )
+  for (const key of ['public/a', 'secret']) await outcome(`PUT /${name}/${key}`)
   const own = (policy: string) => policy.replaceAll(arn, `arn:aws:s3:::${name}`)
   const probes = {
     'public/a': 'GET /public/a',
@@ -119,7 +119,7 @@ test('no policy changes the ACL', async () => {
   for (const policy of [readPublic, downloadPolicy('')]) {
     await bucket.putPolicy(policy)
     await bucket.deletePolicy()
-    expect([await bucket.allowed(), await bucket.permissions()]).toEqual([everything, ['READ']])
+    expect([await bucket.allowed(), await bucket.permissions()]).toEqual([['list'], ['READ']])
   }
   expect(await bucket.isPublic()).toBe(true)
 })
@@ -224,7 +224,33 @@ test('what 1.2.0 has granted counts as a policy, and also as an ACL if it may be
   expect([await bucket.permissions(), await bucket.writeBackAcl()]).toEqual([['READ'], '200'])
   expect([await bucket.putAcl('private'), await bucket.allowed()]).toEqual(['200', ['public/a']])
   await bucket.editAs120({ publicAccess: { objects: ['*'], listings: [], location: false } }, 3)
-  expect([await bucket.putAcl('public-read'), await bucket.allowed()]).toEqual(['200', everything])
+  expect([await bucket.putAcl('public-read'), await bucket.allowed()]).toEqual(['200', ['list']])
+})
+
+test('a new ACL lets nobody read, and a stored one that does stays until another replaces it', async () => {
+  const bucket = await newBucket()
+  const { outcome } = await sharedS3()
+  await outcome(`PUT /${bucket.name}/secret`, { headers: { 'x-amz-acl': 'private' } })
+  const read = () => outcome(`GET /${bucket.name}/secret`, anonymous)
+  await bucket.putAcl('public-read-write')
+  expect([await read(), await bucket.permissions()]).toEqual(['403 AccessDenied', ['READ', 'WRITE']])
+  expect(await outcome(`PUT /${bucket.name}/new`, anonymous)).toBe('200')
+  const copy = { ...anonymous, headers: { 'x-amz-copy-source': `${bucket.name}/secret` } }
+  expect(await outcome(`PUT /${bucket.name}/new`, copy)).toBe('403 AccessDenied')
+  expect(await outcome(`GET /${bucket.name}/missing`, anonymous)).toBe('404 NoSuchKey')
+  await bucket.seen(allowUser(bucket.tree, { name: bucket.name, ...anybody }))
+  expect(await bucket.allowed()).not.toContain('write')
+
+  const publicAccess = { objects: ['*'], listings: ['*'], location: true }
+  await bucket.editAs120({ publicAccess, grants: { format: 1, acl: 'public-read' } }, 1)
+  expect([await bucket.putAcl('public-read'), await bucket.writeBackAcl(), await read()]).toEqual([
+    '200',
+    '200',
+    '200',
+  ])
+  await bucket.putAcl('private')
+  await bucket.putAcl('public-read')
+  expect([await read(), await bucket.permissions()]).toEqual(['403 AccessDenied', ['READ']])
 })
 
 test('a record that an edit of 1.2.0 has outdated, or that is unreadable, is ignored', async () => {
@@ -233,7 +259,7 @@ test('a record that an edit of 1.2.0 has outdated, or that is unreadable, is ign
   await bucket.editAs120({ tags: [{ key: 'team', value: 'web' }] })
   expect(await bucket.policy()).toBe(bucket.own(readPublic))
   const other = { publicAccess: { objects: ['secret'], listings: [], location: false } }
-  for (const fields of [other, { grants: { format: 2 } }, { grants: 'text' }]) {
+  for (const fields of [other, { grants: { format: 3 } }, { grants: 'text' }]) {
     await bucket.editAs120(fields)
     expect(JSON.parse(await bucket.policy())).toMatchObject({
       Statement: [{ Resource: [bucket.own(`${arn}/secret`)] }],

@@ -41,6 +41,7 @@ test('each kind of upload is accepted, and the log and doctor warn once for each
   expect(
     logged.filter(({ msg }) => msg.includes('private ACL')).map(({ bucket, key }) => `${bucket}/${key}`),
   ).toEqual(['photos/public/a', 'copies/a', 'parts/a', 'forms/a', 'sized/a'])
+  expect(await outcome('PUT /sized/a?acl', { headers })).toBe('501 NotImplemented')
   const warned = async () =>
     (await examinePublic(await readCluster(tree), tree)).flatMap(
       ({ says }) => /^Uploads to bucket (\w+)/.exec(says)?.[1] ?? [],

@@ -95,12 +95,12 @@ test('a refused policy changes nothing', async () => {
   expect((await ask('GET /photos?policy')).text).toBe(before)
 })
 
-test('canned ACLs open and close the whole bucket, and leave public prefixes alone', async () => {
+test('the canned ACLs of a bucket open and close its listing and its writes, and leave public prefixes alone', async () => {
   const { ask, outcome, anybody } = await withPolicy(downloadPolicy('public/'))
   const lines = ['GET /photos/public/a', 'GET /photos/secret', 'GET /photos', 'DELETE /photos/missing']
   const allowed = async () => (await Promise.all(lines.map(anybody))).filter((each) => each !== denied).length
   const documents: [string, number][] = []
-  for (const [name, count] of Object.entries({ 'public-read-write': 4, 'public-read': 3, private: 1 })) {
+  for (const [name, count] of Object.entries({ 'public-read-write': 3, 'public-read': 2, private: 1 })) {
     expect([await outcome('PUT /photos?acl', acl(name)), await allowed()]).toEqual(['200', count])
     documents.push([(await ask('GET /photos?acl')).text, count])
   }
@@ -119,7 +119,7 @@ test('canned ACLs open and close the whole bucket, and leave public prefixes alo
   for (const [sent, result] of refused) expect(await outcome('PUT /photos?acl', sent)).toBe(result)
   expect(await allowed()).toBe(1)
   await outcome('PUT /photos?acl', { headers: { 'x-amz-grant-read': `uri="${allUsers}"` } })
-  expect(await allowed()).toBe(3)
+  expect(await allowed()).toBe(2)
 })
 
 test.each([{}, { Condition: { StringEquals: { 's3:prefix': ['', 'public/'] } } }])(
@@ -169,9 +169,7 @@ test('the first user of an open bucket is told what stays public', async () => {
     await addBucket(tree, { name })
     await leaveOpen(name)
     expect(await outcome(`PUT /${name}?acl`, acl('public-read-write'))).toBe('200')
-    expect((await edit(name)).warnings.join()).toContain(
-      'anybody may still read every object and list every object',
-    )
+    expect((await edit(name)).warnings.join()).toContain('anybody may still list every object')
   }
 })
 
