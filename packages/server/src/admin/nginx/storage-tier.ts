@@ -1,6 +1,6 @@
 // The tier directly before the store nodes. Each shard has a group of servers, used round robin. Pure functions.
 import { showName } from '@backpack/command-line'
-import type { ClusterSnapshot, Shard } from '@backpack/cluster-model'
+import { aclFlags, type ClusterSnapshot, type Shard } from '@backpack/cluster-model'
 import {
   block,
   conditionalHeaders,
@@ -20,6 +20,8 @@ const triesSeconds = 25
 const idPattern = /^[A-Za-z0-9_-]{1,32}$/
 /** Replaces the name of the upstream if a shard has no nodes. */
 const noNodes = '-'
+/** Replaces it if strangers may not read the shard. nginx checks no signatures. */
+const forbidden = 'forbidden'
 
 /**
  * Matches the pages that stores reserve for themselves, in any spelling. Clients outside must not reach them. No blob can have
@@ -34,6 +36,12 @@ const reservedNames = [
 export function storageTier({ shards }: Pick<ClusterSnapshot, 'shards'>): TierText {
   const warnings: string[] = []
   const groups = nameGroups(shards, warnings).map(({ shard, name }) => {
+    if (!isPublic(shard)) {
+      warnings.push(
+        `Shard ${shard.id} is private: requests for its photos return 403. Serve it through a gateway`,
+      )
+      return { id: shard.id, name: forbidden, servers: [] }
+    }
     const servers = shard.nodes.flatMap((node) => {
       if (node.tls === true) {
         warnings.push(`A node of shard ${shard.id} is left out: nginx does not read ${node.url} by HTTPS`)
@@ -47,7 +55,12 @@ export function storageTier({ shards }: Pick<ClusterSnapshot, 'shards'>): TierTe
     })
     if (servers.length === 0)
       warnings.push(`Shard ${shard.id} has no nodes: requests for its photos return 503`)
-    return { id: shard.id, name, servers, maxAgeSeconds: shard.maxAgeSeconds }
+    return {
+      id: shard.id,
+      name: servers.length > 0 ? name : noNodes,
+      servers,
+      maxAgeSeconds: shard.maxAgeSeconds,
+    }
   })
   if (groups.length === 0) warnings.push('The cluster has no shards: every request for a photo returns 404')
   const used = groups.filter(({ servers }) => servers.length > 0)
@@ -72,7 +85,7 @@ export function storageTier({ shards }: Pick<ClusterSnapshot, 'shards'>): TierTe
       ...block(
         'map $backpack_shard $backpack_upstream',
         'default "";',
-        groups.map(({ id, name, servers }) => `${matchId(id)} ${servers.length > 0 ? name : noNodes};`),
+        groups.map(({ id, name }) => `${matchId(id)} ${name};`),
       ),
       '',
       ...upstreamCacheControl,
@@ -100,9 +113,16 @@ export function storageTier({ shards }: Pick<ClusterSnapshot, 'shards'>): TierTe
     server: [
       'if ($backpack_upstream = "") { return 404; }',
       `if ($backpack_upstream = "${noNodes}") { return 503; }`,
+      `if ($backpack_upstream = "${forbidden}") { return 403; }`,
       ...block('location /', 'proxy_pass http://$backpack_upstream/$backpack_name;'),
     ],
   }
+}
+
+/** Whether a coordinator would serve a request that names no user. */
+function isPublic({ access }: Shard): boolean {
+  if (typeof access === 'string') return access === 'open'
+  return ((access.users.get('*')?.flags ?? 0) & aclFlags.unsigned) !== 0
 }
 
 interface Group {

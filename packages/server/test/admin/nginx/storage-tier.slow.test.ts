@@ -1,5 +1,7 @@
 // The edge directly in front of real stores: which requests it accepts, and which name it requests.
 // @module-tag nginx
+import { aclFlags } from '@backpack/cluster-model'
+import { Secret } from '@backpack/protocol'
 import { StoreNode } from '@backpack/test-cluster/store-node'
 import { expect, test } from 'vitest'
 import { shardOf, snapshotOf } from './snapshots.js'
@@ -47,6 +49,25 @@ const oddNames = [
   '~tilde*star(paren)!',
   'http://other/x',
 ]
+
+test('a shard is served only if its access list lets strangers read', async () => {
+  const node = await StoreNode.start()
+  await putOn(node, '/a.jpg', Buffer.from('photo'))
+  const listing = (user: string, flags: number) => ({
+    users: new Map([[user, { user, token: new Secret('token'), flags }]]),
+  })
+  const lists = [
+    'open',
+    listing('*', aclFlags.unsigned),
+    listing('mary', aclFlags.write),
+    listing('*', 0),
+    'closed',
+  ] as const
+  const shards = new Map(lists.map((access, at) => [`${at}`, { ...shardOf(`${at}`, [node]), access }]))
+  const edge = await startTier({}, { shards })
+  const statusOf = async (id: string) => (await requestBlob(edge.port, `/${id}:a.jpg`)).status
+  expect(await Promise.all([...shards.keys()].map(statusOf))).toEqual([200, 200, 403, 403, 403])
+})
 
 test('unusual names pass through the edge byte for byte', async () => {
   const node = await StoreNode.start()
