@@ -1,6 +1,7 @@
 // The tar archive of a scan: POSIX.1-2001 (pax), with what a file cannot hold in extended headers. docs/design/formats/scan.md has the
 // format. Pure.
 import { hash } from 'node:crypto'
+import { unescape } from 'node:querystring'
 
 export const scanArchiveType = 'application/x-tar'
 export const tarBlockBytes = 512
@@ -13,6 +14,8 @@ const segmentBytesMax = 255
 const extendedType = 'x'.charCodeAt(0)
 /** Separators and drives of Windows, and characters that a terminal would act on. */
 const unsafeCharacter = /[\\\p{Cc}]|^[a-z]:/iu
+/** A reader that splits records at line feeds, as node-tar does, would take what follows for the length of another record. */
+const falseRecord = /\n\W*\d/
 
 export type ArchiveEntryType = 'object' | 'lost' | 'restart' | 'progress' | 'error' | 'end'
 
@@ -49,20 +52,31 @@ export function archivePathOf(key: string): string {
     /^[. ]*$/.test(segment) || Buffer.byteLength(segment) > segmentBytesMax
   const isOwn = segments[0]?.toLowerCase().startsWith(ownFolder) === true
   const isSafe = !isOwn && !unsafeCharacter.test(key) && !segments.some(isUnsafe)
-  return isSafe ? key : `${ownFolder}/escaped/${hash('sha256', key)}`
+  return isSafe ? key : escapedPathOf(key)
+}
+
+function escapedPathOf(key: string): string {
+  return `${ownFolder}/escaped/${hash('sha256', key)}`
 }
 
 /** Everything before the data of an entry. After the data come paddingOf() zero bytes. */
 export function encodeEntryHead(
   fields: ArchiveFields,
-  { sizeBytes = 0, modifiedAtMs = 0 }: { sizeBytes?: number; modifiedAtMs?: number } = {},
+  {
+    sizeBytes = 0,
+    modifiedAtMs = 0,
+    isEscaped = false,
+  }: { sizeBytes?: number; modifiedAtMs?: number; isEscaped?: boolean } = {},
 ): Buffer {
   const { type, key = '' } = fields
   const isFolder = type === 'progress' || type === 'restart'
   const ownPath = isFolder ? '' : type === 'lost' ? `lost/${hash('sha256', key)}` : type
-  const path = type === 'object' ? archivePathOf(key) : `${ownFolder}/${ownPath}`
+  const path =
+    type === 'object' ? (isEscaped ? escapedPathOf : archivePathOf)(key) : `${ownFolder}/${ownPath}`
   let text = recordOf('path', path) + (sizeBytes > octalMax ? recordOf('size', String(sizeBytes)) : '')
-  for (const [name, value] of Object.entries<string | undefined>({ ...fields }))
+  const encoded = falseRecord.test(key) ? { key: undefined, encodedKey: encodeURIComponent(key) } : undefined
+  const message = fields.message?.replaceAll('\n', ' ')
+  for (const [name, value] of Object.entries<string | undefined>({ ...fields, ...encoded, message }))
     if (value !== undefined) text += recordOf(keywordPrefix + name, value)
   const textBytes = Buffer.byteLength(text)
   const head = Buffer.alloc(2 * tarBlockBytes + textBytes + paddingOf(textBytes))
@@ -70,7 +84,7 @@ export function encodeEntryHead(
   writeHeader(head, { path: `${ownFolder}/header`, flag: 'x', sizeBytes: textBytes, seconds })
   head.write(text, tarBlockBytes)
   // A shortened path could lead elsewhere, in a reader that ignores extended headers.
-  const shortPath = Buffer.byteLength(path) <= 100 ? path : `${ownFolder}/escaped/${hash('sha256', key)}`
+  const shortPath = Buffer.byteLength(path) <= 100 ? path : escapedPathOf(key)
   writeHeader(head.subarray(-tarBlockBytes), {
     path: shortPath,
     flag: isFolder ? '5' : '0',
@@ -133,5 +147,7 @@ export function parseRecords(bytes: Buffer): Map<string, string> | undefined {
     records.set(name, bytes.toString('utf8', equals + 1, end - 1))
     at = end
   }
+  const encodedKey = records.get('encodedKey')
+  if (encodedKey !== undefined) records.set('key', unescape(encodedKey))
   return records
 }

@@ -13,6 +13,8 @@ const pieces = [
   '\0',
   '\n',
   '=',
+  '7',
+  '%',
   'a',
   'é',
   '😀',
@@ -45,6 +47,14 @@ test('the head of an entry has its key and its size, also above 8 GiB', () => {
       expect(Number(records.get('size') ?? parseHeader(head.subarray(-512))!.sizeBytes)).toBe(sizeBytes)
     }),
   )
+})
+
+test('a key cannot add a record for a reader that splits at line feeds, as node-tar does', () => {
+  const key = 'a\n18 path=other.jpg\n'
+  const head = encodeEntryHead({ type: 'lost', key, message: `Cannot read ${key}` })
+  const text = head.subarray(512, 512 + parseHeader(head.subarray(0, 512))!.sizeBytes)
+  expect(text.toString().match(/^\d+ path=.*/gm)).toEqual([expect.stringContaining('.backpack-scan/lost/')])
+  expect(parseRecords(text)!.get('key')).toBe(key)
 })
 
 test('a changed header is refused, and no bytes make the parser of records throw or hang', () => {

@@ -1,6 +1,6 @@
 // Reads volumes for a repair or a scan, which asks for needles in their order on the disk. While it asks for most of what it passes, the next
 // blocks are read before they are needed. So the disk sees one ascending series of large reads, and works while the photos are sent.
-import { ReusedBuffers } from '@backpack/system'
+import { ReusedBuffers, usableMemoryBytes } from '@backpack/system'
 import type { DiskShare } from './engine/disk/disk-share.js'
 import { readFully } from './engine/disk/whole-io.js'
 import type { VolumeFile } from './engine/volume/volume-file.js'
@@ -16,6 +16,12 @@ const blockMsMax = 400
 const blockBytesMin = 512 * 1024
 /** The blocks are freed after this time without a read. */
 const idleMs = 30_000
+/** A read-ahead holds up to five blocks, and all of a process share a sixteenth of the memory. */
+const blocksPerMemory = 5 * 16
+
+/** Those of this process that hold blocks. */
+const active = new Set<ReadAhead>()
+let memoryBytes: number | undefined
 
 /** Some bytes of a volume, and where they go. */
 export interface WantedRange {
@@ -113,6 +119,7 @@ export class ReadAhead {
       if (this.#idleTimer !== undefined) return
       this.#dropBefore(Number.POSITIVE_INFINITY)
       this.#volume = undefined
+      active.delete(this)
     })
   }
 
@@ -128,6 +135,7 @@ export class ReadAhead {
     }
     this.#dropBefore(Number.POSITIVE_INFINITY)
     this.#volume = volume
+    active.add(this)
     this.#wantedEndBytes = offsetBytes
     return offsetBytes
   }
@@ -162,11 +170,17 @@ export class ReadAhead {
   ): void {
     const likelyBytes = this.#creditBytes < aheadBytesMin ? 0 : this.#creditBytes
     const neededEndBytes = Math.max(endBytes, untilBytes)
-    const aheadBytes = Math.min(this.#aheadBytesMax, Math.max(likelyBytes, neededEndBytes - endBytes))
+    const shareBytes = blockShareBytes()
+    const aheadBytes = Math.min(
+      this.#aheadBytesMax,
+      2 * shareBytes,
+      Math.max(likelyBytes, neededEndBytes - endBytes),
+    )
     const { committedBytes } = volume
     for (let at = loadFromBytes; at < Math.min(committedBytes, endBytes + aheadBytes); ) {
       const bytes = Math.min(
         this.#blockBytes,
+        shareBytes,
         committedBytes - at,
         Math.max(likelyBytes, neededEndBytes - at),
       )
@@ -203,6 +217,12 @@ export class ReadAhead {
     }
     return { startBytes, endBytes: startBytes + lengthBytes, bytes, drop }
   }
+}
+
+/** A power of two, because buffers have such sizes. */
+function blockShareBytes(): number {
+  memoryBytes ??= usableMemoryBytes()
+  return Math.max(blockBytesMin, 2 ** Math.floor(Math.log2(memoryBytes / blocksPerMemory / active.size)))
 }
 
 function copyOverlap(block: Buffer, startBytes: number, { offsetBytes, into }: WantedRange): void {

@@ -215,8 +215,9 @@ export class Store implements AsyncDisposable {
     const body = await this.bodies.receive(
       source,
       options,
-      // The copy of a damaged blob must not go to an earlier volume, which a tail may be in.
-      async (bytes) => ((await this.#finder.isKnownAsLost(encoded.name)) ? undefined : takeTail(bytes)),
+      // A blob that is repaired or tagged must not go to an earlier volume, which a tail may be in.
+      async (bytes) =>
+        (await this.#finder.mayRewrite(encoded.name, options.version)) ? undefined : takeTail(bytes),
       encoded.isUrgent,
     )
     try {

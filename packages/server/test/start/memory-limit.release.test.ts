@@ -1,4 +1,4 @@
-// Image requests under a memory limit that the kernel enforces. It needs the right to create a cgroup.
+// Image requests and scans under a memory limit that the kernel enforces. It needs the right to create a cgroup.
 // @module-tag linux
 // @module-tag redis
 // @module-tag zookeeper
@@ -6,10 +6,11 @@ import { startCommand } from '@backpack/test-cluster/run-command'
 import { sharedServers } from '@backpack/test-cluster/shared-servers'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { TestServer } from '@backpack/test-cluster/test-server'
-import { randomUUID } from 'node:crypto'
+import { randomBytes, randomUUID } from 'node:crypto'
 import { existsSync, mkdirSync, readFileSync, rmdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, onTestFinished, test, type TestContext, vi } from 'vitest'
+import { scanBucket } from '../../../coordinator/src/client.js'
 import { jpegOf, noisyJpegOf } from '../../../coordinator/test/api/images/small-images.js'
 
 const servers = sharedServers({ redis: 1 })
@@ -111,6 +112,34 @@ test(
     const [url] = await daemon.printed(/http:\/\/127\.0\.0\.1:\d+/)
     const outcomes = new Set(await burst(url, 100, 'w=400'))
     expect([kills(), ...outcomes], daemon.stdout).toEqual([0, 'ok'])
+  },
+)
+
+test.for([
+  ['1', 6, 15],
+  ['2', 6, 15],
+  ['1', 90, 1],
+] as const)(
+  'with --workers %s, sixteen scans of %i photos of %i MB kill no process',
+  options,
+  async ([workers, count, megabytes], { skip }) => {
+    const { env, kills } = limitedGroup(skip)
+    const { unlimited, ...site } = await prepare(Array<Buffer>(count).fill(randomBytes(megabytes * 1e6)))
+    await unlimited.stop()
+    const server = await new TestServer({ ...site, env }).start('--workers', workers)
+    await server.untilReady()
+    const scans = Array.from({ length: 16 }, () =>
+      scanBucket({ endpoint: server.url, bucket: 'photos', retryForMs: 0 }),
+    )
+    // The readers take turns, so that most of them keep the server waiting. Then all read as fast as they can.
+    for (const scan of scans) await scan.next()
+    const readRest = async (scan: (typeof scans)[number]) => {
+      let objects = 1
+      for await (const entry of scan) objects += Number(entry.type === 'object')
+      return objects
+    }
+    const outcomes = new Set(await Promise.all(scans.map((scan) => readRest(scan).catch(String))))
+    expect([kills(), ...outcomes]).toEqual([0, count])
   },
 )
 

@@ -2,7 +2,7 @@
 import { compactWithGarbage } from '@backpack/test-cluster/compact-with-garbage'
 import { statSync } from 'node:fs'
 import { Readable } from 'node:stream'
-import { expect, test, vi } from 'vitest'
+import { describe, expect, test, vi } from 'vitest'
 import { IndexLog } from '../../src/engine/volume/index-log.js'
 import type { Store } from '../../src/store.js'
 import { openStore } from '../helpers/open-store.js'
@@ -54,29 +54,42 @@ test('a needle that compaction moves is still found after an old position', asyn
   expect(await namesOf(orderOf(store, { after: first!.after }))).toContain('two')
 })
 
-test.each([
+describe.each([
   ['small', Buffer.alloc(1_000), (data: Buffer) => data],
   ['large', large, (data: Buffer) => data],
   ['streamed', large, (data: Buffer) => Readable.from([data])],
-])('the repair of a damaged %s blob does not go to an earlier volume', async (_, data, sourceOf) => {
-  const store = await openStore({ compactGraceMs: 0, heldBytesMax: 0 })
-  const put = (name: string, version?: bigint) =>
-    store.put(name, sourceOf(data), { sizeBytes: data.length, version })
-  const compactWithout = async (name: string) => {
-    await store.delete(name)
-    await store.compact({ garbageRatioMin: 0.2 })
+])('a %s blob does not go to an earlier volume', (_, data, sourceOf) => {
+  async function photoBeyondUploads() {
+    const store = await openStore({ compactGraceMs: 0, heldBytesMax: 0 })
+    const put = (name: string, version?: bigint) =>
+      store.put(name, sourceOf(data), { sizeBytes: data.length, version })
+    const compactWithout = async (name: string) => {
+      await store.delete(name)
+      await store.compact({ garbageRatioMin: 0.2 })
+    }
+    for (const name of ['photo', 'first', 'second']) await put(name)
+    await compactWithout('first')
+    const upload = await put('upload')
+    await compactWithout('second')
+    const { version, location } = (await store.head('photo'))!
+    expect(location.volumeId).toBeGreaterThan(upload.location.volumeId)
+    return { store, put, version, location }
   }
-  for (const name of ['photo', 'first', 'second']) await put(name)
-  await compactWithout('first')
-  const upload = await put('upload')
-  await compactWithout('second')
-  const { version, location } = (await store.head('photo'))!
-  expect(location.volumeId).toBeGreaterThan(upload.location.volumeId)
-  flipBit(volumePath(store.writablePath!, location.volumeId), location.offsetBytes + 500, 0)
-  await expect(store.get('photo')).rejects.toMatchObject({ code: 'BLOB_DAMAGED' })
-  expect(await namesOf(orderOf(store))).toContain('photo')
-  const [, repaired] = await Promise.all([put('together'), put('photo', version)])
-  expect(repaired.location.volumeId).toBeGreaterThanOrEqual(location.volumeId)
+
+  test('when it is repaired', async () => {
+    const { store, put, version, location } = await photoBeyondUploads()
+    flipBit(volumePath(store.writablePath!, location.volumeId), location.offsetBytes + 500, 0)
+    await expect(store.get('photo')).rejects.toMatchObject({ code: 'BLOB_DAMAGED' })
+    expect(await namesOf(orderOf(store))).toContain('photo')
+    const [, repaired] = await Promise.all([put('together'), put('photo', version)])
+    expect(repaired.location.volumeId).toBeGreaterThanOrEqual(location.volumeId)
+  })
+
+  test('when it is tagged, which writes it with a version just above its own', async () => {
+    const { store, put, version, location } = await photoBeyondUploads()
+    await put('photo', version + 2n)
+    expect(await namesOf(orderOf(store, { after: `${location.volumeId}:0` }))).toContain('photo')
+  })
 })
 
 test('a needle that is repaired into the volume that is being scanned is found', async () => {

@@ -201,6 +201,8 @@ test('GNU tar extracts the archive into its folder, and fails for one that has e
   const long = `${'é'.repeat(100)}/${'b'.repeat(200)}`
   for (const key of ['a/b.jpg', long, '../up', '/root', 'line\nfeed', '.backpack-scan/end'])
     await put(key, 512)
+  // No file system has a file and a folder with one name.
+  for (const key of ['album', 'album/a.jpg', 'late/2027/a.jpg', 'late']) await put(key, 512)
   const folder = temporaryDirectory()
   const extract = (input: Buffer) =>
     spawnSync('tar', ['-x', '--warning=no-unknown-keyword', '--warning=no-timestamp', '-C', folder], {
@@ -208,9 +210,12 @@ test('GNU tar extracts the archive into its folder, and fails for one that has e
     })
   const { body } = await ask('GET /photos?scan')
   expect(extract(body)).toMatchObject({ status: 0, stderr: Buffer.alloc(0) })
-  for (const key of ['a/b.jpg', long]) expect(readFileSync(join(folder, key))).toEqual(stored.get(key))
-  expect(readdirSync(join(folder, '.backpack-scan/escaped'))).toHaveLength(4)
+  for (const key of ['a/b.jpg', long, 'album', 'late'])
+    expect(readFileSync(join(folder, key))).toEqual(stored.get(key))
+  expect(readdirSync(join(folder, '.backpack-scan/escaped'))).toHaveLength(6)
   expect(readdirSync(join(folder, '.backpack-scan')).sort()).toEqual(['end', 'escaped'])
+  const ofAlbum = (await ask('GET /photos?scan&prefix=album/')).body
+  expect(spawnSync('tar', ['-t'], { input: ofAlbum }).stdout.toString()).toContain('album/a.jpg')
   const cursor = /cursor=(\S+)/.exec(body.toString('latin1'))![1]
   await node('11').stop()
   await untilSeen(site, '11', 'down')

@@ -3,7 +3,7 @@ import { StoreError } from '../../errors.js'
 import { type IndexRecord, isErased } from '../volume/index-format.js'
 import type { KeyMap } from '../key-map/key-map.js'
 import { hasExpired } from '../volume/blob-metadata.js'
-import { compareRank, type NeedleRank } from '../volume/blob-version.js'
+import { isRewrite, compareRank, type NeedleRank } from '../volume/blob-version.js'
 import {
   type ChunkOrder,
   type NeedleRead,
@@ -131,6 +131,14 @@ export class BlobFinder {
   async isKnownAsLost(name: Buffer): Promise<boolean> {
     const entry = await this.#keyMap.find(name)
     return entry !== undefined && this.#volumes.isLost(entry)
+  }
+
+  /** Whether a write with this version may only repair or tag the blob. */
+  async mayRewrite(name: Buffer, version: bigint | undefined): Promise<boolean> {
+    if (await this.isKnownAsLost(name)) return true
+    if (typeof version !== 'bigint') return false
+    const present = await this.present(name)
+    return present !== undefined && isRewrite(version, present.rank.version)
   }
 
   /**

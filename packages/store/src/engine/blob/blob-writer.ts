@@ -4,7 +4,7 @@ import type { SpaceGuard } from '@backpack/system'
 import { type BlobInfo, type Location, toBlobInfo } from './blob-info.js'
 import { StoreError } from '../../errors.js'
 import type { ReceivedBody } from './incoming/receive-body.js'
-import { formatVersion, nextVersion } from '../volume/blob-version.js'
+import { isRewrite, formatVersion, nextVersion } from '../volume/blob-version.js'
 import { type LostNeedle, substituteFor } from '../volume/loss-markers.js'
 import { detailsChecksum, needleKinds, wholeChecksumBytesMax } from '../volume/needle-format.js'
 import {
@@ -288,8 +288,11 @@ function draftOf({
     data,
     replaces: present?.entry,
     replaced: present,
-    // A scan that has passed earlier volumes must still find a blob that was only repaired.
-    aboveVolumeId: present?.rank.version === version ? present.entry.volumeId - 1 : undefined,
+    // A scan that has passed earlier volumes must still find a blob that was only repaired or tagged.
+    aboveVolumeId:
+      present !== undefined && isRewrite(version, present.rank.version)
+        ? present.entry.volumeId - 1
+        : undefined,
   }
 }
 

@@ -56,3 +56,8 @@ export function compareRank(a: NeedleRank, b: NeedleRank): number {
   if (a.tombstone !== b.tombstone) return a.tombstone ? 1 : -1
   return a.dataChecksum - b.dataChecksum || a.detailsChecksum - b.detailsChecksum
 }
+
+/** Whether a write stores the present data again. A repair keeps the version, and a tagging raises it by less than a millisecond. */
+export function isRewrite(version: bigint, present: bigint): boolean {
+  return version >= present && version - present < 1n << 16n
+}

@@ -1,6 +1,7 @@
 // `GET /bucket?scan`: the objects of a bucket as a tar archive, in the order of the disks. docs/design/formats/scan.md has the format.
 import {
   type ArchiveFields,
+  archivePathOf,
   encodeEntryHead,
   meaningOf,
   paddingOf,
@@ -8,7 +9,7 @@ import {
   scanArchiveType,
   tarBlockBytes,
 } from '@backpack/protocol'
-import { logFailure } from '@backpack/system'
+import { logFailure, usableMemoryBytes } from '@backpack/system'
 import { Readable } from 'node:stream'
 import { type Core, type Photo, s3EtagOf, s3ModifiedAtMs, type ScanItem } from '../../../core/index.js'
 import { ApiError, asApiError } from '../../common/api-error.js'
@@ -17,12 +18,18 @@ import { allowedBucket, bucketOf, type Call } from '../call.js'
 
 /** A larger object is read twice: to verify it, and to send it. */
 const heldBytesMax = 16 * 1024 * 1024
+/** So is one that does not fit into this part of the memory, which all scans of the process share. */
+const heldMemoryShare = 1 / 16
+/** Smaller pieces cost less to copy together than to send separately. */
+const joinedBytesMax = 256 * 1024
+const knownFoldersMax = 1_000
 /** Proxies and clients give up on a silent response. */
 const quietMsMax = 2_000
 const zeros = Buffer.alloc(2 * tarBlockBytes)
 const knownParameter = /^(?:scan|prefix|cursor|shard|x-amz-.*|x-id|AWSAccessKeyId|Expires|Signature)$/i
 
 const runningScans = new WeakMap<Core, Set<AbortController>>()
+let spareBytes: number | undefined
 
 type ObjectItem = Extract<ScanItem, { kind: 'object' }>
 
@@ -88,9 +95,12 @@ async function* unfinished(
 ): AsyncGenerator<Buffer, void, undefined> {
   let held: Buffer = zeros.subarray(0, 0)
   for await (const piece of pieces) {
-    const bytes = Buffer.concat([held, ...piece])
-    held = bytes.subarray(-1)
-    if (bytes.length > 1) yield bytes.subarray(0, -1)
+    const all = [held, ...piece].filter(({ length }) => length > 0)
+    const isSmall = all.reduce((sum, { length }) => sum + length, 0) <= joinedBytesMax
+    const last = isSmall ? Buffer.concat(all) : (all.pop() as Buffer)
+    if (!isSmall) yield* all
+    held = last.subarray(-1)
+    if (last.length > 1) yield last.subarray(0, -1)
   }
 }
 
@@ -101,6 +111,8 @@ class ArchiveWriter {
   #cursor: string | undefined
   #sentAtMs = Number.NEGATIVE_INFINITY
   #isInsideEntry = false
+  /** Whether each of the latest folders is also the key of an object. */
+  readonly #folders = new Map<string, boolean>()
 
   constructor(call: Call, signal: AbortSignal) {
     this.#call = call
@@ -138,11 +150,44 @@ class ArchiveWriter {
     return performance.now() - this.#sentAtMs >= quietMsMax
   }
 
-  /** A header cannot be withdrawn, so the object is verified first. */
   async *#object(item: ObjectItem): AsyncGenerator<readonly Buffer[], void, undefined> {
+    const { sizeBytes } = item.photo
+    spareBytes ??= Math.floor(usableMemoryBytes() * heldMemoryShare)
+    const fits = sizeBytes <= Math.min(heldBytesMax, spareBytes)
+    if (fits) spareBytes -= sizeBytes
+    try {
+      yield* this.#verified(item, fits || item.data !== undefined)
+    } finally {
+      if (fits) spareBytes += sizeBytes
+    }
+  }
+
+  /** No file system has both a file `album` and a file `album/a.jpg`. Only objects that the scan selects count. */
+  async #isBelowObject(key: string): Promise<boolean> {
+    if (archivePathOf(key) !== key) return false
+    const prefix = this.#call.target.query.get('prefix') ?? ''
+    for (let end = key.indexOf('/', prefix.length); end !== -1; end = key.indexOf('/', end + 1)) {
+      const folder = key.slice(0, end)
+      let isObject = this.#folders.get(folder)
+      // An object that is damaged must not end the scan here, and an escaped path is always safe.
+      isObject ??= await bucketOf(this.#call)
+        .head(folder)
+        .then(
+          (photo) => photo !== undefined,
+          () => true,
+        )
+      if (this.#folders.size >= knownFoldersMax) this.#folders.clear()
+      this.#folders.set(folder, isObject)
+      if (isObject) return true
+    }
+    return false
+  }
+
+  /** A header cannot be withdrawn, so the object is verified first. */
+  async *#verified(item: ObjectItem, isHeld: boolean): AsyncGenerator<readonly Buffer[], void, undefined> {
     const { photo, data } = item
     const { sizeBytes } = photo
-    const isHeld = sizeBytes <= heldBytesMax
+    const isEscaped = await this.#isBelowObject(photo.name)
     const held = data === undefined ? [] : [data]
     try {
       for await (const chunk of data === undefined ? (item.open() as AsyncIterable<Buffer>) : []) {
@@ -164,7 +209,7 @@ class ArchiveWriter {
         shard: photo.shardId,
         metadata: JSON.stringify(metadata),
       },
-      { sizeBytes, modifiedAtMs: metadata.modifiedAtMs },
+      { sizeBytes, modifiedAtMs: metadata.modifiedAtMs, isEscaped },
     )
     const padding = zeros.subarray(0, paddingOf(sizeBytes))
     if (isHeld) return yield [head, ...held, padding]
