@@ -5,7 +5,7 @@ const dayMs = 86_400_000
 /** `GET` reads the setting that a store has, and `POST` offers it one. */
 export const retentionTarget = '/-/retention'
 
-/** The retention of a new server. */
+/** The retention of a new server or cluster. */
 export const defaultRetention = { keepDeletedMs: 7 * dayMs, yields: true } as const
 
 /** The `--min-garbage` that plans and remedies recommend. It rewrites at most nine bytes for each byte that it frees. */

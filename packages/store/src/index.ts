@@ -5,8 +5,8 @@ export type {
   CompactOptions,
   CompactProgress,
   CompactResult,
-  LastCompaction,
 } from './maintenance/compact/compactor.js'
+export type { LastCompaction } from './maintenance/compact/last-compaction.js'
 export type { BlobHandle } from './engine/blob/blob-handle.js'
 export type { BlobInfo, Location } from './engine/blob/blob-info.js'
 export type { DeleteResult, PutResult } from './engine/blob/blob-writer.js'

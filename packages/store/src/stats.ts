@@ -2,7 +2,7 @@
 
 import type { HistoryReport, RolledBackWrite } from '@backpack/protocol'
 import { type JobStatus, type SpaceGuard, within } from '@backpack/system'
-import type { LastCompaction } from './maintenance/compact/compactor.js'
+import type { LastCompaction } from './maintenance/compact/last-compaction.js'
 import type { DeletedSpace } from './maintenance/compact/deleted-space.js'
 import type { KeyMapStats } from './engine/key-map/key-map.js'
 import type { NameIndexStats } from './names/name-index.js'

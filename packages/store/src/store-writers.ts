@@ -14,6 +14,7 @@ import { TrashEmptier, type TrashReport } from './maintenance/compact/empty-tras
 import { isHeld } from './maintenance/compact/hold.js'
 import { Trash } from './maintenance/compact/trash.js'
 import { TrashHolds } from './maintenance/compact/trash-holds.js'
+import type { TrashPressure } from './maintenance/compact/trash-sizes.js'
 import { LivenessScan } from './maintenance/compact/liveness-scan.js'
 import { VolumeRemover } from './maintenance/compact/volume-remover.js'
 import { LeaseGrants } from './replication/lease-grants.js'
@@ -52,6 +53,7 @@ export interface StoreTrash {
   measure(namespace: string, signal: AbortSignal, garbagePercentMin?: number): Promise<TrashReport>
   reclaim(signal: AbortSignal, namespace?: string): Promise<TrashReport>
   hold(holder: string, forMs: number): Promise<boolean>
+  pressure(shardBytes: number): Promise<TrashPressure>
 }
 
 export class StoreWriters {
@@ -188,6 +190,7 @@ export class StoreWriters {
       retired: this.#retired,
     })
     this.trash = {
+      pressure: (shardBytes) => this.maintenance.trashSizes.report(shardBytes),
       measure: (namespace, signal, percent) => emptier.measure(namespace, signal, percent),
       reclaim: async (signal, namespace) => {
         requireWritable()

@@ -71,7 +71,7 @@ export class LocalCluster {
     onTestFinished(() => tree.close())
     cluster.tree = tree
     cluster.queue = await cluster.#openQueue()
-    await model.initCluster(tree, { queueKey, queueServers: cluster.#queueServers() })
+    await model.initCluster(tree, { queueKey, queueServers: cluster.#queueServers(), skipsRetention: true })
     for (const id of [...Object.values(shards).flat(), ...spare]) {
       const url = options.otherNodes?.[id] ?? (await cluster.#startStore(id))
       await model.addServer(tree, { id, url, ifExists: 'refuse' })

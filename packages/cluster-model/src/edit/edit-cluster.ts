@@ -7,6 +7,7 @@ import type { ClusterTree } from '../tree/cluster-tree.js'
 import { applyEdit, type EditOptions, type EditReport, editBy } from './apply-edit.js'
 import { readBucketModel, readModel, readShardModel } from './read-model.js'
 import { type ImportBucketsRequest, planImportBuckets } from './plans/import-buckets.js'
+import { readRetention } from './edit-retention.js'
 import { planInit, planSetQueue } from './plans/cluster.js'
 import {
   planAddServer,
@@ -26,8 +27,11 @@ import {
 } from './plans/shards.js'
 import { readBucketFile } from './plans/bucket-file.js'
 
-/** Creates the maps and the queue if they are missing. Existing ones stay as they are. Idempotent. */
-export const initCluster = editBy(planInit, readModel)
+/** Creates the maps and the queue if they are missing. Existing ones stay as they are. A new cluster gets a trash of 7 days. Idempotent. */
+export const initCluster = editBy(planInit, async (tree) => {
+  const { model, versions } = await readModel(tree)
+  return { model: { ...model, retention: await readRetention(tree) }, versions }
+})
 
 /** Refuses an address that belongs to another id. */
 export const addServer = editBy(planAddServer, readModel)

@@ -47,7 +47,7 @@ describe.each(treeKinds)('the audit log in %s', (kind) => {
 
   beforeEach(async () => {
     tree = await backend.open()
-    await initCluster(tree, { queueKey: 'q', queueServers: [] })
+    await initCluster(tree, { queueKey: 'q', queueServers: [], skipsRetention: true })
     await addServer(tree, { id: '1', url: 'http://store:1', ifExists: 'refuse' })
     await addShard(tree, { id: '1', nodes: ['1'], capacityBytes: 2 ** 30, ifExists: 'refuse' })
     await addBucket(tree, { name: 'photos', shardIds: ['1'] })

@@ -22,7 +22,11 @@ export function describeEdits(backend: TreeBackend): void {
 
     beforeEach(async () => {
       tree = await backend.open()
-      await initCluster(tree, { queueKey: 'q', queueServers: [{ host: 'one', port: 13_001 }] })
+      await initCluster(tree, {
+        queueKey: 'q',
+        queueServers: [{ host: 'one', port: 13_001 }],
+        skipsRetention: true,
+      })
       await addServer(tree, { id: '1', url: 'http://one:10001', ...refuse })
       await addServer(tree, { id: '4', url: 'http://two:10004', ...refuse })
       await addShard(tree, { id: '1', nodes: ['1', '4'], capacityBytes: 100 * gb, ...refuse })

@@ -31,9 +31,10 @@ function writesOf({ writes }: EditPlan): Record<string, unknown> {
 describe('init', () => {
   const request = { queueKey: 'q', queueServers: [{ host: 'one', port: 13_001 }] }
 
-  test('creates the two maps and the queue', () => {
+  test('creates the two maps, the queue and the default retention', () => {
     const plan = planInit(empty, request)
     expect(writesOf(plan)).toEqual({
+      '/retention': expect.objectContaining({ keepDeletedMs: 7 * 86_400_000, revision: 1 }) as unknown,
       '/servers-map': {},
       '/shards-map': {},
       '/queue': { key: 'q', servers: [{ host: 'one', port: '13001' }] },

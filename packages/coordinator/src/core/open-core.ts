@@ -27,6 +27,7 @@ import { ClockCheck } from './nodes/node-figures.js'
 import { NodeHealth, Stragglers } from './nodes/node-health.js'
 import { NodeProbe } from './nodes/node-probe.js'
 import { NodeRechecks } from './consistency/node-rechecks.js'
+import { sumReleasedParts } from './history/versions/sum-released-parts.js'
 import { Quotas } from './quota/quotas.js'
 import { NodeStats } from './nodes/node-stats.js'
 import { OrphanCopies } from './nodes/orphan-copies.js'
@@ -189,7 +190,9 @@ export async function openCore(options: ResolvedOptions, closers: Closer[]): Pro
   const growth =
     options.mayLead && !options.isCommand ? new GrowthWatch({ tree, watch, leadership, jobs }) : undefined
   closers.push(async () => growth?.close())
-  const quotas = new Quotas({ watch, nodes, health, limits, currentCopies })
+  const quotas: Quotas = new Quotas({ watch, nodes, health, limits, currentCopies }, (bucketName) =>
+    sumReleasedParts({ context, bucketName }),
+  )
   const alarms: AlarmWatch = new AlarmWatch({
     quotas,
     growth,

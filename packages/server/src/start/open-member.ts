@@ -260,7 +260,7 @@ async function initMachines(tree: ClusterTree, { redis }: MemberOptions): Promis
   const model = await readModelIfAny(tree)
   if (model !== undefined && model.servers.size > 0) return
   const key = `backpack-queue-${randomUUID().slice(0, 8)}`
-  await initCluster(tree, { queueKey: key, queueServers: redis })
+  await initCluster(tree, { queueKey: key, queueServers: redis, skipsRetention: true })
   // A start that was killed may have left the queue of its own options.
   await setQueue(tree, { key: model?.queue?.key ?? key, servers: redis })
 }

@@ -39,7 +39,7 @@ export async function openOwnConfiguration(
   const knownSecret = options.clusterSecret ?? (await readDirectorySecret(directory))
   await refuseReplacedServer(tree, { directory, clusterSecret: knownSecret })
   const clusterSecret = isCommand ? knownSecret : await keepClusterSecret(directory, knownSecret)
-  await initCluster(tree, { queueKey: 'backpack-queue', queueServers: [] })
+  await initCluster(tree, { queueKey: 'backpack-queue', queueServers: [], skipsRetention: true })
 
   const setUp = async (stores: LocalStores) => {
     const { disks = [], replicas = [], growth = [], storePort = 0 } = options

@@ -113,6 +113,8 @@ export async function startBackpack(options: BackpackOptions = {}): Promise<Back
       isTemporary: given === undefined,
       access: { key, bucket, publicRead },
       declaration,
+      // The longer period applies, so the default would override a shorter one of the stores.
+      retention: given === undefined || rest.store?.keepDeletedMs !== undefined ? undefined : {},
       limits: connectionsMax === undefined ? {} : { connectionsMax },
       // Nothing in a temporary directory has to survive a power cut.
       store: { ...(given === undefined && { durability: 'os' }), ...rest.store },

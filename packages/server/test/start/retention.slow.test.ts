@@ -1,5 +1,13 @@
 // The retention of a server: its default, its options, its command, and where it is kept.
-import { initCluster, openTree, readRetention, restoreModel, saveModel } from '@backpack/cluster-model'
+import {
+  adoptRetention,
+  changeRetention,
+  initCluster,
+  openTree,
+  readRetention,
+  restoreModel,
+  saveModel,
+} from '@backpack/cluster-model'
 import { defaultRetention, Secret, signDaemonRequest } from '@backpack/protocol'
 import { Store } from '@backpack/store'
 import { silentLog } from '@backpack/system'
@@ -10,6 +18,7 @@ import { join } from 'node:path'
 import { crc32 } from 'node:zlib'
 import { expect, test } from 'vitest'
 import { openServer } from '../../src/start/open-server.js'
+import { startBackpack } from '../../src/start/start-backpack.js'
 import { key, keyVariables, startedCommand } from './started.js'
 import { s3Client } from './s3-client.js'
 import {
@@ -117,7 +126,9 @@ test('options are remembered, erasure caps retention, and a refused start change
 test('a first start that was interrupted still gets the default, and no other server does', async () => {
   const interrupted = newDirectory()
   mkdirSync(interrupted)
-  await editModel(interrupted, (tree) => initCluster(tree, { queueKey: 'backpack-queue', queueServers: [] }))
+  await editModel(interrupted, (tree) =>
+    initCluster(tree, { queueKey: 'backpack-queue', queueServers: [], skipsRetention: true }),
+  )
   expect(await startOnce(interrupted)).toMatchObject(defaultRetention)
 
   const formerStore = newDirectory()
@@ -217,4 +228,26 @@ test('no S3 key shortens retention, not even an admin key in the console', async
     setting,
   ])
   expect(await offerWith(readFileSync(join(directory, 'cluster-secret'), 'utf8').trim())).toBe(200)
+})
+
+test('a new directory of startBackpack() has a trash, unless the options choose a period', async () => {
+  for (const [store, expected] of [
+    [{}, expect.objectContaining(defaultRetention)],
+    [{ keepDeletedMs: dayMs }, undefined],
+  ] as const) {
+    const directory = newDirectory()
+    await (await startBackpack({ directory, store })).close()
+    expect(await settingIn(join(directory, 'store-1'))).toEqual(expected)
+  }
+})
+
+test('new separate daemons have a trash, which gives way to the setting of their stores', async () => {
+  await using tree = await openTree({ file: join(temporaryDirectory(), 'cluster.json') })
+  const init = () => initCluster(tree, { queueKey: 'queue', queueServers: [] })
+  await init()
+  expect(await readRetention(tree)).toMatchObject(defaultRetention)
+  const held = changeRetention(undefined, { keepDeletedMs: 30 * dayMs }, Date.now() - dayMs)
+  await adoptRetention(tree, held)
+  await init()
+  expect(await readRetention(tree)).toEqual(held)
 })

@@ -27,10 +27,14 @@ export interface RetentionStats extends EffectiveRetention {
   readonly revision: number
   /** Whether the store asks for an offer: its setting is not confirmed, or could not be saved. */
   readonly isAwaited: boolean
+  /** @internal Missing unless it is true. */
+  readonly hasRoomElsewhere?: boolean
 }
 
 /** Its values can change at any time, so read them where they are used. */
 export class StoreRetention implements EffectiveRetention {
+  /** @internal Whether uploads can go to another shard, so that a full disk is no reason to yield. Coordinators set it after each start. */
+  hasRoomElsewhere = false
   readonly #context: StoreRetentionContext
   readonly #listeners = new Set<() => void>()
   readonly #writes = new Sequence()
@@ -56,7 +60,7 @@ export class StoreRetention implements EffectiveRetention {
   }
 
   get yields(): boolean {
-    return this.#effective.yields
+    return this.#effective.yields && !this.hasRoomElsewhere
   }
 
   get guaranteedMs(): number {
@@ -82,7 +86,12 @@ export class StoreRetention implements EffectiveRetention {
 
   get stats(): RetentionStats {
     const isUnsaved = (this.#setting?.revision ?? 0) !== this.#savedRevision
-    return { ...this.#effective, revision: this.#savedRevision, isAwaited: this.isAwaited || isUnsaved }
+    return {
+      ...this.#effective,
+      revision: this.#savedRevision,
+      isAwaited: this.isAwaited || isUnsaved,
+      ...(this.hasRoomElsewhere && { hasRoomElsewhere: true }),
+    }
   }
 
   /** What was deleted or overwritten in the namespace until this time is not retained. 0 if its trash was never emptied. */

@@ -1,6 +1,6 @@
 // Turns the statistics of a store into Prometheus metrics.
 import { type ResponseCounts, MetricsRegistry } from '@backpack/http-server'
-import type { LastCompaction } from '../maintenance/compact/compactor.js'
+import type { LastCompaction } from '../maintenance/compact/last-compaction.js'
 import type { ScrubStats } from '../maintenance/scrub/scrubber.js'
 import type { SizesStats } from '../variants/variants.js'
 import type { VolumeStats } from '../stats.js'

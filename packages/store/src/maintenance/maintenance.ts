@@ -6,6 +6,7 @@ import { AutoCompaction } from './compact/auto-compaction.js'
 import type { DeletedSpace } from './compact/deleted-space.js'
 import { isHeld } from './compact/hold.js'
 import { measureVolume } from './compact/measure-volume.js'
+import { TrashSizes } from './compact/trash-sizes.js'
 import { currentContext } from './compact/volume-remover.js'
 import { Erasure } from './erase/erasure.js'
 import { StoreError } from '../errors.js'
@@ -17,6 +18,7 @@ const ballastBytes = { min: 8 * 1024 ** 2, max: 72 * 1024 ** 2, indexRatio: 1 / 
 
 export class Maintenance {
   readonly damage: DamageReport
+  readonly trashSizes: TrashSizes
   readonly scrubber: Scrubber | undefined
   readonly #indexCheck: PeriodicJob | undefined
   readonly #erasure: Erasure | undefined
@@ -31,6 +33,20 @@ export class Maintenance {
     this.damage = new DamageReport(context)
     const { compactor, options, jobs } = context
     const { compactGarbageRatio, compactIntervalMs, scrubDays, readOnly } = options
+    const space = {
+      measureSpace: async () => {
+        await context.space.refresh()
+        return context.space.availableBytes
+      },
+      usedBytes: () =>
+        context.volumes
+          .all()
+          .reduce((sum, { file, index }) => sum + file.committedBytes + index.sizeBytes, 0),
+    }
+    const onFailure = (err: unknown) => {
+      if (!this.#closing.signal.aborted) options.log.warn({ err }, 'the trash could not be measured')
+    }
+    this.trashSizes = new TrashSizes({ ...space, compactor, retention: context.retention, onFailure })
     if (readOnly) return
     if (options.ballast) context.ballast.maintain(jobs, () => this.#ballastBytes())
     if (!options.maintenance) return
@@ -43,14 +59,7 @@ export class Maintenance {
         jobs,
         everyMs: compactIntervalMs,
         garbageRatioMin: compactGarbageRatio,
-        measureSpace: async () => {
-          await context.space.refresh()
-          return context.space.availableBytes
-        },
-        usedBytes: () =>
-          context.volumes
-            .all()
-            .reduce((sum, { file, index }) => sum + file.committedBytes + index.sizeBytes, 0),
+        ...space,
         isHeld: () => isHeld(options.path),
         isTrashHeld: () => context.trashHolds.isHeld,
         isIndexBeingBuilt: () => context.changes.isBeingBuilt,

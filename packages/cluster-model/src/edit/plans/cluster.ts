@@ -1,21 +1,31 @@
-// Plans for the parts that a cluster has only once: its maps and its queue. Pure.
-import { type HostAndPort, showAddress } from '@backpack/protocol'
+// Plans for the parts that a cluster has only once: its maps, its queue and its first retention. Pure.
+import { type HostAndPort, type Retention, showAddress } from '@backpack/protocol'
 import { queueSchema } from '../../schema/znode-schemas.js'
 import { queueCodec, serversMapCodec, shardsMapCodec } from '../../znode-codec.js'
 import { treePaths } from '../../znode-paths.js'
 import { type ClusterModel, requireInitialised } from '../read-model.js'
 import { type EditPlan, type PlannedWrite, refuse } from './edit-plan.js'
+import { writeOfDefaultRetention } from './retention.js'
 
 export interface InitRequest {
   readonly queueKey: string
   /** Empty: the queue is not on Redis, as in the embedded cluster. */
   readonly queueServers: readonly HostAndPort[]
+  /** @internal For a caller that chooses the retention itself. Default: a new cluster gets the default retention. */
+  readonly skipsRetention?: boolean
 }
 
 /** Creates what is missing. Existing parts stay as they are. */
-export function planInit(model: ClusterModel, { queueKey, queueServers }: InitRequest): EditPlan {
+export function planInit(
+  model: ClusterModel & { readonly retention?: Retention | undefined },
+  { queueKey, queueServers, skipsRetention }: InitRequest,
+): EditPlan {
   checkQueue(queueKey, queueServers)
-  const writes: PlannedWrite[] = []
+  const isNew = [model.servers, model.shards, model.queue, model.retention].every(
+    (part) => part === undefined,
+  )
+  // It comes first, because after a kill the cluster would no longer count as new.
+  const writes: PlannedWrite[] = isNew && skipsRetention !== true ? [writeOfDefaultRetention()] : []
   const done: string[] = []
   const make = (noun: string, present: unknown, path: string, data: Buffer) => {
     if (present === undefined) writes.push({ path, data })

@@ -1,5 +1,6 @@
 // Plans the changes of the retention setting. Pure, except that the first setting gets a random origin.
 import {
+  defaultRetention,
   describePeriod,
   describeRetention,
   effectiveRetention,
@@ -14,12 +15,15 @@ import { retentionSchema } from '@backpack/system'
 import { randomBytes } from 'node:crypto'
 import { retentionCodec } from '../../znode-codec.js'
 import { treePaths } from '../../znode-paths.js'
-import { type EditPlan, refuse } from './edit-plan.js'
+import { type EditPlan, type PlannedWrite, refuse } from './edit-plan.js'
 
 /** The setting must fit into a znode and into one request. */
 const emptiedMax = 1_000
 /** Entries with a threshold are never pruned, so they must leave room for the others. */
 const thresholdsMax = 500
+
+/** Of the setting that a new cluster gets. Every change has a higher one. */
+const defaultRevision = 1
 
 /** A period that is undefined stays as it is, and 0 clears it. */
 export interface RetentionChange {
@@ -55,6 +59,11 @@ export function changeRetention(
     present.eraseAfterMs === eraseAfterMs &&
     present.yields === yields
   return isSame ? present : revise(present, { keepDeletedMs, yields, eraseAfterMs }, nowMs)
+}
+
+/** The retention of a new cluster. Stores that have a setting already outrank it. */
+export function writeOfDefaultRetention(): PlannedWrite {
+  return writeOf(revise(undefined, defaultRetention, defaultRevision))
 }
 
 /** A sentence without a full stop, if the change makes the stores drop deleted objects sooner. */
@@ -163,12 +172,14 @@ function prune(present: Retention | undefined, emptied: Retention['emptied'], no
 /**
  * For a store whose setting has a higher revision than the configuration's. If it has the same origin, the configuration is an old
  * copy, as after a restore, and takes the store's setting. A store from another cluster must not set this one's retention, so the
- * configuration then only gets a revision that the store accepts.
+ * configuration then only gets a revision that the store accepts. The default of a new cluster always gives way, because its
+ * configuration may have been lost and made again.
  */
 export function planAdoptRetention(present: Retention | undefined, held: Retention): EditPlan {
   if (present !== undefined && held.revision <= present.revision)
     return { writes: [], done: [], warnings: [] }
-  const isForeign = present !== undefined && present.origin !== held.origin
+  const isForeign =
+    present !== undefined && present.revision !== defaultRevision && present.origin !== held.origin
   const next = isForeign ? revise(present, {}, held.revision + 1) : held
   return { writes: [writeOf(next)], done: [describeRetention(next)], warnings: [] }
 }

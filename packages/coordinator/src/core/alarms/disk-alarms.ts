@@ -1,5 +1,5 @@
 // Whether the disk of a node is full, and what holds the space of its deleted photos. Pure.
-import type { Shard } from '@backpack/cluster-model'
+import type { ServerNode, Shard } from '@backpack/cluster-model'
 import { formatBytes, formatTime } from '@backpack/system'
 import type { NodeFigures } from '../nodes/measurements.js'
 import { type RaisedAlarm, raise } from './alarm.js'
@@ -17,13 +17,21 @@ export function isFull(roomBytes: number, capacityBytes: number): boolean {
   return roomBytes === 0 || roomBytes < Math.min(full.bytes, full.ratio * capacityBytes)
 }
 
-/** Whether every bucket of this shard has another shard that is not nearly full. */
+/** Whether every bucket of this shard has another shard that is not nearly full. `figures` are by node id, and show a disk that is smaller than its shard. */
 export function canUploadElsewhere(
   { shards, buckets }: ClusterFacts['model'],
   shardId: string | undefined,
+  figures?: ReadonlyMap<string, NodeFigures>,
 ): boolean {
-  const hasRoom = ({ id, readOnly, capacityBytes = 0, currentBytes }: Shard) =>
-    id !== shardId && !readOnly && capacityBytes - currentBytes > nearlyFullRatio * capacityBytes
+  const hasDiskRoom = ({ id }: ServerNode) => {
+    const { availableBytes = Number.POSITIVE_INFINITY, usedBytes = 0 } = figures?.get(id) ?? {}
+    return availableBytes >= nearlyFullRatio * (usedBytes + availableBytes)
+  }
+  const hasRoom = ({ id, readOnly, capacityBytes = 0, currentBytes, nodes }: Shard) =>
+    id !== shardId &&
+    !readOnly &&
+    capacityBytes - currentBytes > nearlyFullRatio * capacityBytes &&
+    (figures === undefined || nodes.every(hasDiskRoom))
   const groups = [...(buckets?.values() ?? [])].map((bucket) => bucket.shards)
   const own = groups.filter((group) => group.some(({ id }) => id === shardId))
   return [[...shards.values()], ...own].every((group) => group.some(hasRoom))

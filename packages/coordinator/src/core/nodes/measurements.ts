@@ -47,7 +47,11 @@ export interface NodeFigures {
     | undefined
   /** The periods that the node applies, and the revision of the setting that it has. Undefined up to 1.2.0. */
   readonly retention?:
-    | (EffectiveRetention & { readonly revision: number; readonly isAwaited: boolean })
+    | (EffectiveRetention & {
+        readonly revision: number
+        readonly isAwaited: boolean
+        readonly hasRoomElsewhere?: boolean | undefined
+      })
     | undefined
   /** The number of live blobs, including uploads since the node was polled. Undefined if the node cannot tell. */
   readonly blobs: number | undefined

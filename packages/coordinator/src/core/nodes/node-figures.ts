@@ -48,6 +48,7 @@ const statsSchema = z.object({
       eraseAfterMs: count.optional(),
       revision: count,
       isAwaited: z.boolean(),
+      hasRoomElsewhere: z.boolean().optional(),
     })
     .optional()
     .catch(undefined),

@@ -9,7 +9,11 @@ import type { ConsistencyContext } from '../consistency/consistency-context.js'
 const freshMs = 3_000
 const validMs = 60_000
 const figure = z.number().min(0)
-const reportSchema = z.object({ buckets: z.record(z.string(), z.tuple([figure, figure, figure, figure])) })
+const reportSchema = z.object({
+  buckets: z.record(z.string(), z.tuple([figure, figure, figure, figure])),
+  roomBytes: figure.optional(),
+  trashBytes: z.record(z.string(), figure).optional(),
+})
 const nothing: BucketFigures = [0, 0, 0, 0]
 
 export type EstimateContext = Pick<
@@ -22,12 +26,20 @@ export interface SizeEstimate {
   /** Includes the parts of unfinished uploads. */
   readonly bytes: number
   readonly unfinishedUploads: number
+  /** The part of `bytes` that is in the parts of uploads, finished or not. */
+  readonly partBytes: number
+  /** What can be uploaded until all writable shards are nearly full. Infinity unless some bucket has a quota. */
+  readonly roomBytes: number
+  /** Only the trash in nearly full shards. */
+  readonly trashBytes: number
   /** When the oldest of its figures was requested, on the clock of performance.now(). */
   readonly sinceMs: number
 }
 
 interface Report {
   readonly buckets: Readonly<Record<string, BucketFigures>>
+  readonly roomBytes?: number | undefined
+  readonly trashBytes?: Readonly<Record<string, number>> | undefined
   readonly url: string
   readonly requestedAtMs: number
 }
@@ -65,16 +77,31 @@ export class SizeEstimates {
 
   /** Undefined if a shard has not reported for a minute. Sends no request. */
   of({ shards, namespace }: NamedBucket): SizeEstimate | undefined {
-    const estimate = { objects: 0, bytes: 0, unfinishedUploads: 0, sinceMs: performance.now() }
+    const estimate = {
+      objects: 0,
+      bytes: 0,
+      unfinishedUploads: 0,
+      partBytes: 0,
+      roomBytes: 0,
+      trashBytes: 0,
+      sinceMs: performance.now(),
+    }
     const figuresIn = ({ buckets }: Report) =>
       (Object.hasOwn(buckets, namespace) && buckets[namespace]) || nothing
     const bytesIn = (report: Report) => figuresIn(report)[1] + figuresIn(report)[2]
+    const trashIn = ({ trashBytes = {} }: Report) =>
+      (Object.hasOwn(trashBytes, namespace) && trashBytes[namespace]) || 0
     for (const shard of shards) {
       let fullest: Report | undefined
-      for (const report of this.#latestOf(shard))
+      const reports = this.#latestOf(shard)
+      for (const report of reports)
         if (fullest === undefined || bytesIn(report) > bytesIn(fullest)) fullest = report
       if (fullest === undefined) return undefined
-      const [objects, , , uploads] = figuresIn(fullest)
+      const [objects, , partBytes, uploads] = figuresIn(fullest)
+      estimate.partBytes += partBytes
+      if (!shard.readOnly)
+        estimate.roomBytes += Math.min(...reports.map(({ roomBytes = Infinity }) => roomBytes))
+      estimate.trashBytes += Math.max(...reports.map(trashIn))
       estimate.objects += objects
       estimate.bytes += bytesIn(fullest)
       estimate.unfinishedUploads += uploads
@@ -96,12 +123,19 @@ export class SizeEstimates {
   async #queryAll(): Promise<void> {
     const { watch, nodes, health, limits } = this.#context
     const requestedAtMs = this.#roundAtMs
-    const { servers } = watch.snapshot
+    const { servers, shards, buckets } = watch.snapshot
+    const hasQuota = [...buckets.values()].some(({ quotaBytes }) => quotaBytes !== undefined)
+    // With the capacity of its shard, a store also reports its room, and its trash if it is nearly full.
+    const queries = new Map<string, string>()
+    for (const { nodes: members, capacityBytes = Number.MAX_SAFE_INTEGER } of hasQuota ? shards.values() : [])
+      for (const { id } of members) queries.set(id, `?shardBytes=${capacityBytes}`)
     const query = async (node: ServerNode) => {
       const signal = AbortSignal.timeout(limits.statsAnswerMs)
-      const json = await nodes.getJson(node, bucketSizesTarget, signal).catch(() => undefined)
-      const buckets = reportSchema.safeParse(json).data?.buckets
-      if (buckets !== undefined) this.#reports.set(node.id, { buckets, url: node.url, requestedAtMs })
+      const json = await nodes
+        .getJson(node, bucketSizesTarget + (queries.get(node.id) ?? ''), signal)
+        .catch(() => undefined)
+      const report = reportSchema.safeParse(json).data
+      if (report !== undefined) this.#reports.set(node.id, { ...report, url: node.url, requestedAtMs })
     }
     for (const id of this.#reports.keys()) if (!servers.has(id)) this.#reports.delete(id)
     const up = [...servers.values()].filter(({ id }) => health.isUp(id))

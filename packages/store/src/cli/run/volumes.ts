@@ -8,7 +8,7 @@ import {
 } from '@backpack/command-line'
 import { countOf, formatBytes, formatCount, formatTime } from '@backpack/system'
 import * as z from 'zod'
-import type { LastCompaction } from '../../maintenance/compact/compactor.js'
+import type { LastCompaction } from '../../maintenance/compact/last-compaction.js'
 import type { DamagedBlobs } from '../../maintenance/scrub/damage-report.js'
 import type { VolumeStats } from '../../stats.js'
 import { openReadOnly } from '../open-store.js'

@@ -9,6 +9,8 @@ import { headLine, withoutSum } from '../../names/page-text.js'
 import type { Store } from '../../store.js'
 import { parsedQuery } from './read-options.js'
 
+const sizesQuery = z.strictObject({ shardBytes: z.coerce.number().min(0).optional() })
+
 const namesQuery = z.strictObject({
   ...listShape,
   limit: z
@@ -40,7 +42,11 @@ export function registerNamesRoute(app: FastifyInstance, { store }: { store: Sto
     const body = await namesBody(store, request.query as object)
     return reply.header('Content-Type', namesType).send(Buffer.from(body))
   })
-  app.get(bucketSizesTarget, () => ({ buckets: store.bucketSizes?.report() }))
+  app.get(bucketSizesTarget, async (request) => {
+    const { shardBytes } = parsedQuery(sizesQuery, request)
+    const pressure = shardBytes === undefined ? undefined : await store.trash.pressure(shardBytes)
+    return { buckets: store.bucketSizes?.report(), ...pressure }
+  })
 }
 
 /** For a request that admitRequest() has not rejected. Throws INVALID_OPTIONS, STORE_IN_DOUBT and the errors of the name index. */

@@ -11,7 +11,10 @@ import type { Permit } from '../auth/request-access.js'
 import { readOptions } from './read-options.js'
 
 /** Null confirms that the cluster has no setting. */
-const offerSchema = z.strictObject({ retention: retentionSchema.nullable() })
+const offerSchema = z.strictObject({
+  retention: retentionSchema.nullable(),
+  hasRoomElsewhere: z.boolean().optional(),
+})
 const offerBytesMax = 256 * 1024
 
 export function registerRetentionRoute(
@@ -19,7 +22,12 @@ export function registerRetentionRoute(
   { store, bodies }: { store: Store; bodies: BodyReader },
 ): void {
   app.post(retentionTarget, async (request, reply) => {
-    const { retention } = await readOptions(offerSchema, { request, reply, bodies, bytesMax: offerBytesMax })
+    const { retention, hasRoomElsewhere } = await readOptions(offerSchema, {
+      request,
+      reply,
+      bodies,
+      bytesMax: offerBytesMax,
+    })
     if (store.writablePath === undefined) throw new StoreError('READ_ONLY', 'The store was opened read-only')
     // Anybody can write to a store that has no secret. Its --keep-deleted is the protection against that, and must hold.
     const { isAnonymous = false } = request.getDecorator<Permit>('permit')
@@ -28,6 +36,7 @@ export function registerRetentionRoute(
         'SIGNATURE_REQUIRED',
         'This would shorten the --keep-deleted of the store, which needs a cluster secret for that',
       )
+    if (hasRoomElsewhere !== undefined) store.retention.hasRoomElsewhere = hasRoomElsewhere
     await store.retention.offer(retention ?? undefined).catch((cause: unknown) => {
       throw writeError(cause, 'The retention setting cannot be saved')
     })

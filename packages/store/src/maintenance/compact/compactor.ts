@@ -1,7 +1,6 @@
 // Reclaims the space of deleted and overwritten blobs: the needles that are still needed move to another volume, and the old one is
 // removed. Reads and writes continue. One volume is moved at a time, so the disk needs room for the surviving needles of one.
 import { anySignal, ThreadSlices, Throttle } from '@backpack/system'
-import * as z from 'zod'
 import { StateFile, type StateFileContext } from '../../engine/disk/state-file.js'
 import type { VolumeWriter } from '../../engine/blob/volume-writer.js'
 import { currentNeedles, indexedNeedles, standsAt } from '../../engine/index-scan/current-needles.js'
@@ -18,6 +17,7 @@ import type { StoreChanges } from '../../changes/store-changes.js'
 import { chooseSmallVolumes, chooseVolumes } from './choose-volumes.js'
 import { spareBytesOf } from '../../engine/disk/space-guard.js'
 import { type DeletedSpace, sumDeletedSpace } from './deleted-space.js'
+import { type LastCompaction, lastCompactionSchema } from './last-compaction.js'
 import { type VolumeUse, garbageOf, isWorthMoving } from './measure-volume.js'
 import { allSettled, batchesOf } from './move-batches.js'
 import { type MoveEnd, moveNeedle, type NeedleMover } from './move-needle.js'
@@ -77,22 +77,6 @@ export interface CompactResult {
   /** The additional space reclaimed from the variants of such blobs, or that would be in a dry run. Missing if it is zero. */
   readonly sizesBytes?: number | undefined
 }
-
-/** The last compaction that moved or removed anything, even if it was interrupted. */
-export interface LastCompaction {
-  /** ms since 1970 */
-  readonly endedAtMs: number
-  readonly movedBytes: number
-  readonly regainedBytes: number
-  readonly removedVolumes: number
-}
-
-const figuresSchema = z.object({
-  endedAtMs: z.number(),
-  movedBytes: z.number(),
-  regainedBytes: z.number(),
-  removedVolumes: z.number(),
-}) satisfies z.ZodType<LastCompaction>
 
 export interface CompactorContext extends Omit<NeedleMover, 'writer'>, StateFileContext {
   readonly volumes: VolumeSet
@@ -157,7 +141,7 @@ export class Compactor {
 
   constructor(context: CompactorContext) {
     this.#context = context
-    this.#file = new StateFile(context, 'compaction.json', figuresSchema)
+    this.#file = new StateFile(context, 'compaction.json', lastCompactionSchema)
     this.#last = this.#file.read()
   }
 
@@ -183,6 +167,15 @@ export class Compactor {
     const rules = new TrashRules(this.#context, new ReplacementTimes(this.#context), preview)
     const signal = anySignal([this.#closing.signal, given])
     return this.#plan(rules, { garbageRatioMin: 0, dryRun: true, signal })
+  }
+
+  /** The bytes that the trash retains, by namespace. It works during a compaction, like preview(). */
+  async measureTrash(): Promise<ReadonlyMap<string, number>> {
+    const { signal } = this.#closing
+    const rules = new TrashRules(this.#context, new ReplacementTimes(this.#context))
+    const bytes = (rules.bytesByNamespace = new Map())
+    await this.#plan(rules, { garbageRatioMin: Infinity, dryRun: true, signal }, this.#share(signal))
+    return bytes
   }
 
   /** Whether run() would move such a volume. */

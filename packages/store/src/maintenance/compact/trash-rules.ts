@@ -47,6 +47,8 @@ export class TrashRules {
   readonly #context: TrashRulesContext
   readonly times: ReplacementTimes
   readonly preview: TrashPreview | undefined
+  /** If it is set, the retained needles are also counted here. */
+  bytesByNamespace: Map<string, number> | undefined
   readonly #bytesByStep = new Map<number, number>()
   #yieldsUntilMs = 0
 
@@ -100,12 +102,16 @@ export class TrashRules {
   /** Call it before the needles are counted again. */
   resetCounts(): void {
     this.#bytesByStep.clear()
+    this.bytesByNamespace?.clear()
   }
 
   /** Counts a retained needle for yieldBytes(). */
   readonly countRetained = (needle: JudgedNeedle): void => {
     const untilMs = Math.ceil(this.times.of(needle) / yieldStepMs) * yieldStepMs
     this.#bytesByStep.set(untilMs, (this.#bytesByStep.get(untilMs) ?? 0) + needle.lengthBytes)
+    const counts = this.bytesByNamespace
+    const namespace = counts && namespaceAt(needle)
+    if (namespace !== undefined) counts?.set(namespace, (counts.get(namespace) ?? 0) + needle.lengthBytes)
   }
 
   /** Gives up the oldest needles of a trash that yields, until they have this size or only the guaranteed ones are left. */

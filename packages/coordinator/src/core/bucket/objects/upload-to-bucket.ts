@@ -37,6 +37,8 @@ export interface BucketBlob extends BodyOptions {
   readonly checkSize?: UploadSender['checkSize']
   /** Set if the quota of the bucket applies: the size of what the upload replaces. */
   readonly replacedBytes?: number | undefined
+  /** Whether it replaces a public object with a private one. */
+  readonly isWithdrawal?: boolean | undefined
 }
 
 export interface BucketReceipt extends PutReceipt {
@@ -56,22 +58,24 @@ export function uploadToBucket(
   write: BucketWrite,
 ): Promise<BucketReceipt> {
   const bucket = bucketOf(scope)
-  const { body, replacedBytes } = blob
+  const { body, replacedBytes, isWithdrawal } = blob
   if (bucket.quotaBytes === undefined || replacedBytes === undefined)
     return uploadAdmitted(scope, blob, write)
   const sizeBytes = body instanceof Uint8Array ? body.length : blob.sizeBytes
-  return scope.context.quotas.claim(bucket, { sizeBytes, replacedBytes }).then(async (claim) => {
-    const checkSize = (bytes: number) => {
-      blob.checkSize?.(bytes)
-      claim.checkSize(bytes)
-    }
-    let receipt: BucketReceipt | undefined
-    try {
-      return (receipt = await uploadAdmitted(scope, { ...blob, checkSize }, write))
-    } finally {
-      claim.end(receipt === undefined ? 'failed' : 'stored')
-    }
-  })
+  return scope.context.quotas
+    .claim(bucket, { sizeBytes, replacedBytes, isWithdrawal })
+    .then(async (claim) => {
+      const checkSize = (bytes: number) => {
+        blob.checkSize?.(bytes)
+        claim.checkSize(bytes)
+      }
+      let receipt: BucketReceipt | undefined
+      try {
+        return (receipt = await uploadAdmitted(scope, { ...blob, checkSize }, write))
+      } finally {
+        claim.end(receipt === undefined ? 'failed' : 'stored')
+      }
+    })
 }
 
 async function uploadAdmitted(

@@ -4,7 +4,7 @@ import { type ConditionalOptions, ConditionalWrite } from '../../consistency/con
 import { findName, type NameLookup } from '../../consistency/find-name.js'
 import { UnconditionalWrite } from '../../consistency/unconditional-write.js'
 import { writeConflict } from '../../consistency/write-conflict.js'
-import { aclToStore, withStoredAcl } from '../../object-attributes.js'
+import { type AclSettings, aclToStore, isPublicObject, withStoredAcl } from '../../object-attributes.js'
 import { type Admission, checkAnnounced, requireAdmitted } from './admit-image.js'
 import { type BucketWriteScope, countDeletion, storedNameOf } from './bucket-scope.js'
 import type { InternalOptions, ListedPhoto, WriteConditions } from './bucket.js'
@@ -68,6 +68,7 @@ export async function writeObject(
     needsAdmission: !isMultipart,
     // The parts of a multipart object have passed the quota already.
     replacedBytes: isMultipart ? undefined : sizeOf(before),
+    isWithdrawal: isWithdrawal(bucketOf(scope), before, { name: object.name, attributes }),
   }
   const receipt = await (isConditional
     ? writeConditionally(scope, { object, blob, before }, (lookup) => checkConditions(lookup, conditions))
@@ -87,6 +88,15 @@ export async function writeObject(
     await reportCreation(scope, `ObjectCreated:${kind}`, object.name, receipt)
   }
   return receipt.image === undefined ? stored : { ...stored, image: receipt.image }
+}
+
+function isWithdrawal(
+  bucket: AclSettings,
+  { newest }: NameLookup,
+  next: Pick<ObjectToWrite, 'name' | 'attributes'>,
+): boolean {
+  if (bucket.objectAcls === undefined || newest?.blob === undefined) return false
+  return isPublicObject(bucket, listedPhotoOf(next.name, '', newest.blob)) && !isPublicObject(bucket, next)
 }
 
 function sizeOf({ newest }: NameLookup): number {

@@ -28,11 +28,11 @@ const listings = new WeakMap<object, LRUCache<string, Promise<number | null>>>()
 /** Undefined if a shard has not reported for a minute. Throws like bucketOf(). */
 export async function describeSize(scope: BucketWriteScope): Promise<BucketSize | undefined> {
   const { context } = scope
-  await context.quotas.estimates.refresh()
   const bucket = bucketOf(scope)
-  const estimate = context.quotas.estimates.of(bucket)
+  const estimate = await context.quotas.measure(bucket)
   if (estimate === undefined) return undefined
-  const { sinceMs, ...figures } = estimate
+  const { sinceMs, objects, bytes, unfinishedUploads } = estimate
+  const figures = { objects, bytes, unfinishedUploads }
   const estimatedAtMs = Math.round(Date.now() - (performance.now() - sinceMs))
   if (figures.unfinishedUploads === 0) return { ...figures, unfinishedBytes: 0, estimatedAtMs }
   const known = listings.get(context) ?? new LRUCache({ max: 1_000, ttl: 30_000, ttlResolution: 0 })

@@ -13,6 +13,7 @@ import type { NodeClient } from '@backpack/store-client'
 import { anySignal, type DaemonLog, type Jobs, type PeriodicJob, retentionSchema } from '@backpack/system'
 import pMap from 'p-map'
 import * as z from 'zod'
+import { canUploadElsewhere } from '../../alarms/disk-alarms.js'
 import type { CoordinatorLimits } from '../../limits.js'
 import type { NodeFigures } from '../../nodes/measurements.js'
 
@@ -41,7 +42,7 @@ export async function deliverRetention(
   const retention = await readRetention(context.tree)
   const deliver = async (node: ServerNode): Promise<UndeliveredStore[]> => {
     try {
-      await offer(context, node, retention, signal)
+      await offer(context, node, { retention }, signal)
       return []
     } catch (error) {
       signal?.throwIfAborted()
@@ -56,6 +57,8 @@ export class RetentionDelivery {
   readonly #context: DeliveryContext & { readonly signs: boolean; readonly log: Pick<DaemonLog, 'warn'> }
   readonly #job: PeriodicJob
   #responded: ReadonlyMap<string, NodeFigures> = new Map()
+  /** The ids of the stores whose trash need not yield, because uploads can go to another shard. */
+  #spared: ReadonlySet<string> = new Set()
   /** When a poll last found no time in the future, on the clock of performance.now(). */
   #checkedAtMs = performance.now()
   #lowering: Parameters<typeof lowerEmptied>[1] | undefined
@@ -78,6 +81,10 @@ export class RetentionDelivery {
 
   /** Call it after each poll, with the figures by node id, and the time that a version would get now. */
   noteRound(responded: ReadonlyMap<string, NodeFigures>, versionTimeMs: number): void {
+    const { snapshot } = this.#context.watch
+    const shards = snapshot.retention?.yields === true ? [...snapshot.shards.values()] : []
+    const spared = shards.filter(({ id }) => canUploadElsewhere(snapshot, id, responded))
+    this.#spared = new Set(spared.flatMap(({ nodes }) => nodes.map(({ id }) => id)))
     this.#responded = responded
     this.#checkEmptied(versionTimeMs)
     if (this.#job.status.failing || this.#lowering !== undefined || this.#due().length > 0)
@@ -106,7 +113,9 @@ export class RetentionDelivery {
     const { servers, retention } = this.#context.watch.snapshot
     return [...servers.values()].filter(({ id }) => {
       const held = this.#responded.get(id)?.retention
-      return held !== undefined && (held.isAwaited || held.revision !== (retention?.revision ?? 0))
+      if (held === undefined) return false
+      const knowsRoom = (held.hasRoomElsewhere ?? false) === this.#spared.has(id)
+      return held.isAwaited || held.revision !== (retention?.revision ?? 0) || !knowsRoom
     })
   }
 
@@ -129,7 +138,12 @@ export class RetentionDelivery {
   async #deliver(node: ServerNode, signal: AbortSignal): Promise<void> {
     const { tree, watch, nodes, signs } = this.#context
     const { retention } = watch.snapshot
-    const held = await offer(this.#context, node, retention, signal)
+    const held = await offer(
+      this.#context,
+      node,
+      { retention, hasRoomElsewhere: this.#spared.has(node.id) },
+      signal,
+    )
     if (held === undefined || held.revision <= (retention?.revision ?? 0)) return
     // Anybody can give a setting to a store that lacks the secret. It must not spread from there.
     if (signs && (await nodes.identify(node, signal)) === undefined)
@@ -142,11 +156,14 @@ export class RetentionDelivery {
 async function offer(
   { nodes }: DeliveryContext,
   node: ServerNode,
-  retention: Retention | undefined,
+  { retention, hasRoomElsewhere }: { retention: Retention | undefined; hasRoomElsewhere?: boolean },
   signal: AbortSignal | undefined,
 ): Promise<Retention | undefined> {
   const deadline = anySignal([AbortSignal.timeout(responseMsMax), ...(signal ? [signal] : [])])
-  const response = await nodes.post(node, retentionTarget, deadline, { retention: retention ?? null })
+  const response = await nodes.post(node, retentionTarget, deadline, {
+    retention: retention ?? null,
+    hasRoomElsewhere,
+  })
   return responseSchema.parse(response).retention ?? undefined
 }
 

@@ -6,8 +6,10 @@ import {
   readRetention,
   recordEmptied,
   setRetention,
+  setShardWritable,
   treePaths,
 } from '@backpack/cluster-model'
+import { defaultRetention } from '@backpack/protocol'
 import { type SmallCluster, smallCluster } from '@backpack/test-cluster/small-cluster'
 import { StoreNode } from '@backpack/test-cluster/store-node'
 import { until } from '@backpack/test-cluster/until'
@@ -81,4 +83,14 @@ test('the setting of a store from another cluster is replaced, and that of a sto
   await cluster.node('12').store.retention.offer(foreign)
   await untilAllKeep(cluster, 30 * dayMs)
   expect(await readRetention(tree)).toMatchObject({ revision: foreign.revision + 1 })
+})
+
+test('the trash of a store yields only while no other shard has room', async () => {
+  const cluster = await smallCluster({ ...plan, nodesPerShard: [1, 1] })
+  const { retention } = cluster.node('11').store
+  await setRetention(cluster.tree, defaultRetention)
+  await untilAllKeep(cluster, 7 * dayMs)
+  await expect.poll(() => retention.yields).toBe(false)
+  await setShardWritable(cluster.tree, { id: '2', writable: false })
+  await expect.poll(() => retention.yields).toBe(true)
 })
