@@ -15,7 +15,7 @@ const extendedType = 'x'.charCodeAt(0)
 /** Separators and drives of Windows, and characters that a terminal would act on. */
 const unsafeCharacter = /[\\\p{Cc}]|^[a-z]:/iu
 /** A reader that splits records at line feeds, as node-tar does, would take what follows for the length of another record. */
-const falseRecord = /\n\W*\d/
+const falseRecord = /\n[^\w\n]*\d/
 
 export type ArchiveEntryType = 'object' | 'lost' | 'restart' | 'progress' | 'error' | 'end'
 

@@ -64,6 +64,12 @@ export function clusterAddress(
   )
 }
 
+/** Undefined for a cluster that is given by its ZooKeeper. */
+export function dataDirectoryOf(given: ClusterArguments): string | undefined {
+  const address = clusterAddress(given)
+  return 'file' in address ? dirname(address.file) : undefined
+}
+
 function addressOf({ zookeeper, root, file }: ClusterArguments): TreeAddress | undefined {
   if (zookeeper !== undefined && file !== undefined) {
     throw usageError('A cluster is configured either in ZooKeeper or in a file, but both are given.')

@@ -6,6 +6,7 @@ import { messageOf } from '@backpack/protocol'
 import { countOf, formatBytes, formatCount, formatLocalTime, isDiskFull } from '@backpack/system'
 import { readDeadline } from '@backpack/store/internal'
 import { isDeepStrictEqual } from 'node:util'
+import { refuseInDrill } from '../directory/drill-marker.js'
 import { listFiles, refuse, refuseMissing } from './problems.js'
 import { readSource, type Source } from './backup-source.js'
 import { checkSameServer, copySource } from './copy-source.js'
@@ -94,6 +95,7 @@ interface Run extends BackupOptions {
 }
 
 export async function backUp(target: Target, options: BackupOptions): Promise<BackupResult> {
+  refuseInDrill(options.directory, 'makes no backups')
   const first = await backUpOnce(target, options)
   if (!first.needsRepair) return { ...first, problems: [...first.problems, ...first.damage] }
   try {

@@ -1,31 +1,39 @@
 // `backpack restore --drill`: keeps the restored server from speaking for the original.
-import { FileTree, processActor, readCluster, removeEvents } from '@backpack/cluster-model'
+import { FileTree, processActor, readCluster, removeEvents, removeOrigin } from '@backpack/cluster-model'
 import { alertVariables } from '@backpack/command-line'
+import { replacePrivateFile } from '@backpack/system'
 import { join } from 'node:path'
 import { dataFiles } from '../directory/data-directory.js'
 import type { StartOptions } from '../options/start-options.js'
 
 const variables: readonly string[] = Object.values(alertVariables)
 
-/** Removes the event targets with their secrets. Returns sentences for whoever starts the drill. */
-export async function turnEventsOff(directory: string): Promise<string[]> {
+/** Marks the directory, and removes the event targets and origins with their secrets. Returns sentences for whoever starts the drill. */
+export async function makeDrill(directory: string): Promise<string[]> {
+  await replacePrivateFile(join(directory, dataFiles.drill), '')
   await using tree = await FileTree.open({ path: join(directory, dataFiles.model) })
-  const notes = [
-    `This is a drill. Start it without ${variables.join(' and ')}, at an address that no client of the original uses.`,
-  ]
-  for (const { name, events } of (await readCluster(tree)).buckets.values()) {
-    if (events === undefined) continue
-    await removeEvents(tree, { name }, { actor: processActor('command') })
-    notes.push(`The events of bucket ${name} are turned off.`)
+  const notes = ['This is a drill. Start it at an address that no client of the original uses.']
+  const options = { actor: processActor('command') }
+  for (const { name, events, origin } of (await readCluster(tree)).buckets.values()) {
+    if (events !== undefined) {
+      await removeEvents(tree, { name }, options)
+      notes.push(`The events of bucket ${name} are turned off.`)
+    }
+    if (origin !== undefined) {
+      await removeOrigin(tree, { name, nowMs: Date.now() }, options)
+      notes.push(
+        `Bucket ${name} does not read from its origin, so it lacks the photos that were not copied yet.`,
+      )
+    }
   }
   return notes
 }
 
-/** The heartbeat of a drill would hide an outage of the original. */
+/** A drill ignores these options, so its start command leaves them out. */
 export function withoutAlerts(record: StartOptions): StartOptions {
   return {
     ...record,
-    options: record.options.filter(({ name }) => !/^(?:alert|heartbeat)-/.test(name)),
+    options: record.options.filter(({ name }) => !/^(?:alert-|heartbeat-|request-log$)/.test(name)),
     secrets: record.secrets.filter((name) => !variables.includes(name)),
     formerTarget: undefined,
     dropped: undefined,

@@ -47,7 +47,7 @@ import { planRestore } from './plan-restore.js'
 import { oneAtATime, readingInTurns, restoreInParallel } from './restore-in-parallel.js'
 import { describeLosses, type RestoredLosses, restoreLosses } from './restore-losses.js'
 import { findUnfinished, placeStores, removeAllButVolumes } from './restore-places.js'
-import { turnEventsOff, withoutAlerts } from './drill.js'
+import { makeDrill, withoutAlerts } from './drill.js'
 import { directoryFiles } from './volumes/directory-files.js'
 import { SegmentFiles } from './volumes/segment-files.js'
 import { restoreStore } from './volumes/restore-store.js'
@@ -230,8 +230,11 @@ async function restore(
         startOptions: inherited && JSON.stringify(inherited),
       })
     // This precedes the removal of the marker, so that no kill leaves a drill that can start with its event targets.
-    const drillNotes = drill && !isSingleStore ? await turnEventsOff(directory) : []
-    if (!drill) await noteLostEvents(directory, contents.model)
+    const drillNotes = drill && !isSingleStore ? await makeDrill(directory) : []
+    if (!drill) {
+      await rm(join(directory, dataFiles.drill), { force: true })
+      await noteLostEvents(directory, contents.model)
+    }
     // The data directory comes last. A disk in use must not look unfinished, or another restore would erase it.
     for (const path of destinations.toReversed()) {
       await rm(join(path, dataFiles.backup))

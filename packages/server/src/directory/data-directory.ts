@@ -46,6 +46,8 @@ export const dataFiles = {
   backup: 'backup.json',
   /** The prefix of the lock file of a backup or restore. */
   backupLock: 'backup-lock',
+  /** An empty file that marks the result of `restore --drill`. */
+  drill: 'drill',
   /** Marks a directory whose model has moved to ZooKeeper. */
   migrated: 'migrated.json',
   /** The image configuration that a takeover or restore has written out. */

@@ -37,6 +37,7 @@ import { ClusterError } from '@backpack/protocol'
 import { join, resolve, sep } from 'node:path'
 import { randomUUID } from 'node:crypto'
 import { readMember, refuseStart } from '../directory/data-directory.js'
+import { refuseInDrill } from '../directory/drill-marker.js'
 import { volumeBytesFor } from './inspect-disk.js'
 import {
   type CheckedPlace,
@@ -79,6 +80,7 @@ export async function planPlaces(
   const member = readMember(context.directory)
   if (member !== undefined) return planOnMember(snapshot, request, { ...context, host: member.machine.host })
   const { places, shard, replaced, force } = request
+  if (places.some(({ isLocal }) => !isLocal)) refuseInDrill(context.directory, 'has no replicas')
   const before = layoutOf(snapshot, context.directory)
   const shardId = shard?.id ?? findUnfinished(snapshot, places, before) ?? nextId(snapshot.shards.keys())
   if (shard === undefined && before.has(shardId))

@@ -8,6 +8,7 @@ import { join } from 'node:path'
 import { dataFiles, readMember } from '../directory/data-directory.js'
 import { refuse } from '../takeover/operator-messages.js'
 import { refuseReplacedServer } from '../takeover/refuse-replaced.js'
+import { refuseInDrill } from '../directory/drill-marker.js'
 import { becomeDaemons } from './become-daemons.js'
 import { becomeMember, reportMember } from './become-member.js'
 import { migrateSchema } from './migrate-options.js'
@@ -22,6 +23,7 @@ export async function runMigrate(given: unknown, signal: AbortSignal): Promise<v
       'Give --advertise, perhaps with --store-port, for `backpack start`, or --store for separate daemons.',
     )
   try {
+    refuseInDrill(directory, 'joins no cluster')
     if (readMember(directory) !== undefined) return reportMember(options)
     const source = await openSource(directory, closers)
     if (advertise === undefined) await becomeDaemons(source, options, { closers, signal })

@@ -13,6 +13,7 @@ import { isDiskFull, shellWord } from '@backpack/system'
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { dataFiles, refuseStart } from '../directory/data-directory.js'
+import { isDrill } from '../directory/drill-marker.js'
 import type { ServerOptions } from './server-options.js'
 import { describeUnused, surveyNamespaces } from './survey-namespaces.js'
 import {
@@ -44,7 +45,7 @@ export class StartDeclaration {
   /** Call it before the directory changes. Throws INVALID_OPTIONS and START_REFUSED for a new server. */
   static async read(source: DeclarationSource, options: ServerOptions): Promise<StartDeclaration> {
     const start = new StartDeclaration(source, options)
-    start.#declaration = await readDeclaration(source).catch((error: unknown) => start.#refuse(error))
+    start.#declaration = await start.#read().catch((error: unknown) => start.#refuse(error))
     const separated = start.#declaration?.buckets.find(
       ({ variants }) => variants?.publicVariants !== undefined,
     )
@@ -82,14 +83,20 @@ export class StartDeclaration {
     return this.#problem
   }
 
+  async #read(): Promise<Declaration> {
+    const declaration = await readDeclaration(this.#source)
+    if (!isDrill(this.#options.directory)) return declaration
+    const buckets = declaration.buckets.map((each) => ({
+      ...each,
+      webhook: undefined,
+      missingFile: undefined,
+    }))
+    return { ...declaration, buckets }
+  }
+
   async #recheck(tree: ClusterTree): Promise<void> {
     try {
-      const { changed } = await applyDeclaration(
-        tree,
-        await readDeclaration(this.#source),
-        {},
-        { dryRun: true },
-      )
+      const { changed } = await applyDeclaration(tree, await this.#read(), {}, { dryRun: true })
       if (!changed) this.#problem = undefined
     } catch {
       // The alarm keeps the reason of the start, so that an editor's saves send no alerts.

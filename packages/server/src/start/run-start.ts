@@ -37,6 +37,7 @@ import { pino } from 'pino'
 import * as z from 'zod'
 import { schedulesOf } from '../backup/schedule-arguments.js'
 import type { BackupSchedule } from '../backup/schedule.js'
+import { isDrill } from '../directory/drill-marker.js'
 import { warnOfSharedDisk } from '../disks/check-places.js'
 import type { ServerAccess } from './server-options.js'
 import { localUrlOf, type OnePortServer, openBucketsOf, serveOnePort } from './serve-one-port.js'
@@ -92,7 +93,8 @@ export async function runStart(given: unknown, signal: AbortSignal): Promise<num
   const options = parseArguments(schema, given)
   const { directory, host, port, plainPort, storePort, tlsCert: certFile, tlsKey: keyFile = '' } = options
   const log = pino({ level: options.logLevel })
-  const urls = await readAlertUrls(options)
+  const isSilent = isDrill(directory)
+  const urls = isSilent ? { alert: undefined, heartbeat: undefined } : await readAlertUrls(options)
   const access = await readAccess(options)
   const member = await memberOptionsOf(options)
   actAsOwner(directory, options.disk)
@@ -121,7 +123,7 @@ export async function runStart(given: unknown, signal: AbortSignal): Promise<num
     limits: uploadLimitsOf(options),
     access,
     declaration: options.buckets === undefined ? undefined : { file: options.buckets },
-    backups: await schedulesOf(given, directory, signal),
+    backups: isSilent ? [] : await schedulesOf(given, directory, signal),
     clusterSecret: await readClusterSecret(options.clusterSecretFile),
     ...notifyOptionsOf(urls),
     startOptions: await describeStart(given, { urls, s3Domains: options.s3Domain, bucket: access.bucket }),

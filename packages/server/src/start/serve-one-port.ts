@@ -9,12 +9,23 @@ import { existsSync } from 'node:fs'
 import { createServer } from 'node:net'
 import { join } from 'node:path'
 import { dataFiles, readMember, refuseStart } from '../directory/data-directory.js'
+import { isDrill } from '../directory/drill-marker.js'
 import { type OpenServer, openServer } from './open-server.js'
 import type { ServerOptions } from './server-options.js'
 import type { MemberOptions } from '../member/member-options.js'
 
 const unknownAddressMsMax = 30_000
 const retryMs = 500
+/** Replaces the options by which a drill could reach what its original uses. */
+const silence = {
+  alertUrl: undefined,
+  heartbeatUrl: undefined,
+  backups: [],
+  replicas: [],
+  requestLog: undefined,
+}
+const drillWarning =
+  'This server is a drill. It has no events, alerts, heartbeat, backups, replicas or request log, whatever its options'
 
 export interface OnePortOptions extends ServerOptions {
   readonly host: string
@@ -39,7 +50,9 @@ export interface OnePortServer extends OpenServer {
 }
 
 /** Resolves when the ports are open, which can be before the server is ready. Throws the errors of openServer() and listen(2). */
-export async function serveOnePort(options: OnePortOptions): Promise<OnePortServer> {
+export async function serveOnePort(given: OnePortOptions): Promise<OnePortServer> {
+  const isSilent = isDrill(given.directory)
+  const options = isSilent ? { ...given, ...silence } : given
   const { directory, host, port, tls, plainPort, access, member, workers = 1 } = options
   const needsKey = isReachable(host) && access?.key === undefined
   if (needsKey && member === undefined && readMember(directory) === undefined)
@@ -69,7 +82,11 @@ export async function serveOnePort(options: OnePortOptions): Promise<OnePortServ
     const plain =
       plainPort === undefined ? undefined : await coordinator.listen({ host, port: plainPort, ...guard })
     if (plain === undefined) await coordinator.listenAdmin({ host: localHost, port: 0, ...guard })
-    const warnings = [...server.warnings, ...(await server.completeStart())]
+    const warnings = [
+      ...(isSilent ? [drillWarning] : []),
+      ...server.warnings,
+      ...(await server.completeStart()),
+    ]
     coordinator.notify(options)
     const url = combined.url.replace(/\/$/, '')
     return {

@@ -108,7 +108,10 @@ test.each(['utf8', 'utf16le'] as const)(
     await run('old.json', 'model', 'save', saved)
     writeFileSync(saved, `\ufeff${readFileSync(saved, 'utf8').replaceAll('\n', '\r\n')}`, encoding)
     await setUp('new.json')
-    expect(await run('new.json', 'model', 'restore', saved, '--yes')).toMatchObject({ code: 0, stderr: opened })
+    expect(await run('new.json', 'model', 'restore', saved, '--yes')).toMatchObject({
+      code: 0,
+      stderr: opened,
+    })
   },
 )
 
@@ -178,7 +181,9 @@ test('an access list of an unknown shard is restored with a warning', async () =
 
 test('the file of an embedded cluster can be restored', async () => {
   await setUp('new.json')
-  expect(await run('new.json', 'model', 'restore', join(directory, 'old.json'), '--yes')).toMatchObject({ code: 0 })
+  expect(await run('new.json', 'model', 'restore', join(directory, 'old.json'), '--yes')).toMatchObject({
+    code: 0,
+  })
 })
 
 test.each([

@@ -27,7 +27,10 @@ test('an edit that opens more than it names happens only after a yes, which a sc
       runEdits({ file, dryRun: false, json }, new AbortController().signal, [
         (opened, options) => importBuckets(opened, withUsers([]), options),
       ]),
-    ).rejects.toMatchObject({ message: expect.stringMatching(/anybody may read.*Nothing was changed/s), advice: 'To go ahead, add --yes.' })
+    ).rejects.toMatchObject({
+      message: expect.stringMatching(/anybody may read.*Nothing was changed/s) as string,
+      advice: 'To go ahead, add --yes.',
+    })
 
   async function isOpenAfter(answer: string): Promise<boolean> {
     const terminal = () => Object.assign(new PassThrough(), { isTTY: true })

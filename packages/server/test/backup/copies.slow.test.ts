@@ -39,7 +39,9 @@ test('a disk that lags is never taken alone', async () => {
   await machine.expectRejection(
     /No local copy of shard 1 is complete: .*a lacks 1 queued change; .*b has no store/,
   )
-  expect(await runHosted('backpack', ['machine', 'promote', '--yes', '--file', directory])).toMatchObject({ code: 0 })
+  expect(await runHosted('backpack', ['machine', 'promote', '--yes', '--file', directory])).toMatchObject({
+    code: 0,
+  })
   await machine.put({ onA: 'a', both: 'newer' })
   expect((await machine.backUp({ args: ['--keep', '1'], endsWith: 'problems' })).stores).toEqual([a])
   expect(await machine.list()).toMatchObject([

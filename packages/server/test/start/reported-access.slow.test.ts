@@ -82,7 +82,10 @@ test('a bucket that is open beside keys keeps serving, and fails the check until
   const { anonymous } = await startedCommand([directory], keyVariables)
   expect(await anonymous.status('PUT', '/blog/a', 'a')).toBe(200)
   const problem = /read and write bucket blog, although keys exist.*bucket allow blog '\*' --write/s
-  expect(await run('status --check')).toMatchObject({ code: 1, stdout: expect.stringMatching(problem) as string })
+  expect(await run('status --check')).toMatchObject({
+    code: 1,
+    stdout: expect.stringMatching(problem) as string,
+  })
   await run('bucket allow blog * --write')
   await expect.poll(async () => (await run('status --check')).code).toBe(0)
   expect(await anonymous.status('PUT', '/blog/b', 'b')).toBe(200)

@@ -1,5 +1,4 @@
 import { addBucket, treePaths } from '@backpack/cluster-model'
-import { until } from '@backpack/test-cluster/until'
 import { expect, test } from 'vitest'
 import { sharedFixture } from '../../helpers/shared-fixture.js'
 import { partXml } from './begin-upload.js'

@@ -77,7 +77,12 @@ test('the parts of an aborted upload and of a deleted object do not count, on an
 test('a trash above the quota stops uploads only when the shards are nearly full', async () => {
   const { photos, coordinator, tree } = await withQuota(300_000, { capacityBytes: 4_000_000 })
   const core = coordinator.core as Core
-  await allowUser(tree, { name: 'photos', user: 'app', token: new Secret('the token of the app'), flags: aclFlags.write })
+  await allowUser(tree, {
+    name: 'photos',
+    user: 'app',
+    token: new Secret('the token of the app'),
+    flags: aclFlags.write,
+  })
   await setObjectAcls(tree, { name: 'photos', newId: '0123456789abcdef', force: true })
   await core.bucket('photos').put('public', kb(1), { attributes: { acl: 'public-read' } })
   let count = 0

@@ -142,29 +142,34 @@ async function describeLack(
   return lacks.join('; ')
 }
 
-/** Copies get only current objects, so the trash from before a disk has joined is on the older disks alone. Returns warnings. */
-export async function warnOfTrash(
+/** Copies get only current objects, so the trash from before a disk has joined is on the older disks alone. Returns the time until which it is lost. */
+export async function findTrashLoss(
   server: Server,
   {
     shard,
     leavingId,
     survivors,
   }: { readonly shard: Shard; readonly leavingId: string; readonly survivors: readonly string[] },
-): Promise<string[]> {
+): Promise<number | undefined> {
   const { snapshot, directory } = server
   const { keepDeletedMs } = effectiveRetention(snapshot.retention)
-  if (keepDeletedMs === undefined) return []
+  if (keepDeletedMs === undefined) return undefined
   // The ages of disks on other machines are unknown here. Ids rise, so a lower one has joined earlier.
   const isElsewhere = (id: string) =>
     snapshot.servers.get(id)?.machine && snapshot.servers.get(id)?.localDirectory === undefined
-  if (isElsewhere(leavingId) && survivors.some((id) => Number(id) < Number(leavingId))) return []
+  if (isElsewhere(leavingId) && survivors.some((id) => Number(id) < Number(leavingId))) return undefined
   const createdAtMs = (id: string) => createdAtMsOf(snapshot.servers.get(id), directory)
   const sinceMs = Math.min(Date.now(), ...(await Promise.all(survivors.map(createdAtMs))))
   const neededMs = Math.max(Date.now() - keepDeletedMs, (await createdAtMs(leavingId)) + 1_000)
-  if (survivors.length > 0 && sinceMs <= neededMs) return []
-  if (await hasWholeHistory(server, shard, survivors)) return []
+  if (survivors.length > 0 && sinceMs <= neededMs) return undefined
+  return (await hasWholeHistory(server, shard, survivors)) ? undefined : sinceMs
+}
+
+/** Returns warnings for the result of findTrashLoss(). */
+export function warnOfTrash(shard: Shard | undefined, untilMs: number | undefined): string[] {
+  if (shard === undefined || untilMs === undefined) return []
   return [
-    `The trash is not copied, so the trash of shard ${shard.id} begins at ${formatLocalTime(sinceMs)}. If anything was deleted or overwritten earlier, it can no longer be restored from the trash`,
+    `The trash is not copied, so the trash of shard ${shard.id} begins at ${formatLocalTime(untilMs)}. If anything was deleted or overwritten earlier, it can no longer be restored from the trash`,
   ]
 }
 

@@ -7,7 +7,8 @@ import * as z from 'zod'
 import { applyDeclaration, type Declaration, readDeclaration } from '../../declaration/read-declaration.js'
 import { describeUnused, surveyNamespaces } from '../../start/survey-namespaces.js'
 import { checkRequiredMark } from '../check-required-mark.js'
-import { clusterSecretOf } from '../cluster-options.js'
+import { refuseInDrill } from '../../directory/drill-marker.js'
+import { clusterSecretOf, dataDirectoryOf } from '../cluster-options.js'
 import { editShape, runEdits } from '../run-edit.js'
 import { gatedEdit } from './bucket-edits.js'
 
@@ -20,6 +21,8 @@ const schema = z.object({
 export async function runBucketApply(given: unknown, signal: AbortSignal): Promise<void> {
   const { declaration: file, ...args } = parseArguments(schema, given)
   const declaration: Declaration = await readDeclaration({ file })
+  if (declaration.buckets.some(({ webhook }) => webhook))
+    refuseInDrill(dataDirectoryOf(args), 'sends no events')
   const clusterSecret = await clusterSecretOf(args)
   const edit = gatedEdit(
     (tree, request: object, options) => applyDeclaration(tree, declaration, request, options),

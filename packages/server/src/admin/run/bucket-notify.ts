@@ -23,7 +23,8 @@ import { HttpNodeClient, queryStoreFeatures, WebhookError } from '@backpack/stor
 import { countOf, isWebhookUrl, webhookUrlRule } from '@backpack/system'
 import { randomBytes } from 'node:crypto'
 import * as z from 'zod'
-import { clusterSecretOf } from '../cluster-options.js'
+import { refuseInDrill } from '../../directory/drill-marker.js'
+import { clusterSecretOf, dataDirectoryOf } from '../cluster-options.js'
 import { editShape, runEdits } from '../run-edit.js'
 import { queryCondition } from '../status/query-condition.js'
 import { withServer } from '../with-server.js'
@@ -62,6 +63,7 @@ export async function runBucketNotify(given: unknown, signal: AbortSignal): Prom
   if (args.force && !off) throw usageError('force: only with --off')
   if (url === undefined && (args.prefix ?? args.suffix ?? args.kind ?? args.format) !== undefined)
     throw usageError('prefix, suffix, kind, format: only with a URL')
+  if (sets) refuseInDrill(dataDirectoryOf(args), 'sends no events')
   if (sets) return runEdits(args, signal, [await editToSet(url, args)])
   if (off) return runEdits(args, signal, [(tree, options) => switchOff(tree, args, { ...options, signal })])
   if (args.dryRun && test) throw usageError('dry-run: not with --test, which changes nothing')

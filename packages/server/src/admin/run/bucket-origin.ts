@@ -28,7 +28,8 @@ import { describeOrigin, readOriginReports } from '@backpack/coordinator/core'
 import { HttpNodeClient, queryStoreFeatures } from '@backpack/store-client'
 import { countOf, formatBytes } from '@backpack/system'
 import * as z from 'zod'
-import { clusterSecretOf, coreShape } from '../cluster-options.js'
+import { refuseInDrill } from '../../directory/drill-marker.js'
+import { clusterSecretOf, coreShape, dataDirectoryOf } from '../cluster-options.js'
 import { editShape, printReport, withConfirmation } from '../run-edit.js'
 import { askOfAcls } from '../transfer/acl-warnings.js'
 import { isUnsigned } from '../transfer/bucket-photos.js'
@@ -71,6 +72,7 @@ export async function runBucketOrigin(given: unknown, signal: AbortSignal): Prom
   const args = parseArguments(schema, given)
   checkUsage(args)
   const { source, dryRun } = args
+  if (source !== undefined) refuseInDrill(dataDirectoryOf(args), 'reads from no origin')
   const work = (server: Server) => {
     const run = { server, args, options: { dryRun, signal, actor: processActor('command') } }
     return source !== undefined ? set(run, source) : args.off ? switchOff(run) : examine(run)

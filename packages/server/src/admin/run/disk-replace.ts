@@ -29,7 +29,7 @@ import { promoteCopies } from '../disks/promote-copies.js'
 import { describeLoss } from '../disks/what-only-disk-has.js'
 import { commandText } from '../command-text.js'
 import { withServer } from '../with-server.js'
-import { examine, type OldDisk, retire } from './retire-disk.js'
+import { examine, type OldDisk, refuseTrashLoss, retire } from './retire-disk.js'
 
 const removeSchema = z.object({ disk: pathArgument, ...diskShape })
 const replaceSchema = removeSchema.extend({ place: pathArgument })
@@ -75,6 +75,7 @@ async function replaceWorking(
   const request = { places: [next], shard: old.shard, replaced: old.place, force: args.force }
   const plan = await planPlaces(snapshot, request, context)
   await checkRoom([{ ...next, shard: old.shard }])
+  await refuseTrashLoss(context, old, args)
   const change = await compareLayouts(context, plan.after)
   const warnings = [...plan.warnings, ...old.warnings]
   if (!args.dryRun) {
@@ -210,6 +211,7 @@ async function remove(context: DiskContext, old: OldDisk, args: DiskArguments): 
     const sentence = describeLoss(old)
     const risks = works ? [] : [{ planned: sentence, accepted: sentence }]
     warnings.push(...acceptWeakenings([...risks, ...findWeakenings(before, shard.id, copies)], args.force))
+    await refuseTrashLoss(context, old, args)
   }
   const change = await compareLayouts(
     context,

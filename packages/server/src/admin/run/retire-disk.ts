@@ -1,10 +1,19 @@
 // What `backpack disk` and `backpack machine` share to take a disk out of its shard.
-import { confirmEdits, dropCopies, removeServer, type ServerNode, type Shard } from '@backpack/cluster-model'
+import {
+  confirmEdits,
+  dropCopies,
+  type EditOptions,
+  readRemovedBuckets,
+  removeServer,
+  type ServerNode,
+  type Shard,
+} from '@backpack/cluster-model'
+import { CliError, showName } from '@backpack/command-line'
 import { placeOf } from '@backpack/coordinator/internal'
 import { acceptLastDisks } from '../disks/accept-disks.js'
 import { isAvailable, surveyDisks } from '../disks/survey-disks.js'
 import { promoteCopies } from '../disks/promote-copies.js'
-import { findLoss, type Loss, warnOfTrash } from '../disks/what-only-disk-has.js'
+import { findLoss, findTrashLoss, type Loss, warnOfTrash } from '../disks/what-only-disk-has.js'
 import { type DiskContext, refuseUnfinishedDrain } from '../disks/disk-commands.js'
 import { drainServer } from './server-drain.js'
 import { type Server, type ServerArguments, withServer } from '../with-server.js'
@@ -20,6 +29,8 @@ export interface OldDisk extends Loss {
   readonly isUnreachable: boolean
   /** The ids of the shard's other copies that work. */
   readonly survivors: readonly string[]
+  /** What was deleted or overwritten until this time is in the trash of no other copy. */
+  readonly trashLostUntilMs: number | undefined
   readonly warnings: readonly string[]
 }
 
@@ -47,6 +58,9 @@ export async function examine(
   const isLeftAlone = shard !== undefined && !works && survivors.length > 0
   const hasTrash = shard !== undefined && !shard.isWaiting && (works || survivors.length > 0)
   const leaving = [node, ...leavingToo].map(({ id }) => id)
+  const trashLostUntilMs = hasTrash
+    ? await findTrashLoss(context, { shard, leavingId: node.id, survivors })
+    : undefined
   return {
     node,
     place: placeOf(node, context.directory).place,
@@ -55,8 +69,41 @@ export async function examine(
     isUnreachable: disk?.state === 'unreachable',
     survivors,
     ...(isLeftAlone && (await findLoss(context, shard, { leaving, survivors }))),
-    warnings: hasTrash ? await warnOfTrash(context, { shard, leavingId: node.id, survivors }) : [],
+    trashLostUntilMs,
+    warnings: warnOfTrash(shard, trashLostUntilMs),
   }
+}
+
+/** Throws CliError if a disk that works may have the last copy of a version that can be restored now. */
+export async function refuseTrashLoss(
+  { signal }: Pick<EditOptions, 'signal'>,
+  { place, shard, works, trashLostUntilMs }: Pick<OldDisk, 'place' | 'shard' | 'works' | 'trashLostUntilMs'>,
+  args: ServerArguments & { readonly force?: boolean },
+): Promise<void> {
+  if (!works || shard === undefined || trashLostUntilMs === undefined || args.force === true) return
+  const findVersion = async (server: Server) => {
+    const core = await server.core()
+    const untilMs = (await core.versionTimes()).versionMsAt(trashLostUntilMs)
+    const present = [...core.snapshot().buckets.values()].filter(({ shards }) =>
+      shards.some(({ id }) => id === shard.id),
+    )
+    for (const [name, bucket] of [
+      ...present.map(({ name }) => [name, core.bucket(name)] as const),
+      ...(await readRemovedBuckets(server.tree)).map(
+        (each) => [each.name, core.removedBucket(each)] as const,
+      ),
+    ])
+      for await (const entry of await bucket.listTrash({ untilMs, signal })) return `${name}/${entry.name}`
+    return undefined
+  }
+  const found = await withServer(args, findVersion, { signal })
+  if (found === undefined) return
+  throw new CliError(
+    `The trash is not copied, and ${place} may have the last copy of deleted or overwritten photos, such as ${showName(found)}.`,
+    {
+      advice: `Nothing was changed. Keep the disk until they have left the trash, and add the new one meanwhile with \`backpack disk add DIRECTORY --shard ${shard.id}\`. To give them up, ${args.force === undefined ? 'use `backpack disk replace`' : 'repeat this'} with --force.`,
+    },
+  )
 }
 
 /** Returns warnings. */

@@ -18,7 +18,8 @@ import { whyAbsent } from '../../disks/inspect-disk.js'
 import { readEpochRecord } from '../../takeover/server-identity.js'
 import { expectEmptyStore } from '../disks/expect-empty-store.js'
 import { planReplacement } from '../disks/plan-replacement.js'
-import { findLoss, warnOfTrash } from '../disks/what-only-disk-has.js'
+import { findLoss, findTrashLoss, warnOfTrash } from '../disks/what-only-disk-has.js'
+import { refuseTrashLoss } from './retire-disk.js'
 import { readLeader } from '../repair/find-leader.js'
 import { editShape, runEdits } from '../run-edit.js'
 import { HttpNodeClient, type StoreNode } from '@backpack/store-client'
@@ -101,7 +102,12 @@ async function replaceLocalDisk(
       warnings.push(
         `The trash is not copied. Photos that are only in the trash of server ${id} leave with its old disk`,
       )
-    else warnings.push(...(await warnOfTrash(server, { shard, leavingId: id, survivors })))
+    else {
+      const trashLostUntilMs = await findTrashLoss(server, { shard, leavingId: id, survivors })
+      const old = { place: `server ${id}`, shard, works: working.includes(id), trashLostUntilMs }
+      await refuseTrashLoss(options, old, args)
+      warnings.push(...warnOfTrash(shard, trashLostUntilMs))
+    }
   }
   if (options.dryRun !== true) await expectEmptyStore(tree, id, { canBeFilled: !isLost })
   const report = await replaceDisk(tree, { id, directory }, options)

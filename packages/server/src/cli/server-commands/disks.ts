@@ -71,7 +71,7 @@ export const diskCommands: CommandGroup = {
       options: {
         ...changeOptions,
         ...forceOption(
-          'Accept the loss of takeover or backups, or replace a disk that does not respond, or the last copy of a lost shard',
+          'Accept the loss of takeover, backups or the trash, or replace a disk that does not respond, or the last copy of a lost shard',
         ),
       },
       examples: [['$0 disk replace /mnt/a/backpack /mnt/large/1', 'Retire a small disk']],
@@ -98,7 +98,7 @@ export const diskCommands: CommandGroup = {
       options: {
         ...changeOptions,
         ...forceOption(
-          'Accept one copy or fewer than the other shards have, the loss of takeover or backups, or an unavailable disk',
+          'Accept one copy or fewer than the other shards have, the loss of takeover, backups or the trash, or an unavailable disk',
         ),
       },
       examples: [['$0 disk remove /mnt/b/backpack', 'Remove one of three copies']],
@@ -137,7 +137,7 @@ export const machineCommands: CommandGroup = {
       positionals: { machine: { type: 'string', describe: 'Its name, as it was given to --advertise' } },
       options: {
         ...changeOptions,
-        ...forceOption('Accept one copy, or remove a machine that does not respond'),
+        ...forceOption('Accept one copy or the loss of the trash, or remove a machine that does not respond'),
       },
       examples: [['$0 machine remove two --force', 'Give up a machine that is lost']],
       epilogue: 'No file is deleted. The machine stops, and `backpack export` can still read its disks.',

@@ -128,7 +128,7 @@ export const restoreCommand: Command = {
       type: 'boolean',
       default: false,
       describe:
-        'Restore as a trial: turn the event targets off, and leave the alert and heartbeat URLs out of the start command',
+        'Restore as a trial that reaches nothing of the original: no events, alerts, heartbeat, origins, backups or replicas',
     },
     'skip-damaged': {
       type: 'boolean',

@@ -1,7 +1,6 @@
 // Bucket policies and ACLs, and what they let anybody do.
 import { addBucket, allowUser, createKey, treePaths } from '@backpack/cluster-model'
 import { Secret, supportedFeatures } from '@backpack/protocol'
-import { until } from '@backpack/test-cluster/until'
 import { expect, onTestFinished, test } from 'vitest'
 import { sharedFixture } from '../../../helpers/shared-fixture.js'
 import { anonymous, type Sent, smallS3 } from '../small-s3.js'
