@@ -13,6 +13,7 @@ import { withAudit } from '../audit/audit-log.js'
 import { describeChanges, isAudited, isShardAcl } from '../audit/describe-changes.js'
 import { type AccessChange, describeUnnamed } from '../public-rights.js'
 import { accessChangesOf, type Opening } from './access-changes.js'
+import { type FindOpenStores, requireClosedStores } from './require-closed-stores.js'
 import { takeLock, type TreeLock } from '../tree/tree-lock.js'
 import { treePaths } from '../znode-paths.js'
 
@@ -35,6 +36,8 @@ export interface EditOptions {
    * anything else without naming it, throws EDIT_REFUSED with `details.questions`. Default: the edit goes ahead, and only warns.
    */
   readonly accepted?: readonly string[] | undefined
+  /** @internal With it, an edit is refused if it makes a bucket private while one of its stores answers strangers. */
+  readonly findOpenStores?: FindOpenStores | undefined
 }
 
 export interface EditReport {
@@ -95,7 +98,10 @@ export async function applyEdit<Model extends ClusterModel>(
   const progress = { attempted: false, written: false }
   try {
     if (options.dryRun === true) {
-      return report(reviewedPlan(edit, (await edit.read(tree)).model), false)
+      const { model } = await edit.read(tree)
+      const plan = reviewedPlan(edit, model)
+      await requireClosedStores(model, plan, options.findOpenStores)
+      return report(plan, false)
     }
     // On a full disk, this process may have failed to release the lock of its last edit. An edit that changes nothing must not wait for it.
     if ((await tree.get(treePaths.editLock))?.ephemeral === 'own') {
@@ -130,13 +136,14 @@ interface Progress {
 async function applyUnderLock<Model extends ClusterModel>(
   tree: ClusterTree,
   edit: Edit<Model>,
-  { signal, accepted, actor = processActor('library') }: EditOptions,
+  { signal, accepted, findOpenStores, actor = processActor('library') }: EditOptions,
   progress: Progress,
 ): Promise<EditReport> {
   for (let tries = 1; ; tries++) {
     signal?.throwIfAborted()
     const read = await edit.read(tree)
     const plan = reviewedPlan(edit, read.model, accepted)
+    await requireClosedStores(read.model, plan, findOpenStores)
     const versions = new Map(read.versions)
     const events = await eventsOf(tree, plan.writes)
     const warnings = [...plan.warnings]

@@ -4,6 +4,7 @@ import {
   type EditOptions,
   type EditReport,
 } from '@backpack/cluster-model'
+import { findOpenStores } from '@backpack/store-client'
 import type { Report } from '@backpack/console'
 import { clientActor } from '../api/auth/client-actor.js'
 import type { ConsoleCall } from './call.js'
@@ -25,7 +26,7 @@ export async function confirmed(
 ): Promise<Report> {
   const { tree, log } = call.core
   const actor = clientActor('console', call)
-  const { done, warnings, access } = await edit({ actor })
+  const { done, warnings, access } = await edit({ actor, findOpenStores })
   log.warn({ ...fields, actor: actor.key, address: actor.address }, `${change} in the console`)
   return {
     done: [...done, ...describeAccessChanges(access)],

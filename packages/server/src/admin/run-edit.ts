@@ -16,6 +16,7 @@ import {
   requireConsent,
   showName,
 } from '@backpack/command-line'
+import { findOpenStores } from '@backpack/store-client'
 import * as z from 'zod'
 import { type ClusterArguments, clusterShape } from './cluster-options.js'
 import { withServer } from './with-server.js'
@@ -58,11 +59,12 @@ export async function askingOwner(
   options: EditOptions & { readonly signal: AbortSignal },
   edit: (options: EditOptions) => Promise<EditReport>,
 ): Promise<EditReport> {
-  if (args.yes === true) return edit(options)
+  const checked = { ...options, findOpenStores }
+  if (args.yes === true) return edit(checked)
   const accepted: string[] = []
   for (;;) {
     try {
-      return await edit({ ...options, accepted })
+      return await edit({ ...checked, accepted })
     } catch (error) {
       const questions = questionsOf(error)
       if (questions === undefined) throw error

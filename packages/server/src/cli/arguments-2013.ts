@@ -10,7 +10,8 @@ const defaultRedisPort = '6379'
 
 /**
  * Turns `backpack <path> <listen host> <listen port> [redis host] [redis port]` into a command line of `backpack serve`, unless
- * the first argument is the name of a command. Options of `serve` may follow. Any other command line is returned unchanged.
+ * the first argument is the name of a command. Options of `serve` may follow. As in 2013, the store needs no secret.
+ * Any other command line is returned unchanged.
  */
 export function fromArgumentsOf2013(args: readonly string[], commands: readonly string[]): string[] {
   const firstOption = args.findIndex((each) => each.startsWith('-'))
@@ -20,7 +21,7 @@ export function fromArgumentsOf2013(args: readonly string[], commands: readonly 
   if (path === undefined || host === undefined || port === undefined || commands.includes(path))
     return [...args]
   if (isServerCommand(path, host, port)) return [...args]
-  const served = ['serve', path, '--host', host, '--port', port]
+  const served = ['serve', path, '--host', host, '--port', port, '--allow-unsigned']
   const redis = redisHost === undefined ? [] : ['--redis', `${showHost(redisHost)}:${redisPort}`]
   return [...served, ...redis, ...args.slice(count)]
 }

@@ -50,6 +50,8 @@ export interface AppContext {
   readonly metrics: DaemonMetrics
   readonly bodies: BodyReader
   readonly access: RequestAccess
+  /** Who can use the store without a signature. Undefined with a cluster secret. */
+  readonly openTo?: 'machine' | 'network' | undefined
   readonly draining: () => boolean
   /** Aborts when the daemon begins to drain. */
   readonly drainSignal: AbortSignal

@@ -78,6 +78,7 @@ export async function startDaemon(options: DaemonOptions): Promise<Daemon> {
   const context = { store, log, logRequest, limits, metrics, bodies, access }
   const app = buildApp({
     ...context,
+    openTo: options.clusterSecret !== undefined ? undefined : isReachable(host) ? 'network' : 'machine',
     describeMachine: options.describeMachine,
     draining: () => draining.signal.aborted,
     drainSignal: draining.signal,

@@ -152,7 +152,7 @@ function argumentsOf(options: readonly string[], beyond: boolean): string[] {
     closed: () => ['--refuse-unsigned-reads'],
   }
   const chosen = options.flatMap((option) => given[option as keyof typeof given]())
-  return beyond ? ['--host', '0.0.0.0', ...chosen] : chosen
+  return beyond ? ['--host', '0.0.0.0', '--allow-unsigned', ...chosen] : chosen
 }
 
 test('the 2013 command line serves, and accepts these options too', async () => {

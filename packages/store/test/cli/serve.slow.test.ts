@@ -109,7 +109,7 @@ test('a port in use is explained, and the directory is free again', async () => 
 test('a bad host is explained, and the directory is free again', async () => {
   const directory = temporaryDirectory()
   for (const host of ['192.0.2.1', 'no-such-host.invalid', 'not a host']) {
-    const bad = await backpack(['serve', directory, '--host', host, '--port', '0'])
+    const bad = await backpack(['serve', directory, '--host', host, '--port', '0', '--allow-unsigned'])
     expect(bad.stderr).toContain(`${host} is not an address of this machine`)
     expect(bad.code).toBe(1)
   }
@@ -117,7 +117,7 @@ test('a bad host is explained, and the directory is free again', async () => {
 })
 
 test('listening on a non-loopback address gives a warning', async () => {
-  const open = await startServe(temporaryDirectory(), ['--host', '0.0.0.0'])
+  const open = await startServe(temporaryDirectory(), ['--host', '0.0.0.0', '--allow-unsigned'])
   await open.running.printed(/Warning: anyone who can reach 0\.0\.0\.0/)
   const [, example = ''] = await open.running.printed(/curl '(\S+)'\n/)
   expect(example).toMatch(/^http:\/\/127\.0\.0\.1:\d+\/hello\.txt$/)

@@ -9,6 +9,7 @@ import {
   setBucketSettings,
 } from '@backpack/cluster-model'
 import { codeOf, messageOf } from '@backpack/protocol'
+import { findOpenStores } from '@backpack/store-client'
 import { pollUntil } from '@backpack/system'
 import { isDeepStrictEqual } from 'node:util'
 import { clientActor } from '../auth/client-actor.js'
@@ -22,7 +23,9 @@ const pollMs = 2
 export async function setSettings(call: Call, settings: Partial<BucketSettings>): Promise<void> {
   const { core, target } = call
   const request = { name: target.bucket, settings, leavesReserve: true }
-  await setBucketSettings(core.tree, request, { actor: clientActor('s3', call) }).catch(rethrow)
+  await setBucketSettings(core.tree, request, { actor: clientActor('s3', call), findOpenStores }).catch(
+    rethrow,
+  )
   // The tree has JSON, which omits undefined fields.
   const asStored = (value: unknown): unknown => JSON.parse(JSON.stringify(value ?? null))
   const isSet = (bucket: NamedBucket) =>
@@ -39,7 +42,9 @@ export async function setGrants(
 ): Promise<NamedBucket | undefined> {
   const { core, target } = call
   const request = { name: target.bucket, change, leavesReserve: true }
-  await changePublicGrants(core.tree, request, { actor: clientActor('s3', call) }).catch(rethrow)
+  await changePublicGrants(core.tree, request, { actor: clientActor('s3', call), findOpenStores }).catch(
+    rethrow,
+  )
   const stored = (await readCluster(core.tree)).buckets.get(target.bucket)
   await untilSeen(call, (bucket) => JSON.stringify(bucket?.grants) === JSON.stringify(stored?.grants))
   return stored

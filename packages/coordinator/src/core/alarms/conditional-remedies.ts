@@ -19,6 +19,7 @@ import { type Remedy, type Situation, textOf } from './situation.js'
 export function unlessOfRecord(remedy: Remedy): Remedy {
   return (situation) => {
     const { alarm, command } = situation
+    if (alarm.node !== undefined) return 'Restart all daemons with the same --cluster-secret-file.'
     if (alarm.bucket !== undefined)
       return `Close it with ${command(`key create NAME --bucket ${alarm.bucket}`)}. If it must stay open, run ${command(`bucket allow ${alarm.bucket} '*' --write`)}.`
     return alarm.target === undefined

@@ -13,6 +13,7 @@ import {
 import { countOf, formatBytes, formatCount, formatTime } from '@backpack/system'
 import { describeVersion } from '../../package-version.js'
 import { type Alarm, raise, type RaisedAlarm, sortAlarms } from './alarm.js'
+import { alarmsOfAccess } from './access-alarms.js'
 import { alarmsOfTarget } from './backup-alarms.js'
 import { alarmsOfBuckets } from './bucket-alarms.js'
 import type { ClusterFacts } from './cluster-facts.js'
@@ -254,13 +255,7 @@ function alarmsOfModel(facts: ClusterFacts): RaisedAlarm[] {
   return [
     ...(isTreeUnreachable ? [raise('ZOOKEEPER_AWAY', unreachable)] : []),
     ...model.problems.map((problem) => raise('MODEL_PROBLEM', problem)),
-    ...[...(model.hasKeys ? (model.buckets?.values() ?? []) : [])]
-      .filter(({ access }) => access === 'open')
-      .map(({ name: bucket }) =>
-        raise('MODEL_PROBLEM', `Anybody may read and write bucket ${bucket}, although keys exist`, {
-          bucket,
-        }),
-      ),
+    ...alarmsOfAccess(facts),
     ...(facts.unreadableRecords ?? []).map(({ path, question }) =>
       raise('MODEL_PROBLEM', `The record ${path} cannot be read, so it is unknown ${question}`, {
         target: path,

@@ -109,6 +109,8 @@ export interface NodeFigures {
     | undefined
   /** Undefined for a 1.0.0 store. */
   readonly packageVersion?: string | undefined
+  /** Who can use the node without a signature. Undefined if it has a cluster secret. */
+  readonly openTo?: 'machine' | 'network' | undefined
 }
 
 export interface WriteMeasurement {

@@ -3,6 +3,7 @@ import { storeUuidPattern } from '@backpack/protocol'
 import { aheadOf } from '../clock/cluster-clock.js'
 import type { IndexBuild, NodeFigures } from './measurements.js'
 import { type DaemonLog, diskIdentitySchema, identityOfDevice, jobStatusSchema } from '@backpack/system'
+import { openToSchema } from '@backpack/store-client'
 import * as z from 'zod'
 import { diskReportSchema } from './node-disks.js'
 
@@ -100,6 +101,7 @@ const statsSchema = z.object({
     .optional()
     .catch(undefined),
   jobs: z.array(jobStatusSchema).optional().catch(undefined),
+  openTo: openToSchema,
   packageVersion: z.string().max(64).optional().catch(undefined),
 })
 
@@ -142,6 +144,7 @@ export function figuresOf(stats: unknown, queriedAtMs: number): NodeFigures | un
     indexBuilds: indexBuildsOf(parsed.data),
     scrub: parsed.data.scrub,
     variants: parsed.data.sizes,
+    openTo: parsed.data.openTo,
     packageVersion,
   }
 }

@@ -25,7 +25,12 @@ export const serveCommand: Command = {
   describe: 'Serve a single store over HTTP, such as a replica',
   positionals: { directory: { type: 'string', describe: 'The data directory; it is made when missing' } },
   options: {
-    host: { type: 'string', default: '127.0.0.1', describe: 'Listen on this address' },
+    host: {
+      type: 'string',
+      default: '127.0.0.1',
+      describe:
+        'Listen on this address; beyond loopback, the store needs a cluster secret or --allow-unsigned',
+    },
     port: { type: 'string', default: '10001', describe: 'Listen on this port; 0 picks a free one' },
     ...storeOptions,
     ...keyMapOptions,
@@ -44,6 +49,12 @@ export const serveCommand: Command = {
       describe:
         'Accept only writes that are signed with the cluster secret in this file; default: BACKPACK_CLUSTER_SECRET',
     },
+    'allow-unsigned': {
+      type: 'boolean',
+      default: false,
+      describe:
+        'Listen beyond loopback even without a cluster secret; anybody who reaches the port can then read, overwrite and delete',
+    },
     'redirect-token-file': {
       type: 'string',
       describe: 'Serve links that a gateway signed with the token in this file',
@@ -58,7 +69,7 @@ export const serveCommand: Command = {
   },
   optionGroups: {
     Serving: ['host', 'port', 'name-index', 'log-level'],
-    Access: ['cluster-secret-file', 'redirect-token-file', 'refuse-unsigned-reads'],
+    Access: ['cluster-secret-file', 'allow-unsigned', 'redirect-token-file', 'refuse-unsigned-reads'],
     'Deleted blobs': ['keep-deleted', 'erase-after', 'compact-garbage', 'compact-grace', 'standalone'],
     Disk: ['reserve-bytes', 'sizes-bytes-max', 'durability', 'scrub-days'],
     Limits: ['connections-max', 'blob-bytes-max', 'batch-blobs-max', 'upload-silence', 'upload-rate'],
@@ -66,7 +77,10 @@ export const serveCommand: Command = {
   },
   examples: [
     ['$0 serve ./store', 'Serve ./store on http://127.0.0.1:10001/'],
-    ['$0 serve ./store --host 0.0.0.0 --port 80', 'Listen on all network interfaces'],
+    [
+      '$0 serve ./store --host 0.0.0.0 --port 80 --allow-unsigned',
+      'Serve everybody, on all network interfaces',
+    ],
     ['$0 serve ./store --reserve-bytes 10gb', 'Reject uploads when only 10 GB are free'],
     [
       '$0 serve ./store --host 10.0.0.5 --cluster-secret-file /etc/backpack/secret',

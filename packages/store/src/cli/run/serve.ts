@@ -24,6 +24,7 @@ const schema = z.object({
   clusterSecretFile: pathArgument.optional(),
   redirectTokenFile: pathArgument.optional(),
   refuseUnsignedReads: z.boolean(),
+  allowUnsigned: z.boolean(),
   ...uploadArguments,
   logLevel: logLevelArgument,
   ...keyMapArguments,
@@ -49,6 +50,12 @@ export async function runServe(given: unknown, signal: AbortSignal): Promise<num
   if (access.redirectToken !== undefined && access.clusterSecret === undefined && isReachable(options.host)) {
     throw usageError(
       'redirect-token-file: needs --cluster-secret-file, or redirected clients could overwrite and delete every blob',
+    )
+  }
+  if (access.clusterSecret === undefined && isReachable(options.host) && !options.allowUnsigned) {
+    throw usageError(
+      `host: without a cluster secret, anybody who can reach ${options.host} could read, overwrite and delete every photo. ` +
+        'Give --cluster-secret-file, or --allow-unsigned for a store that is meant to be open',
     )
   }
   // fastify and pino take a while to load; no other command needs them.

@@ -10,7 +10,13 @@ import type { Permit, RequestAccess } from '../auth/request-access.js'
 
 export function registerOwnRoutes(
   app: FastifyInstance,
-  context: { store: Store; metrics: DaemonMetrics; access: RequestAccess; draining: () => boolean },
+  context: {
+    store: Store
+    metrics: DaemonMetrics
+    access: RequestAccess
+    openTo?: string | undefined
+    draining: () => boolean
+  },
 ): void {
   const { store, metrics, access, draining } = context
   const options = { exposeHeadRoute: true }
@@ -62,6 +68,7 @@ export function registerOwnRoutes(
       passedMs: store.clock.passedMs,
       needsClusterTime: store.clock.needsConfirmation,
       retention: store.retention.stats,
+      openTo: context.openTo,
       ...capabilities,
     }
   })

@@ -8,6 +8,7 @@ import {
   type CorsRule,
 } from '@backpack/cluster-model'
 import { bucketNameRule, childrenOf, codeOf, isBucketName, type XmlElement } from '@backpack/protocol'
+import { findOpenStores } from '@backpack/store-client'
 import { creatorOf, denialOf, isAdmin, may, verifiedAnywhere } from '../../auth/bucket-rights.js'
 import { limitedKeyAllows, limitedKeyOf } from '../../auth/key-limits.js'
 import { clientActor } from '../../auth/client-actor.js'
@@ -80,7 +81,7 @@ export async function createBucket(call: Call): Promise<ApiResponse> {
   try {
     const storeFeatures = await core.replicas.features()
     const request = { name, ...acl, cannedAcl, storeFeatures, leavesReserve: true }
-    await addBucket(core.tree, request, { actor: clientActor('s3', call) })
+    await addBucket(core.tree, request, { actor: clientActor('s3', call), findOpenStores })
   } catch (error) {
     if (codeOf(error) === 'EDIT_REFUSED') earlier = (await readCluster(core.tree)).buckets.get(name)
     if (earlier === undefined) throw error
