@@ -25,9 +25,6 @@ const { BACKPACK_TEST_SEED: chosenSeed, BACKPACK_CI_RECORD: recordFolder } = pro
 /** .ci/run and long-run.mjs empty the folder unless they resume. */
 const record = recordFolder ? new RunRecord({ root: process.cwd(), folder: recordFolder }) : undefined
 const passedEarlier = record?.passedEarlier ?? []
-/** The native ZooKeeper client does not compile on Node 26. The runs on earlier versions cover these files. */
-const unsupported =
-  Number.parseInt(process.versions.node, 10) >= 26 ? testFilesWith('^// @module-tag zookeeper-native') : []
 
 optimiseLater()
 const optimiseLaterFile = join(import.meta.dirname, 'tools/setup/optimise-later.cjs')
@@ -156,11 +153,11 @@ function project(stage: TestUserConfig, position: number) {
     setupFiles: ['tools/testing/file-setup.ts'],
     maxWorkers: sharingWorkers,
     // Later stages and runs reuse the transformed sources. The mutants must not, because their edits are not in the key.
-    experimental: { fsModuleCache: true },
+    fsModuleCache: true,
     sequence: { groupOrder: position + 1 },
   }
   const passed = passedEarlier.filter((file) => file.stage === stage.name).map(({ path }) => path)
-  const exclude = [...(stage.exclude ?? defaultExclude), ...passed, ...unsupported]
+  const exclude = [...(stage.exclude ?? defaultExclude), ...passed]
   return { plugins: [programTags], test: { ...sharedSettings, ...defaults, ...stage, exclude } }
 }
 

@@ -35,7 +35,7 @@ for (const command of then === -1 ? [args] : [args.slice(0, then), args.slice(th
   if (exitCode !== 0) process.exit(exitCode)
 }
 
-/** @param {string} versionMin such as 20.19 */
+/** @param {string} versionMin such as 26 */
 function requireNode(versionMin) {
   if (process.versions.node.localeCompare(versionMin, 'en', { numeric: true }) >= 0) return
   fail(
@@ -83,13 +83,14 @@ function launch(program, programArgs, options) {
   return [words.join(' '), [], { ...options, shell: true }]
 }
 
-/** Lets the ZooKeeper client compile with the system's headers, also where they cannot be downloaded. */
+/** Lets the ZooKeeper client compile with the headers beside Node, also where they cannot be downloaded. */
 function findNodeHeaders() {
-  const path = '/usr/include/node/node_version.h'
+  const prefix = join(process.execPath, '..', '..')
+  const path = join(prefix, 'include/node/node_version.h')
   const header = existsSync(path) ? readFileSync(path, 'utf8') : ''
   const numbers = [...header.matchAll(/#define NODE_(?:MAJOR|MINOR|PATCH)_VERSION (\d+)/g)]
   const version = numbers.map(([, number]) => number).join('.')
-  return version === process.versions.node ? { npm_config_nodedir: '/usr' } : {}
+  return version === process.versions.node ? { npm_config_nodedir: prefix } : {}
 }
 
 /**

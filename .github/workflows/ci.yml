@@ -19,13 +19,8 @@ jobs:
   node:
     # The push has already tested a branch of this repository.
     if: github.event_name != 'pull_request' || github.event.pull_request.head.repo.full_name != github.repository
-    strategy:
-      fail-fast: false
-      matrix:
-        # The image runs the last version.
-        node: [20, 22, 24, 26]
     uses: ./.github/workflows/in-debian.yml
     with:
-      node: ${{ matrix.node }}
+      node: 26
       command: .ci/run
       timeout-minutes: 75

@@ -33,26 +33,17 @@ jobs:
   gate:
     needs: earlier
     if: github.event_name == 'workflow_dispatch' || needs.earlier.outputs.passes == '0'
-    strategy:
-      fail-fast: false
-      matrix:
-        # The oldest supported version, and the image's version.
-        node: [20, 26]
     uses: ./.github/workflows/in-debian.yml
     with:
-      node: ${{ matrix.node }}
+      node: 26
       command: npm run test:release
       # On two cores, the first stage takes up to two hours.
       timeout-minutes: 240
 
   # Each night has a new seed, so a commit that has passed is searched again.
   search:
-    strategy:
-      fail-fast: false
-      matrix:
-        node: [20, 26]
     uses: ./.github/workflows/in-debian.yml
     with:
-      node: ${{ matrix.node }}
+      node: 26
       command: npm run test:search
       timeout-minutes: 240

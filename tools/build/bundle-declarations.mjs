@@ -1,4 +1,4 @@
-// tsup's own declaration build does not work with TypeScript 7, and takes 70 s with version 5. So the native compiler emits the
+// tsup's own declaration build checks all types, which the linter does already. So the native compiler emits the
 // declarations without checking types, and rolldown bundles them with those of the private packages.
 
 import { execFileSync } from 'node:child_process'
@@ -57,7 +57,7 @@ export async function bundleDeclarations(entries) {
           handler: (id) => declarationOf(sourceOf(id)),
         },
       },
-      dts({ dtsInput: true, emitDtsOnly: true, tsconfig: false }),
+      dts({ dtsOnly: true, generator: 'oxc', tsconfig: false }),
     ],
   })
   await bundle.write({ dir: resolve('dist'), format: 'es' })

@@ -38,7 +38,7 @@ export function tsupPreset(entry, buildMore) {
   return {
     entry,
     format: ['esm'],
-    target: 'node20',
+    target: 'node26',
     platform: 'node',
     splitting: true,
     clean: true,

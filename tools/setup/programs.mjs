@@ -56,7 +56,7 @@ export const catalogue = {
     isThere: canLoadZooKeeperClient,
     debian: () => compilers.filter(isMissing),
     setup: ['node', 'tools/bootstrap.mjs', 'pnpm', 'rebuild', '--recursive', 'zookeeper'],
-    elsewhere: `${compilers.join(', ')} and a Node before 26, to compile the npm package zookeeper`,
+    elsewhere: `${compilers.join(', ')}, to compile the npm package zookeeper`,
   },
   nginx: {
     commands: ['nginx'],

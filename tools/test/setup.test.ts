@@ -7,9 +7,9 @@ import { formatDuration } from '../setup/console.mjs'
 import { ensurePrograms, howToInstall } from '../setup/programs.mjs'
 
 test.each([
-  ['18.20.4', 'Node 18.20.4 is too old: Backpack needs Node 20.19'],
-  ['20.9.0', 'Node 20.9.0 is too old'],
-  ['20.19.0', 'npx could not be run'],
+  ['24.20.4', 'Node 24.20.4 is too old: Backpack needs Node 26'],
+  ['8.9.0', 'Node 8.9.0 is too old'],
+  ['26.0.0', 'npx could not be run'],
   ['26.1.0', 'npx could not be run'],
 ])('the bootstrap script on Node %s without npm says "%s"', async (version, message) => {
   const preload = join(temporaryDirectory(), 'version.cjs')

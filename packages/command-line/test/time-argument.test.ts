@@ -1,5 +1,5 @@
 import { formatLocalTime, type ZoneOffset } from '@backpack/system'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { parsePastTime, untilTimeArgument } from '../src/time-argument.js'
 
@@ -46,9 +46,9 @@ test.each([
   expect(parsePastTime(text, nowMs, berlin)).toEqual({ problem: expect.stringContaining(problem) as unknown })
 })
 
-test('a printed time is read back exactly, in any other zone', () => {
+test('a printed time is read back exactly, in any other zone', async () => {
   const offset = fc.integer({ min: -12 * 60, max: 14 * 60 })
-  fc.assert(
+  await fc.assert(
     fc.property(fc.integer({ min: 0, max: nowMs }), offset, offset, (timeMs, printedIn, readIn) => {
       const text = formatLocalTime(timeMs, () => printedIn)
       expect(Date.parse(text)).toBe(timeMs)
@@ -58,10 +58,10 @@ test('a printed time is read back exactly, in any other zone', () => {
   )
 })
 
-test('near a change of the clocks, a local time is read back unless it occurs twice', () => {
+test('near a change of the clocks, a local time is read back unless it occurs twice', async () => {
   const hourMs = 3_600_000
   const minutes = fc.integer({ min: -180, max: 180 })
-  fc.assert(
+  await fc.assert(
     fc.property(fc.constantFrom(summerMs, winterMs), minutes, (changeMs, after) => {
       const timeMs = changeMs + after * 60_000
       const isRepeated = timeMs >= winterMs - hourMs && timeMs < winterMs + hourMs
@@ -73,10 +73,10 @@ test('near a change of the clocks, a local time is read back unless it occurs tw
   )
 })
 
-test('a mistyped time is rejected or lies in the past, and no problem repeats control characters', () => {
+test('a mistyped time is rejected or lies in the past, and no problem repeats control characters', async () => {
   const valid = '2026-07-01T10:00:00.5+02:00'
   const typo = fc.oneof(fc.constantFrom(...'0139-:T Z\u001b'), fc.string({ unit: 'binary', maxLength: 2 }))
-  fc.assert(
+  await fc.assert(
     fc.property(fc.nat(valid.length), typo, (at, text) => {
       const parsed = parsePastTime(valid.slice(0, at) + text + valid.slice(at + 1), nowMs, berlin)
       const isPast = 'timeMs' in parsed && parsed.timeMs >= 0 && parsed.timeMs <= nowMs

@@ -11,7 +11,7 @@ function runMeasured(work: 'busy' | 'at rest' | 'bursts'): string {
 }
 
 test('an idle process is not woken to be measured', () => {
-  // The timer of prom-client alone wakes it a hundred times.
+  // The timer of Prometheus's client alone wakes it a hundred times.
   expect(Number(runMeasured('at rest'))).toBeLessThan(50)
 })
 

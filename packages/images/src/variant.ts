@@ -86,9 +86,7 @@ export interface Edits {
 }
 
 export type Focus =
-  | { readonly x: number; readonly y: number; readonly zoom: number }
-  | 'entropy'
-  | 'attention'
+  { readonly x: number; readonly y: number; readonly zoom: number } | 'entropy' | 'attention'
 
 export interface Sides {
   readonly width: number | undefined

@@ -9,8 +9,7 @@ export const eventKinds = ['created', 'removed'] as const
 export type EventKind = (typeof eventKinds)[number]
 
 export type EventName =
-  | `ObjectCreated:${'Put' | 'Post' | 'Copy' | 'CompleteMultipartUpload'}`
-  | 'ObjectRemoved:Delete'
+  `ObjectCreated:${'Put' | 'Post' | 'Copy' | 'CompleteMultipartUpload'}` | 'ObjectRemoved:Delete'
 
 export interface EventRecord {
   readonly eventVersion: '2.1'

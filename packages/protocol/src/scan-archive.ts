@@ -137,7 +137,7 @@ export function parseHeader(block: Buffer): { isExtended: boolean; sizeBytes: nu
 /** The values by keyword, without the prefix of our own keywords. Undefined if the records are malformed. */
 export function parseRecords(bytes: Buffer): Map<string, string> | undefined {
   const records = new Map<string, string>()
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const [digits = ''] = /^\d{1,7}(?= )/.exec(bytes.toString('latin1', at, at + 8)) ?? []
     const end = at + Number(digits)
     const equals = bytes.indexOf('=', at)

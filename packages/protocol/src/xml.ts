@@ -1,6 +1,6 @@
 // Reads the XML documents of S3. They are flat lists, so everything beyond that is refused: a DOCTYPE, entities, deep nesting.
 import { setImmediate } from 'node:timers/promises'
-import sax from 'sax'
+import sax, { type SAXParser } from 'sax'
 
 export interface XmlElement {
   /** Without the prefix of a namespace. */
@@ -59,7 +59,7 @@ export async function parseXmlDocument(
   return first
 }
 
-function parserInto(document: XmlElement): sax.SAXParser {
+function parserInto(document: XmlElement): SAXParser {
   const options = { position: true, strictEntities: true }
   const parser = sax.parser(true, options)
   const parents: XmlElement[] = []
@@ -76,7 +76,7 @@ function parserInto(document: XmlElement): sax.SAXParser {
   }
   return Object.assign(parser, {
     ENTITIES: entities,
-    onopentag({ name }: sax.Tag) {
+    onopentag({ name }: { name: string }) {
       count()
       if (parents.push(current) > depthMax) throw new LimitError('it is nested too deeply')
       const child = { name: name.slice(name.indexOf(':') + 1), children: [], text: '' }

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { defaultRetention, describeRetention, effectiveRetention, emptiedAtMs } from '../src/index.js'
 
@@ -26,7 +26,7 @@ test("a store's own period never yields, although the default trash does", () =>
   expect(effectiveRetention({ keepDeletedMs: 9 * dayMs }, defaultRetention).yields).toBe(false)
 })
 
-test('erasure always caps retention, and only erasure shortens a strict period', () => {
+test('erasure always caps retention, and only erasure shortens a strict period', async () => {
   const period = fc.option(fc.integer({ min: 1, max: 20 * dayMs }), { nil: undefined })
   const source = fc.record({ keepDeletedMs: period, eraseAfterMs: period, yields: fc.boolean() })
   const property = fc.property(fc.array(source, { maxLength: 2 }), (sources) => {
@@ -38,7 +38,7 @@ test('erasure always caps retention, and only erasure shortens a strict period',
       if (!yields && wantedMs < eraseAfterMs) expect(guaranteedMs).toBeGreaterThanOrEqual(wantedMs)
     }
   })
-  fc.assert(property, { seed: Number(process.env['BACKPACK_TEST_SEED'] ?? 1) })
+  await fc.assert(property, { seed: Number(process.env['BACKPACK_TEST_SEED'] ?? 1) })
 })
 
 test('a bucket may be called constructor', () => {

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { posix, win32 } from 'node:path'
 import { expect, test } from 'vitest'
 import { archivePathOf, encodeEntryHead, parseHeader, parseRecords } from '../src/index.js'
@@ -25,8 +25,8 @@ const keys = fc
   .array(fc.constantFrom(...pieces), { minLength: 1, maxLength: 12 })
   .map((each) => each.join(''))
 
-test('no key becomes a path that leaves its folder, or that of another entry', () => {
-  fc.assert(
+test('no key becomes a path that leaves its folder, or that of another entry', async () => {
+  await fc.assert(
     fc.property(keys, (key) => {
       const path = archivePathOf(key)
       expect(posix.resolve('/out', path)).toBe(`/out/${path}`)
@@ -37,8 +37,8 @@ test('no key becomes a path that leaves its folder, or that of another entry', (
   expect(archivePathOf('2027/10:30 é.jpg')).toBe('2027/10:30 é.jpg')
 })
 
-test('the head of an entry has its key and its size, also above 8 GiB', () => {
-  fc.assert(
+test('the head of an entry has its key and its size, also above 8 GiB', async () => {
+  await fc.assert(
     fc.property(keys, fc.integer({ min: 0, max: 2 ** 34 }), (key, sizeBytes) => {
       const head = encodeEntryHead({ type: 'object', key }, { sizeBytes })
       const extended = parseHeader(head.subarray(0, 512))!
@@ -57,11 +57,11 @@ test('a key cannot add a record for a reader that splits at line feeds, as node-
   expect(parseRecords(text)!.get('key')).toBe(key)
 })
 
-test('a changed header is refused, and no bytes make the parser of records throw or hang', () => {
+test('a changed header is refused, and no bytes make the parser of records throw or hang', async () => {
   const header = encodeEntryHead({ type: 'end' }).subarray(0, 512)
   for (const at of [0, 124, 150, 156, 511])
     expect(parseHeader(Buffer.from(header.map((byte, i) => byte ^ Number(i === at))))).toBeUndefined()
-  fc.assert(
+  await fc.assert(
     fc.property(fc.stringMatching(/^[0-9 =a\n]{0,30}$/), (text) => {
       const records = parseRecords(Buffer.from(text))
       expect(records === undefined || text === '' || text.endsWith('\n')).toBe(true)

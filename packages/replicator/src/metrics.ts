@@ -1,7 +1,7 @@
 // The metrics of a replicator.
 import type { QueueFigures } from '@backpack/cluster-model'
 import { MetricsRegistry } from '@backpack/http-server'
-import type { Histogram } from 'prom-client'
+import type { Histogram } from '@prometheus-io/client'
 import type { ReplicatorStats } from './counters.js'
 
 const secondsBuckets = [0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60]

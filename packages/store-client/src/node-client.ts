@@ -86,8 +86,7 @@ export type HeadResult = { readonly outcome: 'found'; readonly blob: NodeBlob } 
 export type PeekResult = HeadResult | { readonly outcome: 'on disk' }
 
 export type GetResult =
-  | { readonly outcome: 'found'; readonly blob: NodeBlob; readonly body: Readable }
-  | Absence
+  { readonly outcome: 'found'; readonly blob: NodeBlob; readonly body: Readable } | Absence
 
 export type PutNodeResult =
   /** `created` is false when the node already had exactly this needle (204). */

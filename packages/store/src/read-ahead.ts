@@ -177,7 +177,7 @@ export class ReadAhead {
       Math.max(likelyBytes, neededEndBytes - endBytes),
     )
     const { committedBytes } = volume
-    for (let at = loadFromBytes; at < Math.min(committedBytes, endBytes + aheadBytes); ) {
+    for (let at = loadFromBytes; at < Math.min(committedBytes, endBytes + aheadBytes);) {
       const bytes = Math.min(
         this.#blockBytes,
         shareBytes,

@@ -40,7 +40,7 @@ test('the checksums of a body do not depend on how it arrives', () => {
   for (const lengthBytes of [1, chunkBytes, 1024 * 1024, 1024 * 1024 + 1, 3 * megabyte]) {
     const data = random.bytes(lengthBytes)
     const sums = new BodySums()
-    for (let at = 0; at < data.length; ) {
+    for (let at = 0; at < data.length;) {
       const end = at + random.between(1, 400_000)
       sums.add(data.subarray(at, end))
       at = end

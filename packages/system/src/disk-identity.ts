@@ -63,8 +63,7 @@ export function locateDisks<Item extends HostedDisk>(items: readonly Item[]): (I
 
 /** `noun` names what holds them all. It is `disk` only if that is known to be a single device. */
 export type Sharing =
-  | { readonly kind: 'pool' | 'device'; readonly noun: string }
-  | { readonly kind: 'nothing' | 'unknown' }
+  { readonly kind: 'pool' | 'device'; readonly noun: string } | { readonly kind: 'nothing' | 'unknown' }
 
 /** What all of these disks have in common. With `nothing`, at least one of them survives the failure of any one device. */
 export function sharingOf(disks: readonly DiskLocation[]): Sharing {

@@ -106,7 +106,7 @@ function readMemory(daemonName: string): Reading {
 }
 
 /**
- * The part of the heap that can run out. V8's limit also includes the young generation, which takes up to 192 MiB on Node 24. That matters
+ * The part of the heap that can run out. V8's limit also includes the young generation, which takes up to 192 MiB. That matters
  * only beside a small limit from the command line.
  */
 export function oldGeneration(): MemoryUse {

@@ -1,5 +1,5 @@
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { mkdirSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { expect, test } from 'vitest'
@@ -125,7 +125,7 @@ test(`any stack of devices leads to exactly the disks beneath it (seed ${seed})`
     fc.record({ isPartition: fc.boolean(), picks: fc.array(fc.nat(), { minLength: 1, maxLength: 3 }) }),
     { maxLength: 6 },
   )
-  const property = fc.asyncProperty(layers, async (stack) => {
+  const property = fc.property(layers, async (stack) => {
     const { add, identify } = machine()
     const all = ['sda', 'sdb', 'sdc', 'nbd0'].map((name) => ({
       path: `${name === 'nbd0' ? 'virtual' : 'pci0'}/block/${name}`,

@@ -24,7 +24,7 @@ async function runBeside(requestsMs: readonly number[], jobCount = 1): Promise<n
   }
   const work = async (own: number[]) => {
     const slices = new ThreadSlices()
-    for (await slices.next(); iteration < requestsMs.length; ) {
+    for (await slices.next(); iteration < requestsMs.length;) {
       nowMs += stepMs
       own[iteration] = own[iteration]! + stepMs
       if (slices.isOver) await slices.next()

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { parseDuration, parseSize } from '../src/units.js'
 
@@ -27,10 +27,10 @@ test.each(['', '20', '20 s', '20S', '-1s', '1w', '0.1ms', '1000001d', '64MiB'])(
   },
 )
 
-test('each size unit is 1,024 of the previous one, in every spelling', () => {
+test('each size unit is 1,024 of the previous one, in every spelling', async () => {
   const spelling = fc.constantFrom('b', 'B', 'ib', 'iB')
   const prefix = fc.mixedCase(fc.constantFrom(...'kmgt'))
-  fc.assert(
+  await fc.assert(
     fc.property(fc.nat(32_000), prefix, spelling, (quarters, letter, ending) => {
       const shift = 10n * BigInt('kmgt'.indexOf(letter.toLowerCase()) + 1)
       expect(parseSize(`${quarters / 4}${letter}${ending}`)).toBe(Number((BigInt(quarters) << shift) / 4n))
@@ -39,9 +39,9 @@ test('each size unit is 1,024 of the previous one, in every spelling', () => {
   )
 })
 
-test('a duration is the same in every unit', () => {
+test('a duration is the same in every unit', async () => {
   const perDay = { d: 1, h: 24, m: 1_440, s: 86_400, ms: 86_400_000 }
-  fc.assert(
+  await fc.assert(
     fc.property(fc.nat(100_000), (tenths) => {
       for (const [unit, count] of Object.entries(perDay))
         expect(parseDuration(`${(tenths * count) / 10}${unit}`)).toBe(tenths * 8_640_000)
@@ -50,9 +50,9 @@ test('a duration is the same in every unit', () => {
   )
 })
 
-test('any text is rejected, or gives a safe integer that is not negative', () => {
+test('any text is rejected, or gives a safe integer that is not negative', async () => {
   const piece = fc.constantFrom(...'019.-e smhdb', '99999999', 'MiB', 'pb')
-  fc.assert(
+  await fc.assert(
     fc.property(fc.string({ unit: piece, maxLength: 5 }), (text) => {
       for (const value of [parseSize(text), parseDuration(text)])
         expect(value === undefined || (Number.isSafeInteger(value) && value >= 0)).toBe(true)

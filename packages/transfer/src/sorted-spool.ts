@@ -59,7 +59,7 @@ export class SortedSpool<Each extends Row> implements AsyncDisposable {
       const { done, value: row } = await run.next()
       if (done === true) return
       let low = 0
-      for (let high = heads.length; low < high; ) {
+      for (let high = heads.length; low < high;) {
         const middle = (low + high) >> 1
         if (compareCodePoints(heads[middle]?.row[0] as string, row[0]) > 0) low = middle + 1
         else high = middle
@@ -93,7 +93,7 @@ export class SortedSpool<Each extends Row> implements AsyncDisposable {
   async *#read(startBytes: number, endBytes: number): AsyncGenerator<Each, void, undefined> {
     const [block, decoder] = [Buffer.allocUnsafe(blockBytes), new StringDecoder()]
     let rest = ''
-    for (let at = startBytes; at < endBytes; ) {
+    for (let at = startBytes; at < endBytes;) {
       const { bytesRead = 0 } =
         (await this.#file?.read(block, 0, Math.min(blockBytes, endBytes - at), at)) ?? {}
       if (bytesRead === 0) throw new Error(`The temporary file ${this.#path} was shortened`)

@@ -15,7 +15,7 @@ export function bundleSource(file: string): string {
     write: false,
     platform: 'node',
     format: 'esm',
-    target: 'node20',
+    target: 'node26',
     packages: 'external',
     alias: sourcesByName(),
     logLevel: 'error',

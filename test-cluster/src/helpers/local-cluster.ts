@@ -152,7 +152,7 @@ export class LocalCluster {
 
   /** Resolves when all queue servers respond and hold only parked tasks. The limit applies while the queue does not shrink. */
   async drained(limitMs?: number): Promise<void> {
-    for (let left = Infinity; left > 0; ) {
+    for (let left = Infinity; left > 0;) {
       const before = left
       const isShorter = async () => {
         const { total, serversUp, servers } = await this.queue.figures()

@@ -48,7 +48,7 @@ export async function loadSimulation(mutant?: Omit<Mutant, 'suite'>): Promise<Pl
     bundle: true,
     platform: 'node',
     format: 'esm',
-    target: 'node20',
+    target: 'node26',
     inject: [standIn('globals')],
     define: { 'process.env': JSON.stringify({ BACKPACK_ZOOKEEPER_CLIENT: 'javascript' }) },
     plugins: [simulationPlugin(mutant)],

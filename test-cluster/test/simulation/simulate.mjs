@@ -1,4 +1,4 @@
-// Runs main.ts. Node 20 cannot load TypeScript, so it is bundled first.
+// Runs main.ts. Its imports name JavaScript files, so it is bundled first.
 import { build } from 'esbuild'
 import { readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'

@@ -79,7 +79,7 @@ async function emptyBucket(port) {
     if (!response.ok || text.includes('<Error>')) throw new Error(`${method} failed: ${text}`)
     return text
   }
-  for (let marker = ''; ; ) {
+  for (let marker = ''; ;) {
     const keys = (await request('GET', { marker })).match(/(?<=<Key>).*?(?=<\/Key>)/g) ?? []
     if (keys.length === 0) return
     const body = `<Delete>${keys.map((key) => `<Object><Key>${key}</Key></Object>`).join('')}</Delete>`

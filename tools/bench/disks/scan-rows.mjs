@@ -131,7 +131,7 @@ function administer({ work, checkout }, ...words) {
 async function listAndRead(subject, seconds) {
   /** @type {string[]} */
   const names = []
-  for (let isTruncated = true; isTruncated; ) {
+  for (let isTruncated = true; isTruncated;) {
     /** @param {Buffer} page */
     const isRight = (page) => {
       names.push(...[...String(page).matchAll(/<Key>([^<]*)/g)].map(([, name]) => required(name)))

@@ -156,7 +156,7 @@ async function measureStored(context, prefix) {
     images: variants(system.images),
   }
   for (const measure of Object.values(contenders))
-    for (let requests = 0; requests < warmUpRequests; ) requests += (await measure(0)).requests
+    for (let requests = 0; requests < warmUpRequests;) requests += (await measure(0)).requests
   const results = await interleave(contenders, { runs }, (measure, round) => measure(round))
   return /** @type {const} */ ([
     [system.start, results.start, results.startObjects],

@@ -14,7 +14,7 @@ import { expect, onTestFinished, test } from 'vitest'
 import { parse } from 'yaml'
 import { workspaceRoot } from '../../setup/commands.mjs'
 import { ProductionMachine } from './production-machine.js'
-import { compilers, installNode, programsWithout } from './program-path.js'
+import { compilers, programsWithout } from './program-path.js'
 import { below, buildImage, type ScratchImage } from './scratch-image.js'
 import { photo } from './server-round-trip.js'
 
@@ -118,7 +118,7 @@ test('the image builds without a compiler, and serves as the Compose files and t
 
 async function build(): Promise<ScratchImage> {
   const scratch = temporaryDirectory()
-  const path = [join(await installNode(26), 'bin'), programsWithout(compilers)].join(delimiter)
+  const path = programsWithout(compilers)
   // npm still finds its registry and its cache.
   const inherited = Object.entries(process.env).filter(
     ([name]) =>

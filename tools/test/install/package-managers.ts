@@ -53,8 +53,6 @@ export const yarn1: PackageManager = {
   program: 'yarn/bin/yarn.js',
   add: ['add', '--non-interactive'],
   withoutScripts: ['--ignore-scripts'],
-  // A dependency of fastify asks for Node 22, but works on 20.
-  env: { YARN_IGNORE_ENGINES: 'true' },
 }
 
 export const yarn4Modules: PackageManager = {

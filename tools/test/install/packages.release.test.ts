@@ -15,7 +15,7 @@ import {
   tryStoreCommands,
   tryStoreLibrary,
 } from './photo-round-trip.js'
-import { compilers, installNode, programsWithout } from './program-path.js'
+import { compilers, programsWithout } from './program-path.js'
 import { tryStartBackpack, tryStartCommand } from './server-round-trip.js'
 import { UserProject } from './user-project.js'
 
@@ -70,12 +70,11 @@ test.each([scoped.store, scoped.coordinator, scoped.replicator])('%s works alone
   await tryStartCommand(project)
 })
 
-test('on Node 26 and without a compiler the server runs, and the declarations compile with those of the dependencies', async () => {
-  const path = [join(await installNode(26), 'bin'), programsWithout(compilers)].join(delimiter)
+test('without a compiler the server runs, and the declarations compile with those of the dependencies', async () => {
+  const path = programsWithout(compilers)
   const project = await UserProject.create({ manager: npm11, path })
   // With the scripts of the dependencies, as a user installs them.
-  await project.manage(...npm11.add, ...tarballs.map((each) => each.path), '@types/node@20')
-  expect(await project.type('node --version')).toMatch(/^v26\./)
+  await project.manage(...npm11.add, ...tarballs.map((each) => each.path), '@types/node@26')
   project.write('consumer.ts', consumer)
   const { exitCode, stdout } = await runProgram(findTool('tsc'), [...consumerOptions, 'consumer.ts'], {
     cwd: project.directory,

@@ -7,7 +7,7 @@ import { delimiter, join } from 'node:path'
 import { expect, test } from 'vitest'
 import { npm10, npm11, npm12, pnpm10, yarn1 } from './package-managers.js'
 import { tryRootPackage } from './root-package.js'
-import { compilers, installNode, programsWithout } from './program-path.js'
+import { compilers, programsWithout } from './program-path.js'
 import { followReadmeInClone } from './readme.js'
 import { serveRepository } from './served-repository.js'
 import { UserProject } from './user-project.js'
@@ -31,13 +31,12 @@ test.each([pnpm10, npm10, yarn1])('$title installs every library and command', a
 })
 
 test.each([npm12, npm11])(
-  'on Node 26 and without a compiler $title installs all but the ZooKeeper client',
+  'without a compiler $title installs all but the ZooKeeper client',
   async (manager) => {
-    const path = [join(await installNode(26), 'bin'), programsWithout(compilers)].join(delimiter)
+    const path = programsWithout(compilers)
     const project = await UserProject.create({ manager, path })
     await project.addRepository(repository)
     await tryRootPackage(project)
-    expect(await project.runModule('version.mjs', 'console.log(process.version)')).toMatch(/^v26\./)
     await expect(project.runModule('client.cjs', "require('zookeeper')")).rejects.toThrow('zookeeper')
   },
 )

@@ -106,7 +106,7 @@ test('real clients use the fast path over HTTPS', async () => {
       await page.setContent(names.map((name) => `<img src="${url}/photos/${name}">`).join(''))
       await page.goto(`${url}/photos/missing`)
       const revalidate = (each: string) =>
-        fetch(each, { cache: 'no-cache' } as RequestInit).then((response) => response.blob())
+        fetch(each, { cache: 'no-cache' }).then((response) => response.blob())
       for (const name of [...names, ...names]) await page.evaluate(revalidate, `/photos/${name}`)
     },
   }

@@ -18,7 +18,7 @@ export async function copyQueue<Item extends Addressed>(
   signal?: AbortSignal,
 ): Promise<void> {
   const { total, parked: parkedCount, needsRepair } = await source.figures()
-  for (let copied = 0; copied < total; ) {
+  for (let copied = 0; copied < total;) {
     signal?.throwIfAborted()
     const claims = await source.claim({ limit: tasksPerPush, leaseMs })
     if (claims.length === 0) throw new TypeError('The local queue has tasks that are not due')

@@ -1,5 +1,5 @@
 import { Secret } from '@backpack/protocol'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { grantsNothing, sumOfAccess } from '../../src/anonymous-access.js'
 import { withGrants } from '../../src/edit/plans/public-access.js'
@@ -22,11 +22,11 @@ const anyGrants = fc.record({
   startup: fc.boolean(),
 })
 
-test('whatever a bucket had before, its entry enforces the sum of the grants and gives back each of them', () => {
+test('whatever a bucket had before, its entry enforces the sum of the grants and gives back each of them', async () => {
   const acl = [{ user: 'app', token: new Secret('a token'), flags: 2 }]
   const empty = { shards: [], grows: false, acl, cors: [], createdAtMs: 0 }
   const model = {} as ClusterModel
-  fc.assert(
+  await fc.assert(
     fc.property(anyGrants, anyGrants, (before, grants) => {
       const written = withGrants(model, withGrants(model, empty, before), grants)
       const entry = bucketsMapCodec
@@ -38,8 +38,8 @@ test('whatever a bucket had before, its entry enforces the sum of the grants and
   )
 })
 
-test('an operator gets exactly the access that is asked for, and a policy keeps its text only with all its grants', () => {
-  fc.assert(
+test('an operator gets exactly the access that is asked for, and a policy keeps its text only with all its grants', async () => {
+  await fc.assert(
     fc.property(anyGrants, anyAccess, (grants, wanted) => {
       const changed = withExactAccess(grants, wanted)
       expect(accessOfGrants(changed)).toEqual(wanted)

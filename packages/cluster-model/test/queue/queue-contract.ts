@@ -105,7 +105,7 @@ export function testQueueContract(name: string, backend: QueueBackend): void {
       const [queue] = await open()
       await queue.push([...copyTasks(20, '2'), ...copyTasks(17, '3')])
       const counts: number[] = []
-      for (let claims = await claimAll(queue, { limit: 5 }); claims.length > 0; ) {
+      for (let claims = await claimAll(queue, { limit: 5 }); claims.length > 0;) {
         counts.push(claims.length)
         await queue.complete(claims.map(({ id }) => id))
         claims = await claimAll(queue, { limit: 5 })

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import type { Task } from '../../src/queue/replication-queue.js'
 import { decodeTask, encodeTask, isTask } from '../../src/queue/task-codec.js'
@@ -19,7 +19,7 @@ test('a 2013-format task is a copy of whatever the source has', () => {
   expect(decodeTask('{"from":[1,3],"to":2,"path":"/a b?c"}')).toEqual(task)
 })
 
-test('every task round-trips through its member', () => {
+test('every task round-trips through its member', async () => {
   const id = fc.stringMatching(/^[A-Za-z0-9][A-Za-z0-9_-]{0,31}$/)
   const tasks = fc.record({
     op: fc.constantFrom('copy', 'delete'),
@@ -31,7 +31,7 @@ test('every task round-trips through its member', () => {
     from: fc.array(id, { maxLength: 10 }),
     to: id,
   }) as fc.Arbitrary<Task>
-  fc.assert(
+  await fc.assert(
     fc.property(tasks, (task) => {
       const decoded = decodeTask(encodeTask(task))
       expect(decoded).toEqual(task)

@@ -46,7 +46,7 @@ async function carryOut(order: Order): Promise<Reply> {
 }
 
 async function increment(on: ClusterTree, { path, times }: { path: string; times: number }): Promise<void> {
-  for (let done = 0; done < times; ) {
+  for (let done = 0; done < times;) {
     const node = await on.get(path)
     if (node === undefined) throw new Error('The counter is gone')
     try {

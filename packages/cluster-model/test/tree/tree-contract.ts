@@ -181,7 +181,7 @@ export function describeRaces(backend: TreeBackend): void {
 }
 
 async function incrementTimes(tree: ClusterTree, path: string, times: number): Promise<void> {
-  for (let done = 0; done < times; ) {
+  for (let done = 0; done < times;) {
     const node = await tree.get(path)
     if (node === undefined) throw new Error('The counter is gone')
     try {

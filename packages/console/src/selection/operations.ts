@@ -49,7 +49,7 @@ export function restoreAll(target: Target, period: { fromMs: number; untilMs?: n
   startTask('restore', async (task) => {
     const left = new Map<string, LeftPrivate>()
     let unnamed = 0
-    for (let isComplete = false; !isComplete && !task.isCancelled; ) {
+    for (let isComplete = false; !isComplete && !task.isCancelled;) {
       const result = await postSearch<Restored>('restore', target.bucket, body)
       Object.assign(task, { problems: result.problems, problemCount: result.problemCount })
       task.total = task.done + result.total

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { Listing, pagesMax } from '../../src/photos/listing.js'
 
@@ -15,7 +15,7 @@ function listingOf(keys: Set<string>): Listing {
 
 test('whatever is uploaded and deleted, the entries are bounded, in order, and skip no object that stayed', async () => {
   const step = fc.oneof(fc.constantFrom('later', 'later', 'later', 'earlier', 'reload'), fc.nat(99))
-  const property = fc.asyncProperty(fc.array(step, { minLength: 60, maxLength: 120 }), async (steps) => {
+  const property = fc.property(fc.array(step, { minLength: 60, maxLength: 120 }), async (steps) => {
     const stable = Array.from({ length: 25 }, (_, at) => nameOf(at * 4))
     const keys = new Set(stable)
     const listing = listingOf(keys)

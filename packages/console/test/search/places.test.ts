@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { placesMax, placesOf, type Surroundings } from '../../src/search/places.js'
 
@@ -36,8 +36,8 @@ test('without an open bucket, a key may be in any', () => {
   expect(read('shop/a.jpg', { buckets })[0]).toBe('shop:a.jpg')
 })
 
-test('every key is found by its URL, and any text has few readings, all in known buckets', () => {
-  fc.assert(
+test('every key is found by its URL, and any text has few readings, all in known buckets', async () => {
+  await fc.assert(
     fc.property(fc.string({ unit: 'binary', minLength: 1 }), fc.webUrl(), (key, url) => {
       expect(read(`https://example.com/shop/${encodeURIComponent(key)}?w=4`)[0]).toBe(`shop:${key}`)
       if (!key.trim().startsWith('//')) expect(read(key, { buckets, bucket: 'shop' })[0]).toBe(`shop:${key}`)

@@ -136,6 +136,7 @@ export class GatewayClient implements AsyncDisposable {
     const { origin } = new URL(options.url)
     this.#pool = new Pool(origin, {
       connections: connectionsMax,
+      allowH2: false,
       headersTimeout: silenceMs,
       bodyTimeout: silenceMs,
     })

@@ -66,8 +66,7 @@ export type BucketEvent = CreatedEvent | RemovedEvent | TestEvent | DroppedEvent
 
 /** The `headers` of a request of Node, or of the Fetch API. */
 export type EventHeaders =
-  | Readonly<Record<string, string | readonly string[] | undefined>>
-  | { get(name: string): string | null }
+  Readonly<Record<string, string | readonly string[] | undefined>> | { get(name: string): string | null }
 
 const toleranceMs = 5 * 60_000
 const metadataPrefix = 'x-amz-meta-'

@@ -151,7 +151,7 @@ export class ResponseReader {
 
   async exactly(sizeBytes: number): Promise<Buffer> {
     const bytes = Buffer.allocUnsafe(sizeBytes)
-    for (let at = 0; at < sizeBytes; ) at += (await this.some(sizeBytes - at)).copy(bytes, at)
+    for (let at = 0; at < sizeBytes;) at += (await this.some(sizeBytes - at)).copy(bytes, at)
     return bytes
   }
 

@@ -26,7 +26,7 @@ export function shareRoom(shards: ReadonlyMap<string, readonly CopyRoom[]>): Map
     free.set(fileSystem, Math.max(availableBytes, free.get(fileSystem) ?? 0))
   const rooms = new Map<string, number>()
   let growing = [...shards].filter(([, copies]) => copies.length > 0)
-  for (let level = 0; growing.length > 0; ) {
+  for (let level = 0; growing.length > 0;) {
     const counts = new Map<string, number>()
     for (const { fileSystem } of growing.flatMap(([, copies]) => copies))
       counts.set(fileSystem, (counts.get(fileSystem) ?? 0) + 1)

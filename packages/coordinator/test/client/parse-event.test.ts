@@ -7,7 +7,7 @@ import {
   generateWebhookSecret,
   type NoticeMessage,
 } from '@backpack/protocol'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { Webhook } from 'standardwebhooks'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { codeOf, parseEvent } from '../../src/client.js'
@@ -122,14 +122,14 @@ test.each([{}, ...Object.keys(measured).map((name) => ({ ...measured, [name]: '"
   },
 )
 
-test('any key and any metadata arrive unchanged', () => {
+test('any key and any metadata arrive unchanged', async () => {
   const textOf = (letters: string) => fc.string({ unit: fc.constantFrom(...letters.split('')), minLength: 1 })
   const unit = fc
     .oneof(fc.nat(0xff), fc.nat(0x10ffff))
     .map((point) => String.fromCodePoint(point).toWellFormed())
   const text = fc.oneof(fc.string({ unit, minLength: 1 }), textOf('+% 20/&='))
   const metadataOf = fc.dictionary(textOf('abz09-'), text)
-  fc.assert(
+  await fc.assert(
     fc.property(text, metadataOf, fc.boolean(), (key, metadata, isMinio) => {
       const userMetadata = Object.fromEntries(
         Object.entries(metadata).map(([name, value]) => [`X-Amz-Meta-${name.toUpperCase()}`, value]),
@@ -140,10 +140,10 @@ test('any key and any metadata arrive unchanged', () => {
   )
 })
 
-test('a change to any byte of the body or of a header is refused', () => {
+test('a change to any byte of the body or of a header is refused', async () => {
   const sent = { body, ...headersOf(body) }
   const names = fc.constantFrom('body', 'webhook-id', 'webhook-timestamp', 'webhook-signature')
-  fc.assert(
+  await fc.assert(
     fc.property(names, fc.nat(), fc.integer({ min: 1, max: 255 }), (name, at, mask) => {
       const bytes = Buffer.from(sent[name])
       bytes[at % bytes.length]! ^= mask

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { posix, win32 } from 'node:path'
 import { expect, test } from 'vitest'
 import { ArchiveNames } from '../../src/console/archive-names.js'
@@ -24,7 +24,7 @@ const pieces = [
 ]
 const key = fc.array(fc.constantFrom(...pieces), { maxLength: 6 }).map((parts) => parts.join(''))
 
-test('every key gets a path of its own inside the folder, which any file system accepts', () => {
+test('every key gets a path of its own inside the folder, which any file system accepts', async () => {
   const property = fc.property(fc.uniqueArray(key, { maxLength: 40, size: 'max' }), (keys) => {
     const names = new ArchiveNames()
     const paths = keys.map((each) => names.pathOf(each, false))
@@ -42,7 +42,7 @@ test('every key gets a path of its own inside the folder, which any file system 
       }
     }
   })
-  fc.assert(property)
+  await fc.assert(property)
 })
 
 test('an ordinary key keeps its path', () => {

@@ -1,7 +1,7 @@
 import { FileTree, type ClusterSnapshot } from '@backpack/cluster-model'
 import { Jobs, silentLog } from '@backpack/system'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { alarmsOfGrowth, GrowthWatch, usedBytesIn } from '../../src/core/alarms/growth-watch.js'
@@ -57,9 +57,9 @@ test.each<[string, Site['usedAt']]>([
   expect(Math.abs(changes[0]! - 79)).toBeLessThanOrEqual(4)
 })
 
-test('an import of up to four days causes no warning, whenever it begins', () => {
+test('an import of up to four days causes no warning, whenever it begins', async () => {
   const hours = (min: number, max: number) => fc.integer({ min, max }).map((count) => count / 24)
-  fc.assert(
+  await fc.assert(
     fc.property(hours(0, 500), hours(1, 96), (from, days) => {
       const usedAt = (day: number) => 10 * day + 90_000 * ramp(day, from, days)
       expect(changesOf({ usedAt, capacityBytes: 100_000 })).toEqual([])

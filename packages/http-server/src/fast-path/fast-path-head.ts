@@ -111,7 +111,7 @@ function readHeaderLines(
   const text = bytes.toString('latin1', start, end)
   if (!(isAsciiOnly ? asciiLinesPattern : linesPattern).test(text)) return undefined
   const lines: HeaderLine[] = []
-  for (let at = 0; at < text.length; ) {
+  for (let at = 0; at < text.length;) {
     const colon = text.indexOf(':', at)
     const lineEnd = text.indexOf('\r', colon)
     lines.push([text.slice(at, colon).toLowerCase(), trimHeaderValue(text.slice(colon + 1, lineEnd))])

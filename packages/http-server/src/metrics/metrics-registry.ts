@@ -1,13 +1,20 @@
 // Prometheus metrics of a daemon. The counts are kept elsewhere and copied here at each scrape.
 // docs/reference/metrics.md is generated from the calls of its methods, so names and help texts must be string literals.
-import { collectDefaultMetrics, Counter, Gauge, Histogram, type Metric, Registry } from 'prom-client'
+import {
+  collectDefaultMetrics,
+  Counter,
+  Gauge,
+  Histogram,
+  type Metric,
+  Registry,
+} from '@prometheus-io/client'
 import type { ResponseCounts } from './response-counts.js'
-import { type IntervalHistogram, monitorEventLoopDelay, performance } from 'node:perf_hooks'
+import { type ELDHistogram, monitorEventLoopDelay, performance } from 'node:perf_hooks'
 import { shareTick } from '@backpack/system'
 
 const checkEveryMs = 1_000
 const busyRatio = 0.1
-/** With this period, the timer of prom-client never fires. */
+/** With this period, the timer of Prometheus's client never fires. */
 const neverMs = 2 ** 31 - 1
 const kinds = ['min', 'max', 'mean', 'stddev', 'p50', 'p90', 'p99'] as const
 
@@ -34,8 +41,8 @@ export class MetricsRegistry {
   readonly registry = new Registry()
   readonly #prefix: string
   readonly #gauges = new Map<string, Gauge<string>>()
-  readonly #counters = new Map<string, Counter>()
-  #requests: Counter | undefined
+  readonly #counters = new Map<string, Counter<string>>()
+  #requests: Counter<string> | undefined
 
   /** The prefix comes before every name. */
   constructor(prefix: string, { withProcess = true, labels = {} }: RegistryOptions = {}) {
@@ -77,7 +84,7 @@ export class MetricsRegistry {
     counter.inc(value)
   }
 
-  labelledTotal(name: string, help: string, ...labelNames: string[]): Counter {
+  labelledTotal(name: string, help: string, ...labelNames: string[]): Counter<string> {
     let counter = this.#counters.get(name)
     if (counter === undefined) {
       counter = this.#addCounter(this.#prefix + name, help, labelNames)
@@ -87,7 +94,7 @@ export class MetricsRegistry {
   }
 
   /** Counters were released without the conventional suffix, so each is exported under both names. */
-  #addCounter(name: string, help: string, labelNames: string[]): Counter {
+  #addCounter(name: string, help: string, labelNames: string[]): Counter<string> {
     const shared = { labelNames, registers: [this.registry] }
     if (name.endsWith('_total')) return new Counter({ name, help, ...shared })
     const counter = new Counter({ name: `${name}_total`, help, ...shared })
@@ -148,7 +155,7 @@ export class MetricsRegistry {
 }
 
 /**
- * All daemons of a process share these. prom-client cannot stop its histograms and observers, so a set for each daemon would keep its
+ * All daemons of a process share these. Prometheus's client cannot stop its histograms and observers, so a set for each daemon would keep its
  * memory and timers after the daemon has ended.
  */
 function processMetrics(): Metric[] {
@@ -163,7 +170,7 @@ function processMetrics(): Metric[] {
 }
 
 /**
- * Event loop lag, under the metric names of prom-client. prom-client wakes the process a hundred times a second to find out. Here
+ * Event loop lag, under the metric names of Prometheus's client. Prometheus's client wakes the process a hundred times a second to find out. Here
  * only a busy process is measured, so that an idle one can sleep. Replaces the metrics that collectDefaultMetrics() has added.
  */
 function measureEventLoopLag(registry: Registry): void {
@@ -201,7 +208,7 @@ function measureEventLoopLag(registry: Registry): void {
 }
 
 /** Histograms of the event loop cannot be added. So the deviation and the percentiles are those of the worst period. */
-function sumOfLag(earlier: Lag | undefined, delays: IntervalHistogram): Lag | undefined {
+function sumOfLag(earlier: Lag | undefined, delays: ELDHistogram): Lag | undefined {
   if (delays.count === 0) return earlier
   const count = delays.count + (earlier?.count ?? 0)
   const worst = (kind: keyof Lag, ns: number) => Math.max(ns, earlier?.[kind] ?? 0)

@@ -16,7 +16,7 @@ async function metricsOfBusy(): Promise<string> {
   let text = ''
   for (let scrape = 0; scrape < 100; scrape++) {
     for (let round = 0; round < 4; round++) {
-      for (const stalledMs = performance.now() + 60; performance.now() < stalledMs; );
+      for (const stalledMs = performance.now() + 60; performance.now() < stalledMs;);
       await delay(20)
     }
     text = await metrics.render()
@@ -29,7 +29,7 @@ async function metricsOfBusy(): Promise<string> {
 async function lagAroundRest(): Promise<string> {
   for (const restMs of [4_000, 0]) {
     for (const endMs = performance.now() + 1_500; performance.now() < endMs; await delay(10))
-      for (const stalledMs = performance.now() + 5; performance.now() < stalledMs; );
+      for (const stalledMs = performance.now() + 5; performance.now() < stalledMs;);
     await delay(restMs)
   }
   return `${/^nodejs_eventloop_lag_max_seconds (.*)$/m.exec(await metrics.render())?.[1]}`

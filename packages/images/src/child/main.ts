@@ -37,7 +37,7 @@ function end(): void {
 /** Blocks, since there is nothing else to do. The daemon has all the bytes, so the pipe ends early only with the daemon. */
 function readOriginal(sizeBytes: number): Buffer {
   const original = memory.take(sizeBytes)
-  for (let at = 0; at < sizeBytes; ) {
+  for (let at = 0; at < sizeBytes;) {
     const count = readSync(originalsDescriptor, original, at, sizeBytes - at, null)
     if (count === 0) end()
     at += count

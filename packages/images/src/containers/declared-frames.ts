@@ -20,7 +20,7 @@ function framesOfTracks(file: Buffer): number[] {
 
 /** An APNG states the number in the chunk `acTL`, before its image data. */
 function framesOfPng(file: Buffer): number {
-  for (let at = pngSignatureBytes; at + chunkFrameBytes <= file.length; ) {
+  for (let at = pngSignatureBytes; at + chunkFrameBytes <= file.length;) {
     const type = file.toString('latin1', at + 4, at + 8)
     if (type === 'acTL') return file.readUInt32BE(at + 8)
     if (type === 'IDAT') break

@@ -21,7 +21,7 @@ const nothing = Buffer.alloc(0)
 /** A box that claims more bytes than there are gets the rest. */
 export function boxesIn(bytes: Buffer): Box[] {
   const boxes: Box[] = []
-  for (let start = 0; start + 8 <= bytes.length && boxes.length < boxesMax; ) {
+  for (let start = 0; start + 8 <= bytes.length && boxes.length < boxesMax;) {
     const shortSize = bytes.readUInt32BE(start)
     const headerBytes = shortSize === 1 ? 16 : 8
     const size = shortSize === 1 ? uintAt(bytes, start + 8, 8) : shortSize || bytes.length - start
@@ -128,7 +128,7 @@ function propertyNumbers(ipma: Buffer, item: number): number[] {
 export function* associationsIn(ipma: Buffer): Generator<{ id: number; entries: () => Buffer[] }> {
   const idBytes = ipma[0] === 0 ? 2 : 4
   const entryBytes = uintAt(ipma, 3, 1) & 1 ? 2 : 1
-  for (let at = 8; at < ipma.length; ) {
+  for (let at = 8; at < ipma.length;) {
     const length = uintAt(ipma, at + idBytes, 1)
     const first = at + idBytes + 1
     const entryAt = (index: number) =>

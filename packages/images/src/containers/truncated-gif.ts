@@ -86,7 +86,7 @@ function countPixels(codes: Buffer, rootBits: number): number {
   let bits = 0
   for (const byte of codes) {
     buffer |= byte << bits
-    for (bits += 8; bits >= width; ) {
+    for (bits += 8; bits >= width;) {
       const code = buffer & ((1 << width) - 1)
       buffer >>= width
       bits -= width

@@ -1,5 +1,5 @@
 // The parsers of boxes, chunks and truncated files, and the arithmetic of colours.
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import sharp from 'sharp'
 import { expect, test } from 'vitest'
 import { av1CodePoints } from '../../src/colour/av1-colour.js'
@@ -28,8 +28,9 @@ const hdrProfile = Buffer.concat([
   words(144, 12, 0, 0),
   Buffer.of(9, 16, 0, 1),
 ])
+const randomBytes = Buffer.from(await fc.sample(fc.noBias(fc.nat(255)), { numRuns: 10_000, seed: 1 }))
 const noise = (width: number, height: number) =>
-  sharp(Buffer.from(fc.sample(fc.nat(255), { numRuns: width * height, seed: 1, unbiased: true })), {
+  sharp(randomBytes.subarray(0, width * height), {
     raw: { width, height, channels: 1 },
   })
 
@@ -46,7 +47,7 @@ test.each<[string, (file: Buffer) => unknown, Buffer]>([
   ['ICC', hdrSpaceOfProfile, hdrProfile],
   ['GIF', completeGif, picture('cut-short.gif').subarray(0, 1_200)],
   ['JPEG', completeJpeg, picture('no-end-marker.jpg').subarray(0, 1_000)],
-])('the parser of %s takes any damage, and leaves its input alone', (_, parse, file) => {
+])('the parser of %s takes any damage, and leaves its input alone', async (_, parse, file) => {
   const edits = fc.array(fc.tuple(fc.nat(Math.min(1_000, file.length - 1)), fc.nat(255)))
   const property = fc.property(edits, fc.option(fc.nat(file.length)), (changes, length) => {
     const damaged = Buffer.from(file.subarray(0, length ?? file.length))
@@ -55,16 +56,16 @@ test.each<[string, (file: Buffer) => unknown, Buffer]>([
     parse(input)
     return input.equals(damaged)
   })
-  fc.assert(property, { numRuns: 500 })
+  await fc.assert(property, { numRuns: 500 })
 })
 
-test('boxes are read back with short and long sizes', () => {
+test('boxes are read back with short and long sizes', async () => {
   const box = fc.record({
     type: fc.stringMatching(/^[a-z]{4}$/),
     body: fc.uint8Array(),
     isLong: fc.boolean(),
   })
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(box), (boxes) => {
       const parts = boxes.flatMap(({ type, body, isLong }) =>
         isLong
@@ -114,7 +115,7 @@ test('the AV1 header of a sequence is read like that of a still image', () => {
   })
 })
 
-test('in any colour space, greys stay grey and in order, and alpha stays', () => {
+test('in any colour space, greys stay grey and in order, and alpha stays', async () => {
   const ramp = Uint8Array.from({ length: 4 * 256 }, (_, at) => at >> 2)
   const codes = fc.record({ primaries: fc.nat(22), transfer: fc.nat(18) })
   const property = fc.property(codes, fc.nat(65_535), (given, peakNits) => {
@@ -126,13 +127,13 @@ test('in any colour space, greys stay grey and in order, and alpha stays', () =>
         : Math.abs(value - result[at - (at % 4)]!) <= 1 && value >= (result[at - 4] ?? 0),
     )
   })
-  fc.assert(property, { numRuns: 40 })
+  await fc.assert(property, { numRuns: 40 })
 })
 
 test('wherever a GIF ends, the missing share is the one that a decoder finds', async () => {
   const file = await noise(100, 100).gif({ effort: 1 }).toBuffer()
   expect(completeGif(file)).toBeUndefined()
-  const property = fc.asyncProperty(fc.integer({ min: 1_000, max: file.length - 1 }), async (length) => {
+  const property = fc.property(fc.integer({ min: 1_000, max: file.length - 1 }), async (length) => {
     const { data, missingShare } = completeGif(file.subarray(0, length))!
     const pixels = await sharp(data, { failOn: 'none' }).ensureAlpha().raw().toBuffer()
     const missing = pixels.filter((value, at) => at % 4 === 3 && value === 0).length
@@ -146,7 +147,7 @@ test('wherever a progressive JPEG ends after its first scan has begun, it can be
   expect(completeJpeg(Buffer.concat([file, Buffer.from('a film')]))).toBeUndefined()
   const lengths = fc.integer({ min: file.indexOf(Buffer.of(0xff, 0xda)) + 14, max: file.length - 1 })
   await fc.assert(
-    fc.asyncProperty(lengths, async (length) => {
+    fc.property(lengths, async (length) => {
       await sharp(completeJpeg(file.subarray(0, length)), { failOn: 'none' })
         .raw()
         .toBuffer()

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { declaredFrames } from '../../src/containers/declared-frames.js'
@@ -14,8 +14,8 @@ function u32(value: number): Buffer {
 const chunk = (type: string, data: Buffer) =>
   Buffer.concat([u32(data.length), Buffer.from(type), data, u32(0)])
 
-test('the frames of an APNG are found after any chunks, but not within one or after the image data', () => {
-  fc.assert(
+test('the frames of an APNG are found after any chunks, but not within one or after the image data', async () => {
+  await fc.assert(
     fc.property(fc.array(anyBytes), fc.integer({ min: 2 }), (texts, frames) => {
       const [control, data] = [chunk('acTL', Buffer.concat([u32(frames), u32(0)])), chunk('IDAT', u32(0))]
       const others = [...texts, data, control].map((text) => chunk('tEXt', text))
@@ -32,9 +32,9 @@ test('the frames of an AVIF are those of its tracks', () => {
   expect([count('animated'), count('wide-gamut')]).toEqual([3, 1])
 })
 
-test('any bytes have at least one frame', () => {
+test('any bytes have at least one frame', async () => {
   const piece = fc.oneof(anyBytes, fc.nat(20).map(u32), fc.constant(Buffer.from('acTL')))
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(piece),
       fc.constantFrom('image/png', 'image/avif'),

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import sharp from 'sharp'
 import { expect, test } from 'vitest'
 import { sniff } from '../../src/sniff.js'
@@ -42,15 +42,15 @@ test('files are recognised by their bytes', async () => {
   for (const [type, file] of Object.entries(files)) expect(await sniff(file)).toBe(type)
   expect(await sniff(Buffer.from('<html><svg/></html>'))).toBeUndefined()
   await fc.assert(
-    fc.asyncProperty(damaged(Object.values(files), 100), async (file) => void (await sniff(file))),
+    fc.property(damaged(Object.values(files), 100), async (file) => void (await sniff(file))),
     seeded,
   )
 })
 
-test('a raw file never gives its thumbnail or its sensor data, and damage throws nothing', () => {
+test('a raw file never gives its thumbnail or its sensor data, and damage throws nothing', async () => {
   for (const file of Object.values(rawFiles({ ...jpegs, preview: jpegs.thumbnail }, 1)))
     expect(rawPreviewOf(file)).toBeUndefined()
-  fc.assert(
+  await fc.assert(
     fc.property(damaged(Object.values(rawFiles(jpegs, 6))), (file) => {
       expect(rawPreviewOf(file)?.image.length ?? 0).toBeLessThan(file.length + 300)
     }),
@@ -79,7 +79,7 @@ test('libvips reads back any pixels that are wrapped as TIFF', async () => {
   const side = fc.integer({ min: 1, max: 200 })
   const sizes = fc.record({ width: side, height: side, channels: fc.constantFrom(3 as const, 4 as const) })
   await fc.assert(
-    fc.asyncProperty(sizes, async (layout) => {
+    fc.property(sizes, async (layout) => {
       const rowBytes = layout.width * layout.channels
       const pixels = Buffer.alloc(rowBytes * layout.height, 'eleven byte')
       const tiff = pixelsAsTiff(layout, (y) => pixels.subarray(y * rowBytes))
@@ -89,7 +89,7 @@ test('libvips reads back any pixels that are wrapped as TIFF', async () => {
   )
 })
 
-test('a damaged bitmap is refused, or has the size that its header states', () => {
+test('a damaged bitmap is refused, or has the size that its header states', async () => {
   const bmp = picture('paint.bmp').subarray(0, 54 + 8 * 24)
   for (const at of [18, 22]) bmp.writeUInt32LE(8, at)
   let decoded = 0
@@ -97,7 +97,7 @@ test('a damaged bitmap is refused, or has the size that its header states', () =
     [bitmapOfBmp, bmp],
     [bitmapOfIcon, bmp.subarray(14)],
   ] as const)
-    fc.assert(
+    await fc.assert(
       fc.property(damaged([whole], 250), (file) => {
         let found: { bytes: number; stated: number }
         try {
@@ -115,9 +115,9 @@ test('a damaged bitmap is refused, or has the size that its header states', () =
   expect(decoded).toBeGreaterThan(50)
 })
 
-test('the header of JPEG XL gives any size upright, in a container too', () => {
+test('the header of JPEG XL gives any size upright, in a container too', async () => {
   const side = fc.integer({ min: 1, max: 2 ** 30 })
-  fc.assert(
+  await fc.assert(
     fc.property(side, side, fc.nat(7), fc.boolean(), fc.nat(12), (across, down, turn, hasAlpha, split) => {
       // Pairs of a value and its bits: the signature, the size, the orientation, 8 bits per sample, and the extra channels.
       const fields = [
@@ -145,7 +145,7 @@ test('the header of JPEG XL gives any size upright, in a container too', () => {
     }),
     seeded,
   )
-  fc.assert(
+  await fc.assert(
     fc.property(damaged([picture('photo.jxl')], 64), (file) => {
       try {
         return jxlHeaderOf(file).height > 0

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import sharp from 'sharp'
 import { expect, test } from 'vitest'
 import { withoutBrokenMetadata } from '../../src/containers/broken-metadata.js'
@@ -51,7 +51,7 @@ test('a WebP that ends within its EXIF block is displayed, but not one that ends
   await expect(shown(webp.subarray(0, webp.indexOf('EXIF') - 20))).rejects.toThrow('webp')
 })
 
-test('a sound file is not copied, and damage throws nothing', () => {
+test('a sound file is not copied, and damage throws nothing', async () => {
   for (const file of [webp, picture('display-p3.heic'), picture('wide-gamut.avif')])
     expect(withoutBrokenMetadata(file)).toBe(file)
   const files = fc.constantFrom(webp, heicWith(profile(Buffer.alloc(0))))
@@ -61,5 +61,5 @@ test('a sound file is not copied, and damage throws nothing', () => {
     for (const [at, byte] of bytes) damaged[at] = byte
     expect(withoutBrokenMetadata(damaged).length).toBeLessThanOrEqual(damaged.length)
   })
-  fc.assert(property, { seed: 1, numRuns: 500 })
+  await fc.assert(property, { seed: 1, numRuns: 500 })
 })

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import sharp from 'sharp'
 import { expect, test } from 'vitest'
 import { matchingThumbnails } from '../../src/containers/heif-thumbnails.js'
@@ -69,10 +69,10 @@ test.for([
   expect(matchingThumbnails(file)).toHaveLength(count)
 })
 
-test('damage never makes the search for thumbnails throw', () => {
+test('damage never makes the search for thumbnails throw', async () => {
   const file = heicGrid({ ...grid, thumbnail: { file: grid.tiles[0]! } })
   const changes = fc.array(fc.tuple(fc.nat(file.indexOf('mdat')), fc.nat(255)), { maxLength: 8 })
-  fc.assert(
+  await fc.assert(
     fc.property(changes, (bytes) => {
       const damaged = Buffer.from(file)
       for (const [at, byte] of bytes) damaged[at] = byte

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { instantiateLibheif } from '../../src/decode/libheif.js'
 import { replaceTransforms } from '../../src/decode/replace-transforms.js'
@@ -26,7 +26,7 @@ test('the transforms of the installed libde265 are replaced', () => {
   expect(replaced.changes()).toHaveLength(10)
 })
 
-test('each transform gives the samples of the one that it replaces, and writes nothing else', () => {
+test('each transform gives the samples of the one that it replaces, and writes nothing else', async () => {
   const { library } = replaced
   const [stride, blockBytes] = [40, 4_096]
   const address = library['_malloc']!(2 * blockBytes)
@@ -50,7 +50,7 @@ test('each transform gives the samples of the one that it replaces, and writes n
   })
   const changes = replaced.changes()
   expect(changes).not.toEqual([])
-  fc.assert(property, { seed: 1, numRuns: 200 })
+  await fc.assert(property, { seed: 1, numRuns: 200 })
 })
 
 test('another version of libde265 is left alone', () => {

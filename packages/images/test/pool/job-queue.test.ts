@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import type { Limits } from '../../src/limits.js'
 import { JobQueue } from '../../src/pool/job-queue.js'
@@ -59,8 +59,8 @@ test('a full queue refuses the newest job of the client with the most, but not o
   expect(queueOf('a1 a2 a3 b1', { waitingMax: 4 }, { photoId: 'p' }).refused).toEqual(['a3', 'a2'])
 })
 
-test('the queue is bounded, and a client with one job is refused only if nobody has more', () => {
-  fc.assert(
+test('the queue is bounded, and a client with one job is refused only if nobody has more', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.constantFrom('a', 'b', 'c'), { minLength: 1, maxLength: 40 }), (clients) => {
       const { queue } = queueOf(clients.join(' '), { waitingMax: 4 })
       expect(queue.waitingCount).toBe(Math.min(4, clients.length))
@@ -124,9 +124,9 @@ test.for([
   },
 )
 
-test('places are given back, in whatever order jobs leave', () => {
+test('places are given back, in whatever order jobs leave', async () => {
   const steps = fc.array(fc.oneof(fc.constantFrom('a', 'b', 'c'), fc.nat(5)), { maxLength: 60 })
-  fc.assert(
+  await fc.assert(
     fc.property(steps, (all) => {
       const { queue } = queueOf('a', { waitingMax: 6 })
       const countOf = (client: string) => queue.waiting.filter(({ name }) => name === client).length

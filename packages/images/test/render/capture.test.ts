@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import sharp, { type Exif } from 'sharp'
 import { expect, test } from 'vitest'
 import { captureIn } from '../../src/render/capture.js'
@@ -49,5 +49,5 @@ test('a damaged block never throws', async () => {
     for (const [at, byte] of changes) exif[at] = byte
     expect(captureIn(none, { exif: exif.subarray(0, length) })).toHaveProperty('hasPosition')
   })
-  fc.assert(property)
+  await fc.assert(property)
 })

@@ -10,8 +10,7 @@ export interface ByteRange {
 
 /** From `start` to `end`, which is included and may be beyond the end of the blob, or the `last` N bytes. */
 export type RequestedRange =
-  | { readonly start: number; readonly end?: number | undefined }
-  | { readonly last: number }
+  { readonly start: number; readonly end?: number | undefined } | { readonly last: number }
 
 export interface ReadConditions {
   readonly 'if-match'?: string | undefined

@@ -114,8 +114,8 @@ describe('ranges of a blob', () => {
       maxLength: rangesMax + 2,
     }).map((ranges) => `bytes=${ranges.map(([first, last]) => `${first}-${last}`).join(',')}`),
   )
-  it('never overlap and stay within the blob, whatever the header says', () => {
-    check(
+  it('never overlap and stay within the blob, whatever the header says', async () => {
+    await check(
       property(header, integer({ min: 1, max: 40 }), (text, sizeBytes) => {
         const requested = parseRanges(text)
         if (requested === undefined || requested === 'malformed') return
@@ -133,8 +133,8 @@ describe('ranges of a blob', () => {
     )
   })
 
-  it('are the same for an API that serves only one, and select what slice() does', () => {
-    check(
+  it('are the same for an API that serves only one, and select what slice() does', async () => {
+    await check(
       property(header, nat(40), (text, sizeBytes) => {
         const range = parseRange(text, 'allowed')
         const list = parseRanges(text)

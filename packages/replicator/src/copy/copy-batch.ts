@@ -69,7 +69,7 @@ class BatchCopy {
     const tasks = this.#tasks
     let waiting: Wanted[] = []
     const slices = new ThreadSlices()
-    for (let next = 0; next < tasks.length || waiting.length > 0; ) {
+    for (let next = 0; next < tasks.length || waiting.length > 0;) {
       while (next < tasks.length && waiting.length < recordsMax)
         waiting.push(wantedFor(tasks[next++] as Task))
       await this.#writes.untilRoom()

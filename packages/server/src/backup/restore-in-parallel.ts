@@ -47,7 +47,7 @@ export function readingInTurns(files: BackupFiles): BackupFiles {
       const source = files.read(path, slice)[Symbol.asyncIterator]()
       const chunks: Buffer[] = []
       const readAhead = async () => {
-        for (let bytes = 0; bytes < turnBytes; ) {
+        for (let bytes = 0; bytes < turnBytes;) {
           const next = await source.next()
           if (next.done === true) return false
           chunks.push(next.value)
@@ -56,7 +56,7 @@ export function readingInTurns(files: BackupFiles): BackupFiles {
         return true
       }
       try {
-        for (let hasMore = true; hasMore; ) {
+        for (let hasMore = true; hasMore;) {
           const turn = inTurn(readAhead)
           // The chunks before an unreadable block may have intact photos.
           await Promise.allSettled([turn])

@@ -87,6 +87,12 @@ export const dataFileTable = {
     ifUnreadable: 'refuse',
     unknownEnds: 'Restore into an empty directory',
   },
+  drill: {
+    ...ofServer,
+    ifAbsent: 'The server is no drill',
+    ifUnreadable: 'ignore',
+    unknownEnds: 'Only its existence counts',
+  },
   migrated: {
     ...ofServer,
     migration: 'rewrite',

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { chooseKept, defaultKeep, keepArgument, periodMsOf } from '../../src/backup/keep-policy.js'
 import { nightOf } from '../../src/backup/schedule.js'
@@ -25,9 +25,9 @@ test.each(['', '0', '0d,4w', '4w,7d', '7d,', '2m', '-1', '1001', '7.5', '7 4w'])
   },
 )
 
-test('any text is refused, or keeps the latest state', () => {
+test('any text is refused, or keeps the latest state', async () => {
   const texts = fc.string({ unit: fc.constantFrom(...'0179dw, ') })
-  fc.assert(
+  await fc.assert(
     fc.property(texts, (text) => (keepArgument.safeParse(text).data?.daily ?? 1) >= 1),
     seeded,
   )
@@ -46,8 +46,8 @@ test('daily runs leave 7 days and 4 earlier weeks, none older than the period', 
   )
 })
 
-test('pruning after each run keeps what one pruning at the end would, however irregular the runs are', () => {
-  fc.assert(
+test('pruning after each run keeps what one pruning at the end would, however irregular the runs are', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.integer({ min: 1, max: 20 * dayMs }), { maxLength: 60 }), (gaps) => {
       let createdAtMs = noonOf(0)
       const all = gaps.map((gapMs) => ({ createdAtMs: (createdAtMs += gapMs) }))

@@ -56,7 +56,7 @@ class Server {
   /** The ETag and the size of each key. */
   async list(): Promise<Map<string, string>> {
     const listed = new Map<string, string>()
-    for (let marker = '', isTruncated = true; isTruncated; ) {
+    for (let marker = '', isTruncated = true; isTruncated;) {
       const page = await (await fetch(`${this.url}/photos?marker=${marker}`)).text()
       for (const [entry, key = ''] of page.matchAll(/<Contents><Key>(.*?)<.*?<\/Contents>/g)) {
         listed.set(

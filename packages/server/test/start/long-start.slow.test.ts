@@ -44,7 +44,7 @@ test('status follows a start through the opening of its disk and the build of it
 
   isHeld = false
   await expect
-    .poll(status, { interval: 2_000 })
+    .poll(() => status(), { interval: 2_000 })
     .toMatch(
       /Shard 1 of the bucket has not finished building its name index[^]*Building the name index of disk \S+: 4\d %, about .* left/,
     )

@@ -50,7 +50,7 @@ export function s3Client(url: string, credentials?: Credentials) {
 
   async function keys(bucket: string): Promise<string[]> {
     const found: string[] = []
-    for (let isTruncated = true; isTruncated; ) {
+    for (let isTruncated = true; isTruncated;) {
       const page = await get(`/${bucket}?marker=${encodeURIComponent(found.at(-1) ?? '')}`)
       if (typeof page === 'number') throw new Error(`The listing failed with ${page}`)
       found.push(...[...page.matchAll(/<Key>([^<]*)/g)].map((match) => match[1]!))

@@ -189,7 +189,7 @@ function targetOf(path: string, parameters: Record<string, string | number | und
 
 /** Skips the empty lines with which a store shows that it is still working. */
 function* namesIn(node: StoreNode, lines: Buffer): Generator<NameHistory, undefined> {
-  for (let start = 0; start < lines.length; ) {
+  for (let start = 0; start < lines.length;) {
     const end = lines.indexOf(lineFeed, start)
     if (end > start) yield parseLine(nameSchema, node, lines.subarray(start, end))
     start = end + 1

@@ -17,8 +17,7 @@ export const historyReportSchema: z.ZodType<HistoryReport> = z.object({
  * current from `fromMs` (default: any time) until `untilMs` (default: now).
  */
 export type HistoryGap =
-  | 'wiped'
-  | { readonly holders: readonly string[]; readonly fromMs?: number; readonly untilMs?: number }
+  'wiped' | { readonly holders: readonly string[]; readonly fromMs?: number; readonly untilMs?: number }
 
 /** When it resolves, the gap is durable. A store of 1.2.0 or earlier reports no history, so its refusal is ignored. Throws like post(). */
 export async function sendHistoryGap(

@@ -31,7 +31,7 @@ export function readResponseHead(bytes: Buffer, isHead = false): ParsedHead | un
   const status = Number(text.slice(9, 12))
   if (status === 304) return undefined
   const headers: Record<string, string> = {}
-  for (let at = text.indexOf('\n') + 1; at < text.length; ) {
+  for (let at = text.indexOf('\n') + 1; at < text.length;) {
     const colon = text.indexOf(':', at)
     const end = text.indexOf('\r', colon)
     const name = lowerCaseOf(text.slice(at, colon))

@@ -69,6 +69,8 @@ export class UndiciTransport implements Transport {
     // An Exchange enforces the response deadlines, to the millisecond. undici is only accurate to a second.
     const options = {
       connections: connectionsPerNodeMax,
+      // The proof of a peer and the limit of connections assume HTTP/1.1.
+      allowH2: false,
       connect: { timeout: connectMs },
       headersTimeout: 0,
       bodyTimeout: 0,
@@ -81,7 +83,7 @@ export class UndiciTransport implements Transport {
   }
 
   #provingConnector(url: string, peer: ExpectedPeer): buildConnector.connector {
-    const connect = newConnector({ timeout: this.#options.connectMs })
+    const connect = newConnector({ timeout: this.#options.connectMs, allowH2: false })
     return (options, callback) => {
       const proof = new PeerProof(peer)
       const end = (error: Error | undefined) => {

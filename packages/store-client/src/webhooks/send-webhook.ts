@@ -29,8 +29,7 @@ export interface WebhookRequest {
 
 interface Response {
   readonly status: number
-  /** Names and values in turns. */
-  readonly headers: string[]
+  readonly headers: Readonly<Record<string, string | string[] | undefined>>
   readonly chunks: Buffer[]
 }
 
@@ -96,28 +95,26 @@ function exchange(
     let timer = setTimeout(onTimeout, webhookMsMax)
     signal?.addEventListener('abort', onAbort)
     const handlerOf = (variable: string | undefined): Dispatcher.DispatchHandler => ({
-      onConnect(given) {
-        abort = given
-        if (isOver) given()
+      onRequestStart(controller) {
+        abort = () => controller.abort(new Error('The exchange has ended'))
+        if (isOver) abort()
       },
-      onHeaders(status, headers) {
-        if (status < 200) return true
-        response = { status, headers: headers.map(String), chunks: [] }
+      onResponseStart(_controller, status, headers) {
+        if (status < 200) return
+        response = { status, headers, chunks: [] }
         clearTimeout(timer)
         timer = setTimeout(end, bodyMsMax)
-        return true
       },
-      onData(chunk) {
+      onResponseData(_controller, chunk) {
         response?.chunks.push(chunk)
         receivedBytes += chunk.length
         if (receivedBytes > responseBytesMax) end()
-        return true
       },
-      onComplete() {
+      onResponseEnd() {
         abort = undefined
         end()
       },
-      onError: (error) => end(unreachable(error, variable)),
+      onResponseError: (_controller, error) => end(unreachable(error, variable)),
     })
     routing
       .then(({ dispatcher, variable }) => isOver || dispatcher.dispatch(options, handlerOf(variable)))
@@ -168,8 +165,7 @@ function quoteOf(body: string, secrets: readonly string[]): string {
 
 /** RFC 9110, section 10.2.3. A date counts from the receiver's own clock. */
 function retryAfterMsIn({ headers }: Response): number {
-  const valueOf = (name: string) =>
-    headers.find((_, at) => at % 2 === 1 && headers[at - 1]?.toLowerCase() === name) ?? ''
+  const valueOf = (name: string) => [headers[name]].flat()[0] ?? ''
   const text = valueOf('retry-after').trim()
   const ms = /^[\d.]+$/.test(text)
     ? Number(text) * 1_000

@@ -67,6 +67,7 @@ export class WebhookConnections {
   #connector(): buildConnector.connector {
     const connect = newConnector({
       timeout: connectMs,
+      allowH2: false,
       autoSelectFamily: true,
       autoSelectFamilyAttemptTimeout: addressMs,
     })
@@ -85,7 +86,7 @@ export class WebhookConnections {
 }
 
 async function openRoute(url: URL, connect: buildConnector.connector): Promise<Route> {
-  const options = { keepAliveTimeout: idleMsMax, keepAliveMaxTimeout: idleMsMax, connect }
+  const options = { keepAliveTimeout: idleMsMax, keepAliveMaxTimeout: idleMsMax, allowH2: false, connect }
   const variable = proxyVariableFor(url)
   if (variable === undefined || (await isPrivateHost(url)))
     return { dispatcher: new Pool(url.origin, options), variable: undefined }

@@ -62,7 +62,7 @@ export const changeKind: IndexKind<ChangeQuery, ChangeResult> = {
     const stepCheck = async (): Promise<ChangeResults['check']> => {
       const steps = check ?? checkChanges(checkpoints, options.volumesPath)
       check = undefined
-      for (const untilMs = performance.now() + checkStepMs; performance.now() < untilMs; ) {
+      for (const untilMs = performance.now() + checkStepMs; performance.now() < untilMs;) {
         const { done } = await steps.next()
         if (done === true) return { isDone: true }
       }

@@ -63,7 +63,7 @@ export async function* namesInStore(
 
 async function* allPages(query: NamesQuery, read: ReadPage): AsyncGenerator<ListEntry, void, undefined> {
   const { prefix, delimiter } = query
-  for (let { after } = query; ; ) {
+  for (let { after } = query; ;) {
     const page = await read({ prefix, delimiter, after, limit: pageNames })
     yield* page
     const last = page.at(-1)

@@ -67,7 +67,7 @@ async function locateIfFew(
   const namesMax = Math.min(listedNamesMax, records / recordsPerName)
   const placed: PlacedName[] = []
   const slices = new ThreadSlices()
-  for (let after = '', count = 0; count <= namesMax; ) {
+  for (let after = '', count = 0; count <= namesMax;) {
     signal.throwIfAborted()
     const page = await list({ prefix, after, limit: pageNames }).catch(ignoreIndexFailure)
     if (page === undefined) return undefined
@@ -96,7 +96,7 @@ async function* namesInLogs(
   from: Place,
 ): AsyncGenerator<readonly OrderedName[], void, undefined> {
   const { volumes } = context
-  for (let volume = firstFrom(volumes, from.volumeId); volume !== undefined; ) {
+  for (let volume = firstFrom(volumes, from.volumeId); volume !== undefined;) {
     yield* namesInLog(context, options, volume, volume.id === from.volumeId ? from.offsetBytes : 0)
     volume = firstFrom(volumes, volume.id + 1)
     // The last volume can still grow, so there is no position after it.

@@ -76,7 +76,7 @@ interface DroppedPiece {
 async function sendRest(response: ServerResponse, order: RangeOrder, first: Sent): Promise<void> {
   const { blob, range, memory } = order
   let { start } = range
-  for (let sent = first; ; ) {
+  for (let sent = first; ;) {
     start += sent.bytes
     await sent.taken
     for (const { bytes, checksum } of sent.dropped) {

@@ -58,7 +58,7 @@ export class TableCheck {
 
   /** Verifies tables, the newest first, until it has read `bytes`. LevelDB must be open. Throws IndexDamaged and the errors of the disk. */
   async verify(bytes: number): Promise<void> {
-    for (let readBytes = 0; readBytes < bytes && !this.isDone; ) {
+    for (let readBytes = 0; readBytes < bytes && !this.isDone;) {
       const file = this.#files.pop() as string
       const table = await fs.readFile(file).catch(ifMissing)
       if (table === undefined) continue

@@ -65,7 +65,7 @@ function handlesIn(block: Buffer): BlockHandle[] {
 function uncompress(block: Buffer): Buffer {
   const reader = new Reader(block)
   const output = Buffer.alloc(reader.varint())
-  for (let at = 0; !reader.isAtEnd; ) {
+  for (let at = 0; !reader.isAtEnd;) {
     const tag = reader.uint(1)
     const kind = tag & 3
     const size = tag >>> 2

@@ -89,7 +89,7 @@ export class ExpirySweeper {
 
   /** Each batch is read on demand, since the index changes in between. */
   async *#batches(first: Buffer, lte: Buffer, limit: number): AsyncGenerator<[Buffer, Buffer][]> {
-    for (let from: { gte: Buffer } | { gt: Buffer } = { gte: first }; ; ) {
+    for (let from: { gte: Buffer } | { gt: Buffer } = { gte: first }; ;) {
       const entries: [Buffer, Buffer][] = await this.#table.database.iterator({ ...from, lte, limit }).all()
       const last = entries.at(-1)
       if (last === undefined) return

@@ -22,7 +22,7 @@ export interface FillContext extends Pick<IndexContext, 'volumes' | 'disk' | 'sp
 /** Returns false if it must be called again later. Throws the errors of `save` and the disk, and the reason of the signal. */
 export async function fillAttributes(context: FillContext): Promise<boolean> {
   const { volumes, space, save, signal } = context
-  for (let range = await save(); range !== undefined; ) {
+  for (let range = await save(); range !== undefined;) {
     const { volumeId, toBytes } = range
     let { fromBytes } = range
     // The needles of a removed volume have been indexed at their new locations.

@@ -28,8 +28,7 @@ const coldNeedlesMax = 200
 
 /** A listing, or a step of fillAttributes(). */
 export type NameQuery =
-  | { readonly query: PageQuery; readonly format: PageFormat }
-  | { readonly read: ReadAttributes | undefined }
+  { readonly query: PageQuery; readonly format: PageFormat } | { readonly read: ReadAttributes | undefined }
 
 export interface FillResult {
   readonly pending: VolumeRange | undefined

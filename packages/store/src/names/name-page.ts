@@ -162,7 +162,7 @@ async function scan(
   const space = String.fromCharCode(keySpace)
   const lt = to === undefined ? String.fromCharCode(keySpace + 1) : space + to
   let batchNames = delimiter === undefined ? batchNamesMax : batchNamesInFolders
-  for (let next: string | undefined = from; next !== undefined && visitor.wanted() > 0; ) {
+  for (let next: string | undefined = from; next !== undefined && visitor.wanted() > 0;) {
     const limit = Math.min(batchNames, visitor.wanted())
     const batch = await readBatch(source, { gte: space + next, lt, limit })
     let skipped: string | undefined

@@ -12,8 +12,7 @@ import type { NamePage } from './name-page.js'
 
 /** `lines`: a line of JSON for each name. `packed`: a PackedHead with this sum, and a PackedPage. */
 export type PageFormat =
-  | { readonly kind: 'lines' }
-  | { readonly kind: 'packed'; readonly sum: number | undefined }
+  { readonly kind: 'lines' } | { readonly kind: 'packed'; readonly sum: number | undefined }
 
 export function textOfPage({ page, unchangedMs }: NamePage, prefix: string, format: PageFormat): string {
   if (format.kind === 'lines')

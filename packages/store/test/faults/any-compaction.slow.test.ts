@@ -1,5 +1,5 @@
 // Any sequence of uploads, deletions, compactions, crashes, power cuts and failing disks, against a simple model.
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { test } from 'vitest'
 import { faultCount, fullFaults } from '@backpack/test-cluster/fault-count'
 import { printedRandom } from '@backpack/test-cluster/seeded-random'
@@ -101,10 +101,10 @@ test('after any sequence every name reflects its last acknowledged step', async 
   // A failure names the seed of its batch. With this seed in BACKPACK_TEST_SEED, the batch comes first.
   const runBatches = async () => {
     while (done < stepsMin)
-      await fc.assert(fc.asyncProperty(maintenance, steps, run), {
+      await fc.assert(fc.property(maintenance, steps, run), {
         seed: (first + batches++) | 0,
         numRuns: 2,
-        interruptAfterTimeLimit: smallerExampleMs,
+        plugins: [fc.interruptAfterTimeLimit(smallerExampleMs)],
       })
   }
   await Promise.all(Array.from({ length: storesAtOnce }, runBatches))

@@ -1,4 +1,4 @@
 // Nobody reads the shrunk counterexample for a mutant.
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 
 fc.configureGlobal({ endOnFailure: true })

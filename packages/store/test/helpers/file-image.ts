@@ -66,7 +66,7 @@ function apply(content: Buffer, { kind, position, bytes }: FileChange): Buffer {
 function applyTorn(content: Buffer, { position, bytes }: FileChange, random: SeededRandom): Buffer {
   const kept: { from: number; to: number }[] = []
   const end = position + bytes.length
-  for (let from = position; from < end; ) {
+  for (let from = position; from < end;) {
     const to = Math.min(end, (Math.floor(from / sectorBytes) + 1) * sectorBytes)
     if (random.chance(0.5)) kept.push({ from, to })
     from = to

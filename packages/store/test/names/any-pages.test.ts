@@ -1,6 +1,6 @@
 // Any needles in any order, and any pages of them, against a model that sorts an array.
 import { ClassicLevel } from 'classic-level'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
@@ -90,7 +90,7 @@ async function filledTable(records: readonly IndexRecord[], blocks: number): Pro
 }
 
 test('any pages of any needles match a sorted array', async () => {
-  const anyTable = fc.asyncProperty(
+  const anyTable = fc.property(
     fc.array(needle, { minLength: 1, maxLength: 60 }),
     fc.integer({ min: 1, max: 8 }),
     fc.array(query, { minLength: 5, maxLength: 10 }),
@@ -102,7 +102,7 @@ test('any pages of any needles match a sorted array', async () => {
         for (const { limit, ...about } of queries) {
           const found: string[] = []
           const hidden: string[] = []
-          for (let after = ''; ; ) {
+          for (let after = ''; ;) {
             const read = await readPage(table, { ...about, after, limit, withHidden: true })
             const page = parseLines(textOfPage(read, about.prefix, { kind: 'lines' }))
             hidden.push(...(read.page.hidden ?? [[unknown]]).map(([name]) => about.prefix + name))

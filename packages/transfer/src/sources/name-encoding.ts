@@ -6,8 +6,8 @@ import { TextDecoder } from 'node:util'
 export type NameDecoder = (bytes: Buffer) => string | undefined
 
 /**
- * The characters from 128 on. ZIP files have their names in the code pages of DOS, which TextDecoder does not know. In Node 20 it
- * reads Windows-1252 as ISO 8859-1, without the euro sign, dashes and quotation marks.
+ * The characters from 128 on. ZIP files have their names in the code pages of DOS, which TextDecoder does not know. It also
+ * accepts the five bytes that Windows-1252 leaves undefined.
  */
 const pages = new Map([
   [

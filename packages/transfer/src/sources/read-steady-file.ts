@@ -68,7 +68,7 @@ export async function* readSteadyFile(
     const before = await file.stat({ bigint: true })
     if (Number(before.size) !== sizeBytes) throw changed()
     if (found !== undefined && !isSameFile(found, await file.stat())) throw changed()
-    for (let leftBytes = sizeBytes; leftBytes > 0; ) {
+    for (let leftBytes = sizeBytes; leftBytes > 0;) {
       const buffer = Buffer.allocUnsafe(Math.min(readBytes, leftBytes))
       // Yarn's Plug'n'Play replaces Node's file handles. Without a length, its file handles read nothing.
       const { bytesRead } = await file.read(buffer, 0, buffer.length, null)

@@ -41,7 +41,7 @@ export class StorePhotos implements PhotoService {
     prefix: string,
     signal: AbortSignal,
   ): AsyncGenerator<ListingEntry | SourceRejection, void, undefined> {
-    for (let after: string | undefined = ''; after !== undefined; ) {
+    for (let after: string | undefined = ''; after !== undefined;) {
       const page: ListingEntry[] = await this.#page({ prefix, after }, signal)
       const own = page.findIndex(({ name }) => name.startsWith(ownPrefix))
       if (own === -1) {

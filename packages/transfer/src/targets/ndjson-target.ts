@@ -112,7 +112,7 @@ async function endOfLines(path: string, sizeBytes: number): Promise<number> {
   const file = await fs.open(path)
   try {
     let atBytes = sizeBytes
-    for (let newline = -1; newline === -1 && atBytes > 0; ) {
+    for (let newline = -1; newline === -1 && atBytes > 0;) {
       const lengthBytes = Math.min(readBytes, atBytes)
       atBytes -= lengthBytes
       const { buffer } = await file.read(Buffer.alloc(lengthBytes), 0, lengthBytes, atBytes)

@@ -1,6 +1,6 @@
 // @module-tag linux
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import fs from 'node:fs'
 import { dirname, join } from 'node:path'
 import { buffer } from 'node:stream/consumers'
@@ -120,7 +120,7 @@ test('a lookup finds exactly what an origin lists and an import stores, under ev
   })
   const outside = write(temporaryDirectory(), { 'ab.f': jpeg })
   const causes = new Set<string>()
-  const property = fc.asyncProperty(files, anyOptions, async (wanted, options) => {
+  const property = fc.property(files, anyOptions, async (wanted, options) => {
     const root = temporaryDirectory()
     const links: Record<string, string> = {
       'file link': join(outside, 'ab.f'),

@@ -43,7 +43,7 @@ export async function buildMutant(mutant: Omit<Mutant, 'suite'>): Promise<string
         splitting: true,
         platform: 'node',
         format: 'esm',
-        target: 'node20',
+        target: 'node26',
         logLevel: 'error',
       },
       external: [

@@ -70,7 +70,7 @@ export class MachineNemesis {
     const [machines, random] = [this.#machines, this.#random]
     const active: { claim: Plan['claim']; end: () => Promise<void> }[] = []
     let fromMs = Infinity
-    for (let done = 0; done < count; ) {
+    for (let done = 0; done < count;) {
       const [drawn = 'kill backpack'] = drawWeighted(faultWeights, random, 1)
       const kind = done === 0 && random.chance(0.4) ? random.pick(lossKinds) : drawn
       const name = random.pick(dataMachines)
@@ -91,7 +91,7 @@ export class MachineNemesis {
       done++
       await passed(random.between(0, 400))
       // Any earlier fault may stay, so some last long enough for sessions to expire.
-      for (const kept = random.pick([1, 1, 1, 2, 2, 3]); active.length > kept; )
+      for (const kept = random.pick([1, 1, 1, 2, 2, 3]); active.length > kept;)
         await active.splice(random.between(0, active.length - 2), 1)[0]?.end()
       if (random.chance(0.25)) this.#startCommand()
       await passed(random.between(300, 1_500))

@@ -115,7 +115,7 @@ async function runWith<Kind>(
   const clients = range(clientCount).map(async (number) => {
     const coordinator = 1 + (number % coordinatorIds.length)
     const load = album !== undefined && number <= albumClientCount ? album : workload
-    for (let timeoutMs = clientTimeoutMs; !isOver; ) {
+    for (let timeoutMs = clientTimeoutMs; !isOver;) {
       const startMs = performance.now()
       await load.step({ coordinator, bucket: nemesis.bucket, timeoutMs })
       const tookMs = performance.now() - startMs

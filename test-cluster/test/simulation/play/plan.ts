@@ -32,14 +32,7 @@ export interface PlannedFault {
 type Shape = Pick<PlannedFault, 'kind' | 'targets' | 'others' | 'isOneWay' | 'amount'>
 
 export type Request =
-  | 'get'
-  | 'head'
-  | 'list'
-  | 'put'
-  | 'put new'
-  | 'delete'
-  | 'conditional put'
-  | 'conditional delete'
+  'get' | 'head' | 'list' | 'put' | 'put new' | 'delete' | 'conditional put' | 'conditional delete'
 
 export interface PlannedClient {
   readonly coordinator: number
@@ -157,7 +150,7 @@ function repeatedFault(
 ): Omit<PlannedFault, 'number'>[] {
   const [usualMs, gapMs] = [spread(random, usualMsMin, 40 * usualMsMin), spread(random, 200, 3_000)]
   const faults = []
-  for (let atMs = spread(random, 50, 3_000); atMs < playMs && faults.length < repetitionsMax; ) {
+  for (let atMs = spread(random, 50, 3_000); atMs < playMs && faults.length < repetitionsMax;) {
     const forMs = Math.min(spread(random, usualMs / 2, usualMs * 2), playMs - atMs)
     faults.push({ ...shape, atMs, forMs, afterWriteMs: random.chance(0.7) ? 3 * random.next() : undefined })
     atMs += forMs + spread(random, gapMs / 2, gapMs * 2)

@@ -15,7 +15,7 @@ export const loadEngineParts = createRequire(import.meta.url)
 
 /** Returns the path of the bundle (CommonJS) in `work`. @param {string} work */
 export async function buildEngineParts(work) {
-  const bundle = await rolldown({ input: entryPath, platform: 'node', transform: { target: 'node20' } })
+  const bundle = await rolldown({ input: entryPath, platform: 'node', transform: { target: 'node26' } })
   const file = join(work, 'engine', 'engine-parts.cjs')
   await bundle.write({ file, format: 'cjs' })
   await bundle.close()

@@ -30,7 +30,7 @@ export class HttpConnection {
   constructor(socket) {
     this.#socket = socket
     socket.setTimeout(answerTimeoutMs, () => socket.destroy(new Error('no answer in time')))
-    socket.on('data', (chunk) => this.#onData(chunk))
+    socket.on('data', (/** @type {Buffer} */ chunk) => this.#onData(chunk))
     socket.on('error', (error) => this.#fail(error))
     socket.on('close', () => this.#fail(new Error('connection closed')))
   }

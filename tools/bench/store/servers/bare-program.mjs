@@ -17,7 +17,7 @@ const server = createServer({ noDelay: true }, (socket) => {
   /** @type {Upload | undefined} */
   let upload
   socket.on('error', () => socket.destroy())
-  socket.on('data', (bytes) => {
+  socket.on('data', (/** @type {Buffer} */ bytes) => {
     if (upload !== undefined) upload.add(bytes)
     else if (bytes[0] === 0x47) sendPhoto(socket, own, numberIn(bytes))
     else {

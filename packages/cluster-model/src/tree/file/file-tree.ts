@@ -332,7 +332,7 @@ export class FileTree implements ClusterTree {
 
   async #linger(): Promise<void> {
     const untilMs = performance.now() + lingerMsMax
-    for (let count = 0; this.#waiting.size > count && performance.now() < untilMs; ) {
+    for (let count = 0; this.#waiting.size > count && performance.now() < untilMs;) {
       count = this.#waiting.size
       await sleep(lingerMs)
     }

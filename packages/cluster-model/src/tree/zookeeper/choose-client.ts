@@ -5,8 +5,6 @@ import { ClusterError, messageOf } from '@backpack/protocol'
 import type { StartClient } from './client.js'
 
 const variable = 'BACKPACK_ZOOKEEPER_CLIENT'
-/** The headers of this version of Node lack a name that `zookeeper` 7.3 uses. */
-const firstUnsupportedNode = 26
 
 export interface ClientChoice {
   readonly name: 'native' | 'javascript'
@@ -45,7 +43,7 @@ async function tryNative(): Promise<{ start: StartClient } | { problem: string; 
   try {
     return { start: await loadNativeClient() }
   } catch (cause) {
-    return { problem: explainLoadError(cause, Number.parseInt(process.versions.node, 10)), cause }
+    return { problem: explainLoadError(cause), cause }
   }
 }
 
@@ -59,26 +57,16 @@ async function chooseJavaScript(reason: string): Promise<ClientChoice> {
 }
 
 /** Why the import of `zookeeper` failed, and what to do. Pure. Neither Node nor node-gyp-build has a code for each cause. */
-export function explainLoadError(error: unknown, nodeMajor: number): string {
+export function explainLoadError(error: unknown): string {
   const text = messageOf(error)
-  const explain = (state: string, remedy: string) =>
-    nodeMajor >= firstUnsupportedNode
-      ? `the npm package zookeeper ${state}, and its version 7.3 does not compile on Node ${nodeMajor}`
-      : `the npm package zookeeper ${state} (${remedy})`
-  if (error instanceof Error && 'code' in error && error.code === 'ERR_MODULE_NOT_FOUND') {
-    // Package managers remove an optional package whose build fails, and leave no record of it.
-    const remedy =
-      'it was omitted, or its compilation failed: install g++, make and python3, then run npm install zookeeper'
-    return explain('is not installed', remedy)
-  }
-  if (text.startsWith('No native build was found')) {
-    return explain(
-      'is not built',
-      'its install script was skipped or failed: allow it, then run npm rebuild zookeeper',
-    )
-  }
-  if (/did not self-register|NODE_MODULE_VERSION|undefined symbol: _ZN(?:2v8|4node)/.test(text)) {
-    return explain('was built for another version of Node', 'run npm rebuild zookeeper')
-  }
-  return explain(`does not load: ${text.split('\n')[0]}`, 'try npm rebuild zookeeper')
+  // Package managers remove an optional package whose build fails, and leave no record of it.
+  const state =
+    error instanceof Error && 'code' in error && error.code === 'ERR_MODULE_NOT_FOUND'
+      ? 'is not installed'
+      : text.startsWith('No native build was found')
+        ? 'is not built'
+        : /did not self-register|NODE_MODULE_VERSION|undefined symbol: _ZN(?:2v8|4node)/.test(text)
+          ? 'was built for another version of Node'
+          : `does not load: ${text.split('\n')[0]}`
+  return `the npm package zookeeper ${state} (docs/appendix/packages.md says how to build it)`
 }

@@ -81,14 +81,7 @@ export interface ZooKeeperClient {
 
 /** How a request ended. 'lost': it is unknown whether it was carried out. */
 export type Outcome =
-  | 'done'
-  | 'missing'
-  | 'exists'
-  | 'mismatch'
-  | 'notEmpty'
-  | 'parentEphemeral'
-  | 'lost'
-  | 'refused'
+  'done' | 'missing' | 'exists' | 'mismatch' | 'notEmpty' | 'parentEphemeral' | 'lost' | 'refused'
 
 const outcomeByCode = new Map<number, Outcome>([
   [0, 'done'],

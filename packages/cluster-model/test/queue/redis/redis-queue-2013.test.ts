@@ -17,7 +17,7 @@ test('a 2013-format set is drained from every server, each task once', async () 
   await queue.push([copyTask(1)])
   expect((await queue.figures()).total).toBe(1_202)
   const paths: string[] = []
-  for (let claims = await claimAll(queue, { limit: 200 }); claims.length > 0; ) {
+  for (let claims = await claimAll(queue, { limit: 200 }); claims.length > 0;) {
     paths.push(...pathsOf(claims))
     await queue.complete(claims.map(({ id }) => id))
     claims = await claimAll(queue, { limit: 200 })

@@ -20,29 +20,15 @@ test('an unknown value is refused with a list of the valid ones', async () => {
   })
 })
 
-// tools/test/install/node-versions.release.test.ts provokes the first three with real installations.
+// tools/test/install/zookeeper-client.release.test.ts provokes the first three with real installations.
 test.each([
-  ['ERR_MODULE_NOT_FOUND', "Cannot find package 'zookeeper'", /is not installed.*g\+\+/],
-  [
-    undefined,
-    'No native build was found for platform=linux\n  loaded from: /app',
-    /is not built.*npm rebuild/,
-  ],
-  [
-    'ERR_DLOPEN_FAILED',
-    "Module did not self-register: 'zookeeper.node'.",
-    /another version of Node.*npm rebuild/,
-  ],
-  [
-    'ERR_DLOPEN_FAILED',
-    'was compiled using\nNODE_MODULE_VERSION 115.',
-    /another version of Node.*npm rebuild/,
-  ],
+  ['ERR_MODULE_NOT_FOUND', "Cannot find package 'zookeeper'", /is not installed/],
+  [undefined, 'No native build was found for platform=linux\n  loaded from: /app', /is not built/],
+  ['ERR_DLOPEN_FAILED', "Module did not self-register: 'zookeeper.node'.", /another version of Node/],
+  ['ERR_DLOPEN_FAILED', 'was compiled using\nNODE_MODULE_VERSION 115.', /another version of Node/],
   ['ERR_DLOPEN_FAILED', 'zookeeper.node: undefined symbol: _ZN2v86Object3Set', /another version of Node/],
   ['ERR_DLOPEN_FAILED', 'zookeeper.node: invalid ELF header', /does not load: .*invalid ELF header/],
-])('%s %j is explained, and on Node 26 without advice that cannot work', (code, message, explanation) => {
+])('%s %j is explained', (code, message, explanation) => {
   const error = Object.assign(new Error(message), { code })
-  expect(explainLoadError(error, 24)).toMatch(explanation)
-  expect(explainLoadError(error, 26)).toMatch(/does not compile on Node 26$/)
-  expect(explainLoadError(error, 26)).not.toMatch(/rebuild|g\+\+/)
+  expect(explainLoadError(error)).toMatch(explanation)
 })

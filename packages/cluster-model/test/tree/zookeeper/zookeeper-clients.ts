@@ -3,7 +3,7 @@ import { afterEach, beforeEach, describe, vi } from 'vitest'
 import type { ClientChoice } from '../../../src/tree/zookeeper/choose-client.js'
 import { loadNativeClient } from '../../../src/tree/zookeeper/native-client.js'
 
-/** Where it does not load, its tests are left out. Before Node 26, the files with the tag `zookeeper-native` report that. */
+/** Where it does not load, its tests are left out. The files with the tag `zookeeper-native` report that. */
 const hasNativeClient = await loadNativeClient().then(
   () => true,
   () => false,

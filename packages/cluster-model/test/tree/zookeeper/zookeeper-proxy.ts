@@ -144,7 +144,7 @@ export class ZooKeeperProxy {
 /** Calls `take` with each whole frame, its length included. */
 function readFrames(socket: Socket, take: (frame: Buffer) => void): void {
   let pending = Buffer.alloc(0)
-  socket.on('data', (chunk) => {
+  socket.on('data', (chunk: Buffer) => {
     pending = Buffer.concat([pending, chunk])
     // As the server does with an invalid frame: the client may start a connection with the tail of one.
     if (pending.length >= 4 && pending.readUInt32BE(0) > frameBytesMax) socket.destroy()

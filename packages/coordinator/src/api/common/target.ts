@@ -59,7 +59,7 @@ export function parseTarget(target: string, hostBucket?: string): Target {
   let isQueryMalformed = false
   // split() and replaceAll() would cost more than all the rest.
   const text = mark >= 0 && target.includes('+', mark) ? target.replaceAll('+', ' ') : target
-  for (let end = mark; end >= 0; ) {
+  for (let end = mark; end >= 0;) {
     const start = end + 1
     end = text.indexOf('&', start)
     const parameter = text.slice(start, end < 0 ? undefined : end)

@@ -34,7 +34,7 @@ export async function startPlain(
   const openStatus = lazily(async () => {
     // The first command of the owner gets here while visitors read. In one piece, this would block them for 50 ms.
     const slices = new ThreadSlices()
-    await import('prom-client')
+    await import('@prometheus-io/client')
     await slices.next()
     const { openStatusRoutes } = await import('../status/status-routes.js')
     await slices.next()

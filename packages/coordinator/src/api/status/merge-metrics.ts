@@ -1,5 +1,5 @@
 /**
- * Joins responses in the text format of Prometheus, as prom-client writes it. The format allows each metric only once, so the series that
+ * Joins responses in the text format of Prometheus, as Prometheus's client writes it. The format allows each metric only once, so the series that
  * several stores have of it go under one heading.
  */
 export function mergeMetrics(texts: readonly string[]): string {

@@ -1,4 +1,4 @@
-// What the coordinator reports about itself and the cluster: /stats of 2013, and everything below /-/. fastify and prom-client
+// What the coordinator reports about itself and the cluster: /stats of 2013, and everything below /-/. fastify and Prometheus's client
 // load with this file.
 import { makeApp } from '@backpack/http-server'
 import { codeOf, errorResponseOf, messageOf, uncached, namespaceInPath } from '@backpack/protocol'

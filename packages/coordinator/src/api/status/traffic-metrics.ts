@@ -1,4 +1,4 @@
-// The metrics of the clients' traffic, for coordinators and image servers. prom-client loads with this file.
+// The metrics of the clients' traffic, for coordinators and image servers. Prometheus's client loads with this file.
 import { MetricsRegistry } from '@backpack/http-server'
 import { type Core, countNames, waitBoundsMs } from '../../core/index.js'
 import { maySeeAllBuckets } from '../auth/bucket-rights.js'

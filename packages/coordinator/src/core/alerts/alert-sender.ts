@@ -25,8 +25,7 @@ import { type AlertTarget, postAlert } from './post-alert.js'
 export type AlertContext = Pick<CoreContext, 'tree' | 'watch' | 'alarms' | 'jobs' | 'limits'>
 
 export type TestAlertResult =
-  | { readonly outcome: 'sent' | 'no-url' }
-  | { readonly outcome: 'failed'; readonly reason: string }
+  { readonly outcome: 'sent' | 'no-url' } | { readonly outcome: 'failed'; readonly reason: string }
 
 const retryMsMax = 120_000
 /** A firewall responds with 403 or 406 to text that it dislikes, such as a path. */

@@ -143,7 +143,7 @@ export class SpoolFile {
   }
 
   async *#chunks(from = 0): AsyncGenerator<Buffer, void, undefined> {
-    for (let position = from; position < this.#writtenBytes; ) {
+    for (let position = from; position < this.#writtenBytes;) {
       const size = Math.min(readChunkBytes, this.#writtenBytes - position)
       const chunk = await this.#readAt(Buffer.allocUnsafe(size), position)
       yield chunk

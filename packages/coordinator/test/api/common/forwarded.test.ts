@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { clientOrigin, forwardedClients } from '../../../src/api/common/forwarded.js'
 import { loopbackNetworks, TrustedProxies } from '../../../src/core/trusted-proxies.js'
@@ -23,7 +23,7 @@ test('a Host that is known to be exact gets no port, and a TLS connection means 
   expect(clientOrigin({ headers, isTls: true }, { isHostExact: true })).toBe('https://a.example')
 })
 
-test('whatever a client sends, the address that its proxy appends is found and counts', () => {
+test('whatever a client sends, the address that its proxy appends is found and counts', async () => {
   const proxies = new TrustedProxies(loopbackNetworks)
   const outside = fc.ipV4().filter((address) => !address.startsWith('127.'))
   const property = fc.property(fc.string(), outside, (sent, address) => {
@@ -31,7 +31,7 @@ test('whatever a client sends, the address that its proxy appends is found and c
     expect(forwardedClients(headersOf({ 'x-forwarded-for': `${sent}, ${address}` }))).toContain(address)
     expect(forwardedClients(headersOf({ forwarded: `${sent}, for="${address}:80"` }))).toContain(address)
   })
-  fc.assert(property, { seed })
+  await fc.assert(property, { seed })
 })
 
 test('only a trusted proxy can name the client', () => {

@@ -1,5 +1,5 @@
 // Request targets of the gateway: decoded once, and their query parsed according to the standard.
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { thrownBy } from '@backpack/test-cluster/thrown-by'
 import { handlerOf, parseGatewayTarget, shardAndKey } from '../../../src/api/gateway/gateway-request.js'
@@ -37,9 +37,9 @@ describe('a target', () => {
     expect(error.code).toBe('REQUEST_INVALID')
   })
 
-  it('has a query that is parsed like URLSearchParams', () => {
+  it('has a query that is parsed like URLSearchParams', async () => {
     const text = fc.string({ unit: fc.constantFrom('a', '=', '&', '%', '+', '?', '4', '1', '/', '~') })
-    fc.assert(
+    await fc.assert(
       fc.property(text, (query) => {
         expect(parseGatewayTarget(`/get/1/a?${query}`).query).toEqual([...new URLSearchParams(query)])
       }),

@@ -169,7 +169,7 @@ test('any combination of edits gives an image of the planned size', async () => 
     { requiredKeys: [] },
   )
   const names = fc.constantFrom(...(Object.keys(sizes) as (keyof typeof sizes)[]))
-  const property = fc.asyncProperty(names, parameters, async (name, given) => {
+  const property = fc.property(names, parameters, async (name, given) => {
     const query = new URLSearchParams({ ...given, fm: 'png' }).toString()
     const header = { type: '', width: sizes[name][0], height: sizes[name][1], frames: 1, hasAlpha: false }
     const { width, height } = planGeometry(header, parseVariantText(query), imageLimits.madePixelsMax)

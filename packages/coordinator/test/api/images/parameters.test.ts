@@ -73,7 +73,7 @@ test.each([
   expect(keyOfText(one)).toBe(keyOfText(other))
 })
 
-test('any query is rejected, or has a key that stores accept and no other variant has', () => {
+test('any query is rejected, or has a key that stores accept and no other variant has', async () => {
   const value = fc.oneof(
     fc.string(),
     fc.nat(9_999).map(String),
@@ -105,7 +105,7 @@ test('any query is rejected, or has a key that stores accept and no other varian
       if (codeOf(error) !== 'SIZE_INVALID') throw error
     }
   })
-  fc.assert(property, { numRuns: 2_000, seed: 1 })
+  await fc.assert(property, { numRuns: 2_000, seed: 1 })
   expect(keyOfText('w=8192&h=8192&fit=fillmax&q=100&blur=1').length).toBeLessThanOrEqual(64)
 })
 

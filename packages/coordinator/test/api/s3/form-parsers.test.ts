@@ -1,5 +1,5 @@
 // Forms and their policies round-trip, and any other input gives a client error.
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { checkPolicy, parsePolicy } from '../../../src/api/auth/form-policy.js'
 import { openForm } from '../../../src/core/receive/form-file.js'
@@ -35,7 +35,7 @@ const clientError = { code: 'REQUEST_INVALID' }
 
 test('a form gives its fields and its file, however it is split', () =>
   fc.assert(
-    fc.asyncProperty(fieldList, content, chunkSizes, async (fields, file, sizes) => {
+    fc.property(fieldList, content, chunkSizes, async (fields, file, sizes) => {
       expect(await read(formOf(partsOf(fields, file)), sizes)).toEqual({ fields, file })
     }),
     { numRuns: 200 },
@@ -50,7 +50,7 @@ test('a form that is cut anywhere gives no file', async () => {
 
 test('a damaged form gives a file or a client error', () =>
   fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.tuple(
         fieldList,
         fc.nat(),
@@ -91,10 +91,10 @@ const expiration = '2030-01-01T00:00:00Z'
 const policyOf = (conditions: unknown) => parsePolicy(base64Of({ expiration, conditions }))
 const invalidPolicy: unknown = expect.objectContaining({ apiCode: 'InvalidPolicyDocument' })
 
-test('a policy allows the fields that it describes, and no changed or further one', () => {
+test('a policy allows the fields that it describes, and no changed or further one', async () => {
   const text = fc.oneof(fc.string({ unit: 'grapheme' }), fc.constantFrom('\\$', '\\v', ',]', '\\"', '", }'))
   const forms = fc.dictionary(fc.stringMatching(/^f[a-z-]{0,8}$/), text, { minKeys: 1 })
-  fc.assert(
+  await fc.assert(
     fc.property(forms, fc.nat(), (form, choice) => {
       const fields = Object.entries(form)
       const policy = policyOf(
@@ -114,7 +114,7 @@ test('a policy allows the fields that it describes, and no changed or further on
   )
 })
 
-test('any other policy is understood or invalid', () => {
+test('any other policy is understood or invalid', async () => {
   const word = fc.oneof(fc.constantFrom('eq', 'starts-with', 'content-length-range', '$key'), fc.jsonValue())
   const documents = fc.oneof(
     fc.string(),
@@ -124,7 +124,7 @@ test('any other policy is understood or invalid', () => {
       .array(fc.oneof(word, fc.array(word, { maxLength: 4 })))
       .map((conditions) => base64Of({ expiration, conditions })),
   )
-  fc.assert(
+  await fc.assert(
     fc.property(documents, (document) => {
       try {
         parsePolicy(document)

@@ -13,7 +13,7 @@ test.each([
   const { ask } = await twoShards()
   for (const key of ['😀', '\uff5e', 'b/1', 'b/2', 'a +', 'b0']) await ask(`PUT /photos/${encodePath(key)}`)
   const found: string[] = []
-  for (let after: string | undefined = ''; after !== undefined; ) {
+  for (let after: string | undefined = ''; after !== undefined;) {
     const { all } = await ask(
       `GET /photos?${kind}&delimiter=/&max-keys=1&encoding-type=url&${parameter}=${after}`,
     )

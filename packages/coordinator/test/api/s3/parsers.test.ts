@@ -8,7 +8,7 @@ import { parseXml, textOf, element, fields } from '../../../src/api/s3/xml.js'
 import { ApiError } from '../../../src/api/common/api-error.js'
 import { encodePath, parseTarget } from '../../../src/api/common/target.js'
 import { prepare, tokenOf } from './signing.js'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 
 const anyText = fc.oneof(fc.string({ minLength: 1 }), fc.string({ unit: 'binary', minLength: 1 }))
 
@@ -43,12 +43,12 @@ function decode(framed: Buffer, pieceBytes: number, chain?: SignatureChain): Buf
   return Buffer.concat(data)
 }
 
-test('the example of AWS is decoded, and no flipped bit gives other data', () => {
+test('the example of AWS is decoded, and no flipped bit gives other data', async () => {
   const { framed, data, seed, token } = example
   const isDecoded = (bytes: Buffer) => decode(bytes, 999, new SignatureChain(seed, token)).equals(data)
   expect(isDecoded(framed)).toBe(true)
   const place = fc.oneof(fc.nat(100), fc.integer({ min: 65_600, max: framed.length - 1 }))
-  fc.assert(
+  await fc.assert(
     fc.property(place, fc.nat(7), (at, bit) => {
       const flipped = Buffer.from(framed)
       flipped[at] = flipped[at]! ^ (1 << bit)
@@ -61,9 +61,9 @@ test('the example of AWS is decoded, and no flipped bit gives other data', () =>
   )
 })
 
-test('any chunks, split anywhere, decode to their data, and truncated ones do not', () => {
+test('any chunks, split anywhere, decode to their data, and truncated ones do not', async () => {
   const chunk = fc.string({ unit: fc.constantFrom('\r', '\n', '0', ';', 'a'), minLength: 1, maxLength: 40 })
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(chunk), fc.integer({ min: 1, max: 50 }), fc.nat(), (chunks, pieceBytes, cut) => {
       const framed = Buffer.from(
         [...chunks, ''].map((data) => `${data.length.toString(16)}\r\n${data}\r\n`).join(''),
@@ -93,7 +93,7 @@ test('any key and query that the SDK signs are read and verified', async () => {
     maxLength: 3,
   })
   await fc.assert(
-    fc.asyncProperty(anyText, fc.dictionary(name, anyText), fc.boolean(), async (key, query, isLink) => {
+    fc.property(anyText, fc.dictionary(name, anyText), fc.boolean(), async (key, query, isLink) => {
       const requested = { user: 'wendy', ...(isLink && { expiresIn: 600 }) }
       const sent = await prepare('GET', `/photos/${encodePath(key)}?${new URLSearchParams(query)}`, requested)
       const [target, headers] = [parseTarget(sent.target), new Map(Object.entries(sent.headers))]
@@ -113,7 +113,7 @@ test('any key and query that the SDK signs are read and verified', async () => {
 
 test('any text that is valid in XML round-trips through a document', async () => {
   await fc.assert(
-    fc.asyncProperty(anyText, async (text) => {
+    fc.property(anyText, async (text) => {
       const key = ` ${text.replace(/[\0-\x1f\ufffe\uffff]/g, '')}\r\n`
       expect(textOf(await parseXml(Buffer.from(element('A', fields({ Key: key }))), 'A'), 'Key')).toBe(key)
     }),
@@ -144,7 +144,7 @@ test('any markup is a document or MalformedXML', async () => {
       ({ name }) => name === 'A',
       (error) => error instanceof ApiError,
     )
-  await fc.assert(fc.asyncProperty(fc.string({ unit }), isJudged), { numRuns: 1_000 })
+  await fc.assert(fc.property(fc.string({ unit }), isJudged), { numRuns: 1_000 })
 })
 
 test('a signature builds its canonical request once, and verifies each token once', async () => {

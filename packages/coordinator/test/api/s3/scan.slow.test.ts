@@ -295,7 +295,7 @@ test('a key that is revoked ends its scan, with an archive that tar refuses', as
 
 function withoutChunks(response: string): string {
   let body = ''
-  for (let at = response.indexOf('\r\n\r\n') + 4; ; ) {
+  for (let at = response.indexOf('\r\n\r\n') + 4; ;) {
     const start = response.indexOf('\r\n', at) + 2
     const size = Number.parseInt(response.slice(at, start), 16)
     if (!(size > 0) || start === 1) return body

@@ -61,7 +61,7 @@ export async function textOf(
 /** The names and folders from all pages. */
 export async function listAll(bucket: Bucket, options: PageOptions = {}) {
   const all = { names: [] as string[], prefixes: [] as string[] }
-  for (let { after } = options; ; ) {
+  for (let { after } = options; ;) {
     const { photos, prefixes, next } = await bucket.list({ ...options, after })
     all.names.push(...photos.map(({ name }) => name))
     all.prefixes.push(...prefixes)

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { ScanCursors } from '../../../src/core/bucket/scan/scan-cursor.js'
 
@@ -15,12 +15,12 @@ test('a cursor belongs to one bucket, prefix and shard', () => {
     expect(() => new ScanCursors({ shardId: undefined, ...other }).parse(text)).toThrow(/another bucket/)
 })
 
-test('any other text is refused, or has a position that is safe in a request', () => {
+test('any other text is refused, or has a position that is safe in a request', async () => {
   const changed = fc
     .tuple(fc.nat(text.length), fc.nat(3), fc.string({ maxLength: 3 }))
     .map(([at, cut, added]) => text.slice(0, at) + added + text.slice(at + cut))
   const json = fc.jsonValue().map((value) => Buffer.from(JSON.stringify(value)).toString('base64url'))
-  fc.assert(
+  await fc.assert(
     fc.property(fc.oneof(changed, json), (given) => {
       let outcome: unknown
       try {

@@ -1,5 +1,5 @@
 import type { Shard } from '@backpack/cluster-model'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { printedRandom } from '@backpack/test-cluster/seeded-random'
 import type { Measurements, NodeMeasurement } from '../../../src/core/nodes/measurements.js'
@@ -276,8 +276,8 @@ describe('for any cluster', () => {
     random: fc.double({ min: 0, max: 1, noNaN: true, maxExcluded: true }),
   })
 
-  test('the picked shard is not excluded, stays within the limits, and is better than nothing', () => {
-    fc.assert(
+  test('the picked shard is not excluded, stays within the limits, and is better than nothing', async () => {
+    await fc.assert(
       fc.property(cluster, ({ shards, nodes, soft, hard, sizeBytes, random }) => {
         const all = shards.map(({ nodeCount, inFlightBytes: _, ...fields }, at) => {
           return shardOf(String(at), fields, nodeCount)

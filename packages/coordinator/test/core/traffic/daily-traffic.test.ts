@@ -1,6 +1,6 @@
 import { Jobs } from '@backpack/system'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest'
@@ -133,7 +133,7 @@ test('machines add up their requests, but not their sizes', () => {
   expect(sum.sizes.get('photos')).toMatchObject({ first: { storedBytes: 19 }, last: { storedBytes: 25 } })
 })
 
-test('any day survives its file, and no truncated file is accepted', () => {
+test('any day survives its file, and no truncated file is accepted', async () => {
   const row = fc.record({ requests: fc.nat(), bytesOut: fc.maxSafeNat(), storedBytes: fc.nat(1) })
   const property = fc.property(fc.array(fc.tuple(fc.string(), row)), fc.nat(), (rows, cut) => {
     const figures = noFigures()
@@ -142,5 +142,5 @@ test('any day survives its file, and no truncated file is accepted', () => {
     expect(decodeDay(text)).toEqual(figures)
     expect(decodeDay(text.slice(0, cut % (text.length - 1)))).toBeUndefined()
   })
-  fc.assert(property, { seed })
+  await fc.assert(property, { seed })
 })

@@ -65,7 +65,7 @@ export function* tokensOf(xml: string): Generator<Token> {
       const name = take(/[^\s<>/]+/y)?.[0]
       if (name === undefined) return
       const attributes = new Map<string, string>()
-      for (let next; (next = take(/\s+([^\s<>=/]+)\s*=\s*(["'])/y)); )
+      for (let next; (next = take(/\s+([^\s<>=/]+)\s*=\s*(["'])/y));)
         attributes.set(next[1] as string, expand(takeUntil(next[2] as string)))
       const closer = take(/\s*(\/?)>/y)
       if (closer === null) return

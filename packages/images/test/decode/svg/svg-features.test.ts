@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { findUnsupported } from '../../../src/decode/svg/find-unsupported.js'
 import { textOf, tokensOf } from '../../../src/decode/svg/markup.js'
@@ -41,7 +41,7 @@ test.each([
   expect(findUnsupported(`<svg>${body}</svg>`)).toBeUndefined()
 })
 
-test('attributes and text survive escaping, in every encoding', () => {
+test('attributes and text survive escaping, in every encoding', async () => {
   const escaped = (text: string) => text.replace(/[&<"]/g, (mark) => `&#x${mark.charCodeAt(0).toString(16)};`)
   const anyText = fc.string({ unit: fc.constantFrom(...'<>&;"\'/=!?- aé😀'), minLength: 1 })
   const property = fc.property(anyText, anyText, (value, text) => {
@@ -54,7 +54,7 @@ test('attributes and text survive escaping, in every encoding', () => {
         { kind: 'end' },
       ])
   })
-  fc.assert(property, { seed })
+  await fc.assert(property, { seed })
 })
 
 const pieces = [
@@ -81,11 +81,11 @@ const pieces = [
   ',',
 ]
 
-test('any text is scanned without an error', () => {
+test('any text is scanned without an error', async () => {
   const property = fc.property(fc.array(fc.constantFrom(...pieces), { maxLength: 40 }), (parts) => {
     for (const start of ['', '<style>', '<a style="']) findUnsupported(start + parts.join(''))
   })
-  fc.assert(property, { seed })
+  await fc.assert(property, { seed })
 })
 
 test('long repetitions are scanned to their end', () => {

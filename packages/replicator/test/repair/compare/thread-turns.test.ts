@@ -22,7 +22,7 @@ function stepCounter() {
     if (inTurn++ === 0) setImmediate(() => (inTurn = 0))
     steps.total++
     steps.mostInOneTurn = Math.max(steps.mostInOneTurn, inTurn)
-    for (const endMs = performance.now() + 0.1; performance.now() < endMs; );
+    for (const endMs = performance.now() + 0.1; performance.now() < endMs;);
   }
   return { steps, step }
 }

@@ -114,7 +114,7 @@ export class BucketPhotos implements PhotoService, BlobTarget {
       let cursor: string | undefined
       /** Only a scan that has begun is resumed. */
       let backoff: Backoff | undefined
-      for (let isOver = false; !isOver && !signal.aborted; ) {
+      for (let isOver = false; !isOver && !signal.aborted;) {
         try {
           for await (const item of this.#bucket.scan({ prefix, shardId, cursor, signal })) {
             if (item.cursor !== cursor) backoff = new Backoff({ withinMs: this.#options.waitMs, signal })

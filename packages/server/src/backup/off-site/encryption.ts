@@ -192,7 +192,7 @@ export class ByteReader {
   /** Returns fewer bytes only at the end. */
   async take(lengthBytes: number): Promise<Buffer> {
     const pieces = [this.#rest]
-    for (let heldBytes = this.#rest.length; heldBytes < lengthBytes; ) {
+    for (let heldBytes = this.#rest.length; heldBytes < lengthBytes;) {
       const next = await this.#chunks.next()
       if (next.done === true) break
       pieces.push(next.value)

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { createDecipheriv, hash, hkdfSync } from 'node:crypto'
 import { buffer } from 'node:stream/consumers'
 import { expect, test } from 'vitest'
@@ -32,7 +32,7 @@ function decrypt(sealed: Buffer, path = 'a', using = key): Promise<Buffer> {
 
 test('a file decrypts only if it is whole and unchanged', async () => {
   await fc.assert(
-    fc.asyncProperty(sizes, fc.nat(), async (sizeBytes, position) => {
+    fc.property(sizes, fc.nat(), async (sizeBytes, position) => {
       const plain = Buffer.alloc(sizeBytes, 'photo')
       const sealed = await encrypt(plain)
       expect([sealed.length, (await decrypt(sealed)).equals(plain)]).toEqual([

@@ -7,15 +7,7 @@ import type { Credentials } from '../../start/s3-client.js'
 
 /** 'no limits': an ordinary key of the bucket. 'no limits, write': such a key that may write. */
 export type Need =
-  | 'any key'
-  | 'visit'
-  | 'read'
-  | 'create'
-  | 'change'
-  | 'no limits'
-  | 'no limits, write'
-  | 'admin'
-  | 'metrics'
+  'any key' | 'visit' | 'read' | 'create' | 'change' | 'no limits' | 'no limits, write' | 'admin' | 'metrics'
 
 /** What the owner has prepared in the folder under test. */
 export interface Subject {

@@ -63,7 +63,7 @@ export class BlobFinder {
    */
   async find(name: Buffer, { withData }: { withData: boolean }): Promise<FoundNeedle | undefined> {
     let found = await this.#tryFind(name, withData)
-    for (let before; found !== undefined && 'fault' in found && !isSamePlace(found.entry, before); ) {
+    for (let before; found !== undefined && 'fault' in found && !isSamePlace(found.entry, before);) {
       before = found.entry
       found = await this.#tryFind(name, withData)
     }
@@ -233,7 +233,7 @@ export async function chunksVerify(
   read?: ChunkOrder['read'],
 ): Promise<boolean> {
   const end = needle.header.dataLength - 1
-  for (let start = 0; start <= end; ) {
+  for (let start = 0; start <= end;) {
     if (!volume.file.acquire()) throw new StoreError('STORE_CLOSED', 'The store is closed')
     let chunk: Buffer | 'data'
     try {

@@ -104,7 +104,7 @@ export class BlobHandle {
     const { file } = this.#found.volume
     file.beginReading()
     try {
-      for (let { start } = range; start <= range.end; ) {
+      for (let { start } = range; start <= range.end;) {
         const chunk = await this.readPart({ start, end: range.end })
         file.noteRead()
         start += chunk.length

@@ -24,8 +24,7 @@ export interface Marker {
 
 /** 'gaps': replay each volume from the given offset on; 'everything': nothing in Redis can be trusted. */
 export type ReplayPlan =
-  | { readonly kind: 'gaps'; readonly from: Map<number, number> }
-  | { readonly kind: 'everything' }
+  { readonly kind: 'gaps'; readonly from: Map<number, number> } | { readonly kind: 'everything' }
 
 export function formatVolumeMarker({ endBytes, lastOffsetBytes, lastVersion }: VolumeMarker): string {
   return `${endBytes}:${lastOffsetBytes}:${lastVersion.toString(16)}`

@@ -118,7 +118,7 @@ export class TableLoad {
     this.#segments.endExpecting()
     this.#contestedPlaces.sort()
     const namesMax = Math.max(namesMin, source.recordCount * competing.share)
-    for (let from = 0; from < segmentCount; ) {
+    for (let from = 0; from < segmentCount;) {
       const to = this.#competingUntil(from, namesMax)
       const leaders = this.#leadersFor(from, to)
       const pass: Pass = { source, leaders, winners: new Map() }

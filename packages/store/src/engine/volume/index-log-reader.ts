@@ -248,7 +248,7 @@ export async function* salvageRecords(
   sizeBytes: number,
   fromBytes = 0,
 ): AsyncGenerator<IndexRecord, void, undefined> {
-  for (let start = fromBytes; start < sizeBytes; ) {
+  for (let start = fromBytes; start < sizeBytes;) {
     // A block that begins in the window also ends in these bytes.
     const bytes = await readAt(file, start, Math.min(readWindowBytes + sharedWindowBytes, sizeBytes - start))
     let next = 0

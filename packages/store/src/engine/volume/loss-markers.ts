@@ -55,7 +55,7 @@ export class LossMarkers {
 
   /** False once the marker has expired, because it then counts as a deletion. */
   has(offsetBytes: number): boolean {
-    for (let low = 0, high = this.count; low < high; ) {
+    for (let low = 0, high = this.count; low < high;) {
       const middle = (low + high) >>> 1
       const found = this.#offsets[middle] as number
       if (found === offsetBytes) return !hasExpired(this.#expirySeconds[middle] as number)

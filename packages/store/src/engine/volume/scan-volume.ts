@@ -181,7 +181,7 @@ async function verifiedData(
 
 /** Returns the next aligned position from `from` on at which a needle may begin, or the limit. */
 async function nextMagic(window: ScanWindow, from: number): Promise<number> {
-  for (let position = from; position < window.limitBytes; ) {
+  for (let position = from; position < window.limitBytes;) {
     const bytes = await window.at(position, needleHeaderBytes)
     const usable = bytes.length - 3
     if (usable <= 0) break

@@ -65,7 +65,7 @@ export async function sendRest(
   const { socket } = connection
   const { name, sizeBytes } = blob.info
   try {
-    for (let at = start; at < sizeBytes && !socket.destroyed; ) {
+    for (let at = start; at < sizeBytes && !socket.destroyed;) {
       const chunk = await blob.readInto({ start: at, end: sizeBytes - 1 }, memory)
       if (socket.destroyed) return
       at += chunk.length

@@ -109,7 +109,7 @@ export async function findNames(directories: readonly string[], search: Search):
 async function searchFolder(folder: string, options: Search) {
   const byVolume = new Map<string, { records: FoundRecord[]; unknownBytes: number }>()
   // Meanwhile compaction may move needles to new volumes.
-  for (let left = await volumesIn(folder); left.length > 0; ) {
+  for (let left = await volumesIn(folder); left.length > 0;) {
     options.onVolumes(left.length)
     for (const fileName of left) {
       const found = await searchVolume(join(folder, fileName), options).catch(ifMissing)

@@ -31,7 +31,7 @@ test.each([
   ['a kill, followed by a recovery and a power cut,', true],
 ])('%s at any system call loses nothing that was acknowledged or served', async (_, recoversFirst) => {
   let calls = 0
-  for (let isComplete = false; !isComplete; ) {
+  for (let isComplete = false; !isComplete;) {
     const [path, after] = [temporaryDirectory(), temporaryDirectory()]
     const expected = new ExpectedBlobs()
     const disk = new LosingDisk(path)

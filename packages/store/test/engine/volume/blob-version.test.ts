@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import {
   compareRank,
@@ -22,16 +22,14 @@ test('a version is above the current one even when the clock went back', () => {
   expect(versionMs(next)).toBe(2_001)
 })
 
-test('any version reads back from its text, and texts sort like versions', () => {
+test('any version reads back from its text, and texts sort like versions', async () => {
   const version = fc.bigInt({ min: 0n, max: 2n ** 64n - 1n })
-  const result = fc.check(
+  await fc.assert(
     fc.property(version, version, (a, b) => {
       expect(parseVersion(formatVersion(a))).toBe(a)
       expect(formatVersion(a) < formatVersion(b)).toBe(a < b)
     }),
   )
-  console.log(`versions: seed ${result.seed}`)
-  expect(result.failed, fc.defaultReportMessage(result) ?? '').toBe(false)
 })
 
 test.each(['', '018bcfe56800abc', '018BCFE56800ABCD', '0x8bcfe56800abcd', '018bcfe56800abcd0'])(

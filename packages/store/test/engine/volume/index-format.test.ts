@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import {
   blockHeaderBytes,
@@ -97,7 +97,7 @@ test.each(formats)('no truncation and no flipped bit of a block of format %i is 
   flipEachBit(bytes, (flipped, bit) => expect(recordsIn(flipped, format), `bit ${bit}`).toBeUndefined())
 })
 
-test.each(formats)('any records of format %i read back as they were written, in order', (format) => {
+test.each(formats)('any records of format %i read back as they were written, in order', async (format) => {
   const anyRecord = fc
     .record({
       slot: fc.integer({ min: 8, max: 2 ** 29 - 1 }),
@@ -119,7 +119,7 @@ test.each(formats)('any records of format %i read back as they were written, in 
       const lengthBytes = needleLength1({ ...record, nameLength: name.length })
       return { ...record, lengthBytes, kind: 0, expirySeconds: 0, detailsChecksum: 0 }
     })
-  const result = fc.check(
+  await fc.assert(
     fc.property(fc.array(anyRecord, { maxLength: 20 }), fc.integer({ min: 64 }), (given, coversToBytes) => {
       const bytes = encodeBlock(
         given.map((record) => encodeRecord(record, format)),
@@ -129,6 +129,4 @@ test.each(formats)('any records of format %i read back as they were written, in 
       expect(readBlock(bytes, 0)).toMatchObject({ coversToBytes })
     }),
   )
-  console.log(`index round trip: seed ${result.seed}, ${result.numRuns} runs`)
-  expect(result.failed, fc.defaultReportMessage(result) ?? '').toBe(false)
 })

@@ -2,7 +2,7 @@
 // are never written, but must stay readable forever.
 import { storedNameBytesMax } from '@backpack/protocol'
 import { crc32 } from 'node:zlib'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import {
   chunkBytes,
@@ -157,8 +157,8 @@ test.each([
   expect(isServable(bytes, 0, header)).toBe(kind === needleKinds.blob)
 })
 
-test('any needle reads back as it was written, at any offset of any volume', () => {
-  const result = fc.check(
+test('any needle reads back as it was written, at any offset of any volume', async () => {
+  await fc.assert(
     fc.property(
       fc.record({
         name: fc.uint8Array({ minLength: 1, maxLength: storedNameBytesMax }),
@@ -192,8 +192,6 @@ test('any needle reads back as it was written, at any offset of any volume', () 
       },
     ),
   )
-  console.log(`needle round trip: seed ${result.seed}, ${result.numRuns} runs`)
-  expect(result.failed, fc.defaultReportMessage(result) ?? '').toBe(false)
 })
 
 test('data above 1 MiB carries a checksum per 256 KiB, after the metadata', () => {

@@ -1,12 +1,12 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { sizeClassOf, sizeOfClass } from '../../../src/engine/volume/size-class.js'
 import { blobBytesMax, needlePrefixBytesMax } from '../../../src/engine/volume/needle-format.js'
 
 const longestNeedle = needlePrefixBytesMax + blobBytesMax
 
-test('a class is never smaller than the length it stands for, and less than 1 % larger', () => {
-  const result = fc.check(
+test('a class is never smaller than the length it stands for, and less than 1 % larger', async () => {
+  await fc.assert(
     fc.property(fc.integer({ min: 1, max: longestNeedle }), (lengthBytes) => {
       const rounded = sizeOfClass(sizeClassOf(lengthBytes))
       expect(rounded).toBeGreaterThanOrEqual(lengthBytes)
@@ -14,8 +14,6 @@ test('a class is never smaller than the length it stands for, and less than 1 % 
     }),
     { numRuns: 5_000 },
   )
-  console.log(`size classes: seed ${result.seed}, ${result.numRuns} runs`)
-  expect(result.failed, fc.defaultReportMessage(result) ?? '').toBe(false)
 })
 
 test('the longest needle has a class of 12 bits, and classes rise with their sizes', () => {

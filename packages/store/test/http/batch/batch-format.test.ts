@@ -1,7 +1,7 @@
 // The batch encoding, checked against golden bytes and against corruption in transit.
 import { type BatchRecord, encodeBatch, isIntact, readBatch, type ReceivedRecord } from '@backpack/protocol'
 import { SeededRandom } from '@backpack/test-cluster/seeded-random'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { crc32 } from 'node:zlib'
 import { expect, test } from 'vitest'
 
@@ -53,8 +53,8 @@ test('a batch is encoded as in 1.1.0', () => {
   expect(bytes.readUInt32LE(12)).toBe(checksum)
 })
 
-test('everything survives a round trip', () => {
-  fc.assert(
+test('everything survives a round trip', async () => {
+  await fc.assert(
     fc.property(records, (given) => {
       expect(readBatch(encodeBatch(given).bytes)).toMatchObject({ records: given.map(sent) })
     }),
@@ -62,8 +62,8 @@ test('everything survives a round trip', () => {
   )
 })
 
-test('only the intact records of a damaged batch are accepted', () => {
-  fc.assert(
+test('only the intact records of a damaged batch are accepted', async () => {
+  await fc.assert(
     fc.property(records, fc.nat(), fc.integer({ min: 1, max: 255 }), (given, place, change) => {
       const { bytes } = encodeBatch(given)
       const whole = given.map(sent)

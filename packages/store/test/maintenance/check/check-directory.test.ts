@@ -219,7 +219,7 @@ test('an index log that disagrees with its volume shows what is missing, extra a
   await store.close()
   const records = []
   let coversToBytes = 0
-  for (let at = indexHeaderBytes; at < sound.length; ) {
+  for (let at = indexHeaderBytes; at < sound.length;) {
     const block = readBlock(sound, at)
     if (typeof block !== 'object') throw new Error('the log of a closed store is whole')
     records.push(...recordsOf({ format: 2, bytes: sound, start: block.start, count: block.records }))

@@ -5,7 +5,7 @@ import { type Retention, taggedHeader } from '@backpack/protocol'
 import { canMount, mountSmallDisk } from '@backpack/test-cluster/small-disk'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { thrownBy } from '@backpack/test-cluster/thrown-by'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import type { Store, StoreOptions } from '../../../src/index.js'
@@ -173,7 +173,7 @@ test('after any writes, compactions and restarts, the history is complete since 
     keepDays: fc.constantFrom(undefined, 10.5, 25.5),
     garbageRatioMin: fc.constantFrom(0.000_001, 0.5),
   })
-  const property = fc.asyncProperty(fc.array(step, { minLength: 15, maxLength: 30 }), async (steps) => {
+  const property = fc.property(fc.array(step, { minLength: 15, maxLength: 30 }), async (steps) => {
     const options = { path: temporaryDirectory(), standalone: true, volumeBytesMax: 7_000, nameIndex: false }
     let store = await openStore(options)
     const written = new Map<string, string[]>()

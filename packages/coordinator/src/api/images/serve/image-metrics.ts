@@ -1,4 +1,4 @@
-// The metrics of the image server. prom-client loads with this file.
+// The metrics of the image server. Prometheus's client loads with this file.
 import { MetricsRegistry, type ResponseCounts } from '@backpack/http-server'
 import type { ImageContext } from '../open-images.js'
 

@@ -46,7 +46,7 @@ export class ChunkDecoder {
   /** Returns the data in these bytes. */
   decode(bytes: Buffer): Buffer {
     const found: Buffer[] = []
-    for (let at = 0; at < bytes.length; ) {
+    for (let at = 0; at < bytes.length;) {
       if (this.#missingBytes === 0) {
         at = this.#readLine(bytes, at)
         continue

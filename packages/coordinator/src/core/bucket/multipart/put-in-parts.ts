@@ -79,7 +79,7 @@ async function* cutAt(
 ): AsyncGenerator<Uint8Array, void, undefined> {
   let offset = 0
   for await (const chunk of source) {
-    for (let at = 0; at < chunk.length; ) {
+    for (let at = 0; at < chunk.length;) {
       const piece = chunk.subarray(at, at + partBytes - (offset % partBytes))
       at += piece.length
       offset += piece.length
@@ -89,7 +89,7 @@ async function* cutAt(
 }
 
 async function* take(chunks: AsyncIterator<Uint8Array, void>, sizeBytes: number, md5: Hash | undefined) {
-  for (let takenBytes = 0; takenBytes < sizeBytes; ) {
+  for (let takenBytes = 0; takenBytes < sizeBytes;) {
     const next = await chunks.next()
     if (next.done === true) return
     takenBytes += next.value.length

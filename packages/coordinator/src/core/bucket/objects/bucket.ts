@@ -43,8 +43,7 @@ export interface OpenPhoto {
 
 /** From `start` to `end`, which is included and may be beyond the end of the photo, or the `last` N bytes. */
 export type PhotoRange =
-  | { readonly start: number; readonly end?: number | undefined }
-  | { readonly last: number }
+  { readonly start: number; readonly end?: number | undefined } | { readonly last: number }
 
 /** ETags with commas between them, or `*`. If one does not hold, the call throws PRECONDITION_FAILED (details.exists). */
 export interface WriteConditions {

@@ -125,7 +125,7 @@ async function listLines(scope: BucketScope, query: NameQuery, count: number): P
         pageShares.set(bucketOf(scope), averagedShares(earlier, shares))
     }
     const verify = verifierOf(scope, query, page)
-    for (let at = 0; at < page.lines.length && found.length < count; ) {
+    for (let at = 0; at < page.lines.length && found.length < count;) {
       const end = at + Math.min(count - found.length, Math.ceil(lookupsMax / shardCount))
       const lines = await verifyAll(page.lines.slice(at, end), verify, query, shardCount)
       for (const line of lines) if (line !== undefined) found.push(line)

@@ -101,7 +101,7 @@ async function* readBytes(
     const target = `${scanReadTarget}?id=${scanId}&version=${version}&name=${percentEncode(name)}`
     return context.nodes.getStream(node, target, signal).catch(() => openAt(0))
   }
-  for (let start = 0; start < sizeBytes; ) {
+  for (let start = 0; start < sizeBytes;) {
     const before = start
     const body = await (start === 0 && source !== undefined ? openScanned(source) : openAt(start))
     try {

@@ -28,8 +28,8 @@ describe('the path of a static file', () => {
   it.each(['/a\\..\\b', '/\\', '/a\u0000.png', '/a\nb', '/\ud800', 'a'])('%j names no file', (path) => {
     expect(staticPathOf(path)).toBeUndefined()
   })
-  it('never leaves the root, whatever it is', () => {
-    check(
+  it('never leaves the root, whatever it is', async () => {
+    await check(
       property(string({ unit: 'binary' }), (text) => {
         const parts = staticPathOf(`/${text}`)
         if (parts === undefined) return

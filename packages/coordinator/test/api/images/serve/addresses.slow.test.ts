@@ -132,7 +132,7 @@ test.each(['', ' \n', '# widths: [400]\n', '---\n', 'null', '\ufeff'])(
   },
 )
 
-test('any query is rejected, or gives a key that stores accept', () => {
+test('any query is rejected, or gives a key that stores accept', async () => {
   const value = fc.oneof(
     fc.string(),
     fc.double().map(String),
@@ -149,7 +149,7 @@ test('any query is rejected, or gives a key that stores accept', () => {
     }
   }
   const pattern = /^(?:original|SIZE_INVALID|1-\d{1,4}x\d{1,4}-[a-z]+-\d{1,3}(?:-[\da-f]{24})?\.[a-z]+)$/
-  fc.assert(
+  await fc.assert(
     fc.property(queries, (pairs) => pattern.test(keyOrCode(pairs))),
     { numRuns: 2_000, seed: 1 },
   )

@@ -41,11 +41,11 @@ test.each(['w=400&blur=1', 'w=0.5', 'fm=json', 'w=400&mark=logo'])('%s is never 
   expect(() => substituteOf(query, 'round')).toThrow('refused')
 })
 
-test('every size is rounded to a listed variant', () => {
+test('every size is rounded to a listed variant', async () => {
   const numberUpTo = (max: number) => fc.option(fc.integer({ min: 1, max }), { nil: '' })
   const fits = fc.constantFrom('max', 'min', 'clip', 'crop', 'fill', 'fillmax', 'clamp', 'scale')
   const ratios = fc.integer({ min: 1, max: 500 }).map((percent) => percent / 100)
-  fc.assert(
+  await fc.assert(
     fc.property(numberUpTo(9_000), numberUpTo(9_000), numberUpTo(100), fits, ratios, (w, h, q, fit, ratio) =>
       isListed(list, substituteOf(`w=${w}&h=${h}&q=${q}&fit=${fit}&auto=format`, 'round', ratio)),
     ),

@@ -1,5 +1,5 @@
 // The parser of bucket policies.
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { ApiError } from '../../../../src/api/common/api-error.js'
 import { formatPolicy, parsePolicy } from '../../../../src/api/s3/public-access/bucket-policy.js'
@@ -79,7 +79,7 @@ test.each<[string, RegExp]>([
   expect(outcomeOf(text)).toMatch(refusal)
 })
 
-test('what is formatted parses to the same grants', () => {
+test('what is formatted parses to the same grants', async () => {
   const key = fc.string({ unit: 'grapheme', minLength: 1 }).filter((text) => !/[*?$]/.test(text))
   const patterns = fc.uniqueArray(
     fc.oneof(
@@ -88,7 +88,7 @@ test('what is formatted parses to the same grants', () => {
       key.map((text) => `${text}*`),
     ),
   )
-  fc.assert(
+  await fc.assert(
     fc.property(patterns, patterns, fc.boolean(), (objects, listings, location) => {
       const text = formatPolicy({ objects, listings, location, writes: false }, 'photos') ?? policyOf()
       const parsed = parsePolicy(text, 'photos')
@@ -101,12 +101,12 @@ test('what is formatted parses to the same grants', () => {
   )
 })
 
-test('no element of a statement is ignored, whatever its value', () => {
+test('no element of a statement is ignored, whatever its value', async () => {
   const name = fc.oneof(
     fc.constantFrom('Effect', 'Principal', 'Action', 'Resource', 'Condition'),
     fc.string(),
   )
-  fc.assert(
+  await fc.assert(
     fc.property(name, fc.jsonValue(), (element, value) => {
       const text = JSON.stringify(value)
       fc.pre(element !== 'Sid' && text !== '{}' && text !== '"*"')
@@ -116,9 +116,9 @@ test('no element of a statement is ignored, whatever its value', () => {
   )
 })
 
-test('any text is refused with an S3 error', () => {
+test('any text is refused with an S3 error', async () => {
   const cut = fc.nat(downloadPolicy('a').length - 1).map((length) => downloadPolicy('a').slice(0, length))
-  fc.assert(
+  await fc.assert(
     fc.property(fc.oneof(fc.string({ unit: 'binary' }), fc.json(), cut), (text) => {
       expect(outcomeOf(text)).toMatch(/^MalformedPolicy/)
     }),

@@ -81,7 +81,7 @@ test('open uploads are listed by name, in pages and folders', async () => {
   for (const name of ['c', 'b/2', 'a', 'a', 'b/1']) await uploads.begin(name)
   await uploads.abort(await uploads.begin('d'))
   const seen: string[] = []
-  for (let next: object | undefined = {}; next !== undefined; ) {
+  for (let next: object | undefined = {}; next !== undefined;) {
     const page = await uploads.list({ ...next, limit: 1, delimiter: '/' })
     seen.push(...page.uploads.map(({ name }) => name), ...page.prefixes)
     next = page.next

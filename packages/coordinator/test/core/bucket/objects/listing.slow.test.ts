@@ -20,7 +20,7 @@ test('prefixes, delimiters and pages match a simple model, for any names', async
     after: textOf(0, 2),
     limit: fc.integer({ min: 3, max: 150 }),
   })
-  const property = fc.asyncProperty(changes, queries, async (steps, query) => {
+  const property = fc.property(changes, queries, async (steps, query) => {
     for (const [name, kind] of steps) {
       if (kind === 0) expect(await photos.delete(name)).toBe(model.delete(name))
       else model.add((await photos.put(name, Buffer.alloc(kind - 1))).name)
@@ -67,7 +67,7 @@ test('under load a listing has every acknowledged photo once, also one that move
     }
   }
   const list = async () => {
-    for (let isLast = false; !isLast; ) {
+    for (let isLast = false; !isLast;) {
       isLast = isOver
       const [wanted, gone] = [[...kept], new Set(deleted)]
       const { names } = await listAll(reader, { limit: writes })

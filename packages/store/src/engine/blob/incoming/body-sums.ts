@@ -19,7 +19,7 @@ export class BodySums {
   #filledBytes = 0
 
   add(bytes: Buffer): void {
-    for (let at = 0; at < bytes.length; ) {
+    for (let at = 0; at < bytes.length;) {
       const slice = bytes.subarray(at, at + chunkBytes - this.#filledBytes)
       this.#chunkChecksum = crc32(slice, this.#chunkChecksum)
       this.#filledBytes += slice.length

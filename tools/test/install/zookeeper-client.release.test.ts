@@ -1,18 +1,18 @@
-// The packed packages on newer versions of Node than the one that runs the tests.
+// The packed packages with each of the two ZooKeeper clients.
 // @module-tag redis
 // @module-tag zookeeper
 // @module-tag zookeeper-native
+import { findCommands } from '@backpack/test-cluster/page-commands'
 import { freePort } from '@backpack/test-cluster/servers/free-port'
 import { RedisProcess } from '@backpack/test-cluster/servers/redis-process'
-import { runProgram } from '@backpack/test-cluster/servers/run-program'
 import { ZooKeeperEnsemble } from '@backpack/test-cluster/servers/zookeeper-ensemble'
 import { commonTemporaryDirectory } from '@backpack/test-cluster/temporary-directory'
-import { delimiter, join } from 'node:path'
+import { join } from 'node:path'
 import { beforeAll, expect, onTestFinished, test } from 'vitest'
 import { packPublished } from '../../setup/pack-published.mjs'
 import { npm11 } from './package-managers.js'
 import { scopedNames, tryEverything } from './photo-round-trip.js'
-import { compilers, installNode, programsWithout } from './program-path.js'
+import { compilers, programsWithout } from './program-path.js'
 import { UserProject } from './user-project.js'
 
 const folder = commonTemporaryDirectory()
@@ -22,46 +22,31 @@ beforeAll(async () => {
   tarballs = (await packPublished(folder)).map(({ path }) => path)
 })
 
-test.each([22, 24] as const)(
-  'on Node %i they use ZooKeeper with and without the native client',
-  async (major) => {
-    const { project, node } = await projectOn(major)
-    // With --ignore-scripts.
-    await project.add(...tarballs)
-    const zookeeper = await startZooKeeper()
-    expect(await clientOf(project, zookeeper)).toMatch(/^javascript: .* is not built .*npm rebuild zookeeper/)
-    if (major === 24) await tryDaemons(project, zookeeper)
+test('the native client is used once it is built as the manual says', async () => {
+  const project = await UserProject.create({ manager: npm11 })
+  // With --ignore-scripts.
+  await project.add(...tarballs)
+  const zookeeper = await startZooKeeper()
+  expect(await clientOf(project, zookeeper)).toMatch(/^javascript: .* is not built/)
 
-    await project.manage('rebuild', 'zookeeper', `--nodedir=${node}`)
-    expect(await clientOf(project, zookeeper)).toMatch(/^native: /)
-    await tryEverything(project, scopedNames, { zookeeper, root: '/backpack' })
+  await project.type(
+    findCommands('appendix/packages.md', 'Nan::DEFAULT').find((line) => line.startsWith('sed')) ?? '',
+  )
+  await project.manage('rebuild', 'zookeeper', `--nodedir=${join(process.execPath, '../..')}`)
+  expect(await clientOf(project, zookeeper)).toMatch(/^native: /)
+  await tryEverything(project, scopedNames, { zookeeper, root: '/backpack' })
+})
 
-    if (process.version.startsWith(`v${major}.`)) return
-    const { stdout } = await runProgram(process.execPath, ['client.mjs'], { cwd: project.directory })
-    expect(stdout).toMatch(/^javascript: .* was built for another version of Node/)
-  },
-)
-
-test('on Node 26 and without a compiler they use ZooKeeper with the JavaScript client', async () => {
-  const { project } = await projectOn(26, programsWithout(compilers))
+test('without a compiler they use ZooKeeper with the JavaScript client', async () => {
+  const project = await UserProject.create({ manager: npm11, path: programsWithout(compilers) })
   // The install script runs and fails, and npm removes the package.
   await project.manage(...npm11.add, ...tarballs)
   const zookeeper = await startZooKeeper()
-  expect(await clientOf(project, zookeeper)).toMatch(/^javascript: .* is not installed.* on Node 26/)
-  expect(await clientOf(project, zookeeper, 'native')).toMatch(/^CLIENT_MISSING: .* on Node 26/)
+  expect(await clientOf(project, zookeeper)).toMatch(/^javascript: .* is not installed/)
+  expect(await clientOf(project, zookeeper, 'native')).toMatch(/^CLIENT_MISSING: /)
   await tryEverything(project, scopedNames, { zookeeper, root: '/backpack' })
   await tryDaemons(project, zookeeper)
 })
-
-async function projectOn(major: Parameters<typeof installNode>[0], programs = process.env['PATH']) {
-  const node = await installNode(major)
-  const project = await UserProject.create({
-    manager: npm11,
-    path: [join(node, 'bin'), programs].join(delimiter),
-  })
-  expect(await project.runModule('version.mjs', 'console.log(process.version)')).toContain(`v${major}.`)
-  return { project, node }
-}
 
 async function startZooKeeper(): Promise<string> {
   const ensemble = await ZooKeeperEnsemble.start()
