@@ -2,7 +2,7 @@
 import { runProgram } from '@backpack/test-cluster/servers/run-program'
 import { commonTemporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { existsSync, mkdirSync } from 'node:fs'
-import { delimiter, join } from 'node:path'
+import { join } from 'node:path'
 import { beforeAll, expect, test } from 'vitest'
 import { packPublished, type Tarball } from '../../setup/pack-published.mjs'
 import { findTool, readManifest } from '../../setup/workspace.mjs'

@@ -3,7 +3,6 @@
 // @module-tag curl
 // @module-tag openssl
 import { findCommand } from '@backpack/test-cluster/page-commands'
-import { delimiter, join } from 'node:path'
 import { expect, test } from 'vitest'
 import { npm10, npm11, npm12, pnpm10, yarn1 } from './package-managers.js'
 import { tryRootPackage } from './root-package.js'

@@ -2,7 +2,7 @@
 // @module-tag redis
 // @module-tag zookeeper
 // @module-tag zookeeper-native
-import { findCommands } from '@backpack/test-cluster/page-commands'
+import { findCommand } from '@backpack/test-cluster/page-commands'
 import { freePort } from '@backpack/test-cluster/servers/free-port'
 import { RedisProcess } from '@backpack/test-cluster/servers/redis-process'
 import { ZooKeeperEnsemble } from '@backpack/test-cluster/servers/zookeeper-ensemble'
@@ -29,9 +29,7 @@ test('the native client is used once it is built as the manual says', async () =
   const zookeeper = await startZooKeeper()
   expect(await clientOf(project, zookeeper)).toMatch(/^javascript: .* is not built/)
 
-  await project.type(
-    findCommands('appendix/packages.md', 'Nan::DEFAULT').find((line) => line.startsWith('sed')) ?? '',
-  )
+  await project.type(findCommand('appendix/packages.md', 'Nan::DEFAULT'))
   await project.manage('rebuild', 'zookeeper', `--nodedir=${join(process.execPath, '../..')}`)
   expect(await clientOf(project, zookeeper)).toMatch(/^native: /)
   await tryEverything(project, scopedNames, { zookeeper, root: '/backpack' })
