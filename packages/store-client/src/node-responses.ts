@@ -156,7 +156,7 @@ export function parseErrorResponse(text: string): z.output<typeof errorResponseS
 export function nodeUnreachable(node: StoreNode, reason: string, cause?: unknown): ClusterError {
   return new ClusterError('NODE_AWAY', `Store ${showNode(node)} is unreachable: ${reason}`, {
     nodeId: node.id,
-    ...(cause instanceof SecretRejected && { status: 403 }),
+    ...(cause instanceof SecretRejected && { status: 403, code: 'SIGNATURE_INVALID' }),
     cause,
   })
 }

@@ -25,7 +25,7 @@ test.each(published)('$name imports only what it depends on', ({ folder }) => {
   )
   const imported = files.flatMap((name) => [
     ...readFileSync(join(dist, name), 'utf8').matchAll(
-      /^(?:import|export)\b[^'"\n]*['"](?!node:)([^.'"][^'"]*)['"]/gm,
+      /^(?:import|export)\b[^'"\n=:<(]*['"](?!node:)([^.'"][^'"]*)['"]/gm,
     ),
   ])
   expect(files).toContain('index.d.ts')

@@ -2,6 +2,7 @@
 // docs/design/decisions.md#two-zookeeper-clients.
 import { isMainThread } from 'node:worker_threads'
 import { ClusterError, messageOf } from '@backpack/protocol'
+import { manualPage } from '@backpack/system'
 import type { StartClient } from './client.js'
 
 const variable = 'BACKPACK_ZOOKEEPER_CLIENT'
@@ -56,7 +57,7 @@ async function chooseJavaScript(reason: string): Promise<ClientChoice> {
   }
 }
 
-/** Why the import of `zookeeper` failed, and what to do. Pure. Neither Node nor node-gyp-build has a code for each cause. */
+/** Why the import of `zookeeper` failed, and what to do. Neither Node nor node-gyp-build has a code for each cause. */
 export function explainLoadError(error: unknown): string {
   const text = messageOf(error)
   // Package managers remove an optional package whose build fails, and leave no record of it.
@@ -68,5 +69,5 @@ export function explainLoadError(error: unknown): string {
         : /did not self-register|NODE_MODULE_VERSION|undefined symbol: _ZN(?:2v8|4node)/.test(text)
           ? 'was built for another version of Node'
           : `does not load: ${text.split('\n')[0]}`
-  return `the npm package zookeeper ${state} (docs/appendix/packages.md says how to build it)`
+  return `the npm package zookeeper ${state} (${manualPage('appendix/packages.md')} says how to build it)`
 }
