@@ -18,7 +18,7 @@ export interface StoreSettings {
 }
 
 export interface BackpackOptions {
-  /** The data directory. A new one gets a trash of 7 days, unless `store.keepDeletedMs` is set. Default: a temporary one, which close() removes. */
+  /** The data directory. A new one gets a trash of 7 days, unless `store.keepDeletedMs` is set, which may be 0. Default: a temporary one, which close() removes. */
   readonly directory?: string | undefined
   /** The listen address. Any address other than loopback requires a key. Default: 127.0.0.1. */
   readonly host?: string | undefined

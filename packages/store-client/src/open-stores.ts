@@ -1,7 +1,6 @@
 // A store without a cluster secret serves every bucket to whoever reaches its port, whatever the keys say.
 import { isReachable } from '@backpack/protocol'
 import * as z from 'zod'
-import { HttpNodeClient } from './http-node-client.js'
 import type { StoreNode } from './node-client.js'
 
 const timeoutMs = 2_000
@@ -19,6 +18,8 @@ export function answersStrangers({ url }: StoreNode, openTo: z.output<typeof ope
 
 /** The ids of the stores that answer strangers. One that does not respond is left out. */
 export async function findOpenStores(nodes: readonly StoreNode[]): Promise<string[]> {
+  // Most commands never get here, and need not load a client.
+  const { HttpNodeClient } = await import('./http-node-client.js')
   // With the secret, a client would refuse to talk to them.
   await using client = new HttpNodeClient({})
   const check = async (node: StoreNode) => {

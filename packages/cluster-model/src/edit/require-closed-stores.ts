@@ -22,6 +22,7 @@ export async function requireClosedStores(
   const closing = [...bucketsMapCodec.decode(treePaths.bucketsMap, data)].filter(
     ([name, entry]) => privacyOf(entry) > privacyOf(model.buckets?.get(name)),
   )
+  if (closing.length === 0) return
   const storesOf = ({ shards }: BucketEntry) => shards.flatMap(({ id }) => model.shards?.get(id)?.nodes ?? [])
   const ids = new Set(closing.flatMap(([, entry]) => storesOf(entry)))
   const open = await findOpenStores(

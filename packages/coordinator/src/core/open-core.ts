@@ -154,7 +154,6 @@ export async function openCore(options: ResolvedOptions, closers: Closer[]): Pro
     nodes,
     limits,
     jobs,
-    signs: clusterSecret !== undefined,
   })
   const onRound: StatsContext['onRound'] = (responded) => {
     incompleteNodes.refresh()

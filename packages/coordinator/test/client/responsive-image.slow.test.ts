@@ -106,7 +106,7 @@ test('a URL opens neither another variant, nor another photo, nor the original',
   for (const url of changed) expect((await get(url)).status, url).toBe(403)
 })
 
-test('only the setting keeps the original from a port that ignores image parameters', async () => {
+test('a port that ignores image parameters does not serve the original, in any bucket', async () => {
   const { ask, coordinator } = await shared()
   const { port } = await coordinator.listenS3({ host: '127.0.0.1', port: 0 })
   const body = await jpegOf(100, 50)
@@ -121,7 +121,7 @@ test('only the setting keeps the original from a port that ignores image paramet
     outcomes.push([response.status, body.equals(Buffer.from(await response.arrayBuffer()))])
   }
   expect(outcomes).toEqual([
-    [200, true],
+    [403, false],
     [403, false],
   ])
 })

@@ -117,7 +117,11 @@ export async function startBackpack(options: BackpackOptions = {}): Promise<Back
       retention: given === undefined || rest.store?.keepDeletedMs !== undefined ? undefined : {},
       limits: connectionsMax === undefined ? {} : { connectionsMax },
       // Nothing in a temporary directory has to survive a power cut.
-      store: { ...(given === undefined && { durability: 'os' }), ...rest.store },
+      store: {
+        ...(given === undefined && { durability: 'os' }),
+        ...rest.store,
+        keepDeletedMs: rest.store?.keepDeletedMs || undefined,
+      },
       onProgress: (line) => rest.log.info({}, line),
       onFatal: (err) => rest.log.error({ err }, 'the server cannot continue'),
     })

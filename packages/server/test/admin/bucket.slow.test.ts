@@ -81,7 +81,7 @@ describe('bucket import', () => {
     const refused = await cluster.run(['bucket', 'import', moved])
     expect(refused.stderr).toContain('Shard b1 has nodes 1,2, the file says 1')
     expect(refused.code).toBe(1)
-    expect((await cluster.run(['bucket', 'import', moved, '--update'])).code).toBe(0)
+    expect((await cluster.run(['bucket', 'import', moved, '--update', '--yes'])).code).toBe(0)
     expect((await cluster.edit(readCluster)).shards.get('b1')?.nodes.length).toBe(1)
   })
 
@@ -138,7 +138,7 @@ describe('bucket show', () => {
 
   test('shows users, flags in words, limits and masked tokens in a table', async () => {
     const limited = { buckets: { b2: { groups: [3, 4], 'max-size': 2 ** 30, 'max-key-num': 5000 } } }
-    await cluster.run(['bucket', 'import', '-'], { input: JSON.stringify(limited) })
+    await cluster.run(['bucket', 'import', '-', '--yes'], { input: JSON.stringify(limited) })
     const result = await cluster.run(['bucket', 'show', 'b1', 'b2'])
     expect(result).toEqual({
       code: 0,

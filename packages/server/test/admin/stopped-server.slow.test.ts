@@ -27,7 +27,7 @@ async function serverWithTrash(store: StoreSettings = {}) {
   const root = temporaryDirectory()
   const [directory, a, b] = [join(root, 'data'), join(root, 'a'), join(root, 'b')]
   for (const disk of [a, b]) mkdirSync(disk)
-  const settings = { reserveBytes: 0, compactGarbageRatio: undefined, ...store }
+  const settings = { reserveBytes: 0, keepDeletedMs: 0, compactGarbageRatio: undefined, ...store }
   const server = await started({ directory, disks: [a, b], store: settings })
   expect(await server.status('PUT', '/photos/kept', 'kept')).toBe(200)
   expect(await server.status('PUT', '/photos/gone', randomBytes(photoBytes))).toBe(200)

@@ -54,7 +54,10 @@ interface RunOptions extends CommandOptions {
 export const lost = 'status 503'
 
 export async function serve(options: BackpackOptions) {
-  const backpack = await startBackpack({ ...options, store: { reserveBytes: 0, ...options.store } })
+  const backpack = await startBackpack({
+    ...options,
+    store: { reserveBytes: 0, keepDeletedMs: 0, ...options.store },
+  })
   onTestFinished(backpack.close)
   async function send(method: string, key: string, body?: string) {
     const response = await fetch(`${backpack.url}/photos/${key}`, { method, ...(body && { body }) })

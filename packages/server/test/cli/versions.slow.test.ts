@@ -17,8 +17,10 @@ test('the commands of a server name both versions, and those of a store still wo
   const manifestFile = join(root, 'coordinator/package.json')
   const manifest = JSON.parse(readFileSync(manifestFile, 'utf8')) as { version: string }
   writeFileSync(manifestFile, JSON.stringify({ ...manifest, version: '9.0.0' }))
+  // pnpm adds a folder with all packages of the workspace.
+  const env = { ...process.env, NODE_PATH: '' }
   const backpack = (...args: string[]) =>
-    runProgram(process.execPath, [join(root, 'store/bin/backpack.cjs'), ...args], { cwd: root })
+    runProgram(process.execPath, [join(root, 'store/bin/backpack.cjs'), ...args], { cwd: root, env })
 
   for (const args of [['start'], ['backup', 'data', 'copy']]) {
     const { exitCode, stderr } = await backpack(...args)

@@ -26,6 +26,7 @@ const anonymous = async ({ server }: TestMachine) =>
 
 async function model(verb: 'save' | 'restore', path: string, root: string): Promise<void> {
   const words = ['model', verb, path, '--zookeeper', zooKeeper.connectString, '--root', root]
+  if (verb === 'restore') words.push('--yes')
   expect(await runHosted('backpack-cluster', words)).toMatchObject({ code: 0 })
 }
 

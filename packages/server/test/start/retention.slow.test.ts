@@ -234,6 +234,7 @@ test('a new directory of startBackpack() has a trash, unless the options choose 
   for (const [store, expected] of [
     [{}, expect.objectContaining(defaultRetention)],
     [{ keepDeletedMs: dayMs }, undefined],
+    [{ keepDeletedMs: 0 }, undefined],
   ] as const) {
     const directory = newDirectory()
     await (await startBackpack({ directory, store })).close()

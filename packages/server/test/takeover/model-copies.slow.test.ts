@@ -62,7 +62,7 @@ test.for(['another secret of 16 bytes', null])(
   async (secret) => {
     const replica = await Replica.start({ secret })
     await using client = new ModelCopyClient(new Secret(clusterSecret))
-    const refused = { details: { status: 403 } }
+    const refused = { code: 'NODE_AWAY', message: expect.stringContaining('cluster secret') as string }
     await expect(client.version(nodeOf(replica))).rejects.toMatchObject(refused)
     await expect(client.send(nodeOf(replica), example)).rejects.toMatchObject(refused)
     expect((await fetch(`${replica.url}/-/model?challenge=${'0'.repeat(32)}`)).status).toBe(403)

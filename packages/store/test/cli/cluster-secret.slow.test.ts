@@ -134,6 +134,7 @@ async function notesOfServe(options: readonly string[], beyond: boolean): Promis
     ...(Object.fromEntries(defaults) as object),
     directory: temporaryDirectory(),
     host: beyond ? '0.0.0.0' : '127.0.0.1',
+    allowUnsigned: beyond,
     port: '0',
     reserveBytes: '0',
     logLevel: 'silent',

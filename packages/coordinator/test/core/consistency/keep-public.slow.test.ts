@@ -77,7 +77,10 @@ test.each([
   ['new', false],
 ])('a stranger copies %s through a coordinator that has missed the change: %s', async (name, isCopied) => {
   const { tree, current, openCoordinator, bucket, adopt } = await publicBucket()
-  await addBucket(tree, { name: 'copies' })
+  await addBucket(tree, {
+    name: 'copies',
+    anonymous: { objects: [], listings: [], location: false, writes: true },
+  })
   const { link, port } = await openCoordinator()
   link.set('late')
   await adopt()

@@ -84,6 +84,7 @@ test('a trash above the quota stops uploads only when the shards are nearly full
     flags: aclFlags.write,
   })
   await setObjectAcls(tree, { name: 'photos', newId: '0123456789abcdef', force: true })
+  await expect.poll(() => core.snapshot().buckets.get('photos')?.objectAcls).toBeDefined()
   await core.bucket('photos').put('public', kb(1), { attributes: { acl: 'public-read' } })
   let count = 0
   const error = await thrownBy(async () => {

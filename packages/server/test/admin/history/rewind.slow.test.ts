@@ -219,7 +219,7 @@ test('a removed bucket without a record is found in the audit log, and then rewo
   await remove()
   await cluster.tree.remove(treePaths.removedBuckets)
   const [, namespace = ''] = /bucket-removed.*(photos\.\.\w+)/.exec((await run('audit')).stdout) ?? []
-  await run('bucket', 'add', 'photos', '--namespace', namespace)
+  await run('bucket', 'add', 'photos', '--namespace', namespace, '--yes')
   expect((await run('rewind', 'photos', '--to', time, '--yes')).stdout).toContain(
     'Rewound photos: 1 restored.',
   )

@@ -1,5 +1,6 @@
 // @module-tag release-1-5-0
 import { openTree, readCluster } from '@backpack/cluster-model'
+import { runHosted } from '@backpack/test-cluster/command-host'
 import { runCommand } from '@backpack/test-cluster/run-command'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { writeFileSync } from 'node:fs'
@@ -86,14 +87,23 @@ test('a transfer that ignores ACLs, or finds none, says so', async () => {
   const exposed = /1 private object of the export \(own\/passport.png\) will become readable.*object-acls/
   expect(await warningsOf('bucket', 'origin', 'site', exported, '--dry-run')).toMatch(exposed)
   await run('export', 'photos', exported)
-  const imported = await warningsOf('import', exported, 'site', '--quiet', '--json')
+  const single = join(temporaryDirectory(), 'single')
+  const refusal = { code: 1, stderr: expect.stringContaining('add --yes') as string }
+  expect(await attempt('import', exported, 'site')).toMatchObject(refusal)
+  expect(await runHosted('backpack', ['import', exported, single])).toMatchObject(refusal)
+  expect(await runHosted('backpack', ['import', exported, single, '--yes'])).toMatchObject({ code: 0 })
+  const imported = await warningsOf('import', exported, 'site', '--quiet', '--json', '--yes')
   expect(imported).toMatch(exposed)
   expect(imported).toContain('1 public object of the export (shop/cat) will be private')
-  expect(await warningsOf('import', 's3://photos', 'site', ...endpoint)).toContain('will become readable')
-  expect(await warningsOf('export', 'photos', 's3://site', ...endpoint)).toContain('drops the ACLs')
+  expect(await warningsOf('import', 's3://photos', 'site', ...endpoint, '--yes')).toContain(
+    'will become readable',
+  )
+  expect(await warningsOf('export', 'photos', 's3://site', ...endpoint, '--yes')).toContain('drops the ACLs')
   await run('bucket', 'deny', 'site', '*')
   await run('bucket', 'variants', 'site', '--widths', '400')
-  expect(await warningsOf('import', exported, 'site')).toMatch(/will become readable.*use another bucket/)
+  expect(await warningsOf('import', exported, 'site', '--yes')).toMatch(
+    /will become readable.*use another bucket/,
+  )
 
   expect(await warningsOf('import', exported, 'photos', '--acls')).not.toContain('Warning')
   expect(await warningsOf('import', directoryOf('a'), 'photos', '--acls')).toContain('has no ACLs')

@@ -29,7 +29,7 @@ test('photos are exported to a folder of an S3 bucket and imported again', async
   })
   const [out, back] = [
     ['export', 'photos', 's3://far/a b'],
-    ['import', 's3://far/a b/', 'copy'],
+    ['import', 's3://far/a b/', 'copy', '--yes'],
   ]
   for (const args of [out, back])
     expect(await run(...args)).toMatchObject({

@@ -116,6 +116,8 @@ export class Site {
 
   async command(...words: string[]): Promise<Outcome> {
     const { code, stdout, stderr } = await this.anyMachine.attempt(...words)
+    // The owner accepts the questions.
+    if (stderr.includes('To go ahead, add --yes.')) return this.command(...words, '--yes')
     if (words.includes('--json')) this.transcript.push(`backpack ${words.join(' ')}\n    ${stdout}${stderr}`)
     return { isDone: code === 0 || code === 3, output: stdout + stderr }
   }

@@ -56,7 +56,7 @@ async function oldMinio(bytesOf: (at: number) => Buffer): Promise<OldPlace> {
   )
   const proxy = await TcpProxy.start(() => port)
   return {
-    words: ['s3://old/site', '--s3-endpoint', proxy.url],
+    words: ['s3://old/site', '--s3-endpoint', proxy.url, '--yes'],
     leave: () => proxy.cut({ refuse: true }),
     comeBack: () => proxy.accept(),
   }

@@ -83,7 +83,7 @@ export async function oldMinio(folder: string): Promise<OldPlace> {
   const targetOf = (path: string) => `/old/${encodeName(path)}`
   if (folder !== '') expect(await client.status('PUT', `/old/${folder.slice(0, -1)}-other/a`, 'a')).toBe(200)
   return {
-    words: [`s3://old/${folder}`, '--s3-endpoint', url],
+    words: [`s3://old/${folder}`, '--s3-endpoint', url, '--yes'],
     folder,
     write: async (path, bytes) => expect(await client.status('PUT', targetOf(path), bytes), path).toBe(200),
     remove: async (path) => expect(await client.status('DELETE', targetOf(path)), path).toBe(204),

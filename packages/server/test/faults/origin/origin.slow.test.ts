@@ -320,7 +320,7 @@ test('repeating the command does not break off a fetch', async () => {
     },
   )
   const { directory, read } = await site({})
-  const words = ['bucket', 'origin', 'photos', 's3://photos', '--s3-endpoint', proxy.url, ...held]
+  const words = ['bucket', 'origin', 'photos', 's3://photos', '--s3-endpoint', proxy.url, '--yes', ...held]
   const env = { AWS_ACCESS_KEY_ID: key.accessKeyId, AWS_SECRET_ACCESS_KEY: key.secretAccessKey }
   const setOrigin = () => runHosted('backpack', [...words, '--file', directory], { env })
   expect(await setOrigin()).toMatchObject({ code: 0 })
@@ -353,6 +353,7 @@ test('an S3 origin keeps metadata, its key stays secret, and the last release re
         's3://photos/site',
         '--s3-endpoint',
         source.url,
+        '--yes',
         ...held,
         '--file',
         directory,

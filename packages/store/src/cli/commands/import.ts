@@ -27,6 +27,7 @@ export const importCommand: Omit<Command, 'describe'> = {
     },
     ...redisAccessOptions,
     keep: { type: 'boolean', default: false, describe: 'Skip names that are already stored' },
+    yes: { type: 'boolean', default: false, describe: 'Do not ask if private objects may become readable' },
     ...metadataOptions,
     verify: {
       type: 'boolean',

@@ -6,6 +6,7 @@ import {
   readClusterSecret,
   readRedisAccess,
   redisAccessArguments,
+  requireConsent,
   urlArgument,
   usageError,
 } from '@backpack/command-line'
@@ -49,6 +50,7 @@ const schema = z.object({
   redis: redisAddressArgument.optional(),
   ...redisAccessArguments,
   keep: z.boolean(),
+  yes: z.boolean(),
   ...metadataArguments,
   verify: z.boolean(),
   report: pathArgument.optional(),
@@ -66,10 +68,10 @@ export async function runImportCommand(given: unknown, signal: AbortSignal): Pro
   notePrefix(args.prefix)
   const source = await openSource(places, args)
   try {
-    if (source instanceof DirectorySource && (await source.hasAcls()))
-      printNote(
-        'Warning: A single store ignores the ACLs of this export, so it also serves the private objects.',
-      )
+    const hasAcls = source instanceof DirectorySource && (await source.hasAcls())
+    const risk = 'A single store ignores the ACLs of this export, so it also serves the private objects'
+    for (const unseen of await requireConsent(hasAcls ? [risk] : [], args, signal))
+      printNote(`Warning: ${unseen}.`)
     const target = await openTarget(places, args)
     try {
       return await copyWithReport(source, target, { ...args, overrides: metadataOf(args), signal })

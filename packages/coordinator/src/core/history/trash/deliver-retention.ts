@@ -54,7 +54,7 @@ export async function deliverRetention(
 }
 
 export class RetentionDelivery {
-  readonly #context: DeliveryContext & { readonly signs: boolean; readonly log: Pick<DaemonLog, 'warn'> }
+  readonly #context: DeliveryContext & { readonly log: Pick<DaemonLog, 'warn'> }
   readonly #job: PeriodicJob
   #responded: ReadonlyMap<string, NodeFigures> = new Map()
   /** The ids of the stores whose trash need not yield, because uploads can go to another shard. */
@@ -63,11 +63,9 @@ export class RetentionDelivery {
   #checkedAtMs = performance.now()
   #lowering: Parameters<typeof lowerEmptied>[1] | undefined
 
-  /** `signs`: whether there is a cluster secret. */
   constructor(
     context: DeliveryContext & {
       readonly jobs: Jobs
-      readonly signs: boolean
       readonly log: Pick<DaemonLog, 'warn'>
     },
   ) {
@@ -136,7 +134,7 @@ export class RetentionDelivery {
   }
 
   async #deliver(node: ServerNode, signal: AbortSignal): Promise<void> {
-    const { tree, watch, nodes, signs } = this.#context
+    const { tree, watch } = this.#context
     const { retention } = watch.snapshot
     const held = await offer(
       this.#context,
@@ -145,9 +143,6 @@ export class RetentionDelivery {
       signal,
     )
     if (held === undefined || held.revision <= (retention?.revision ?? 0)) return
-    // Anybody can give a setting to a store that lacks the secret. It must not spread from there.
-    if (signs && (await nodes.identify(node, signal)) === undefined)
-      throw new Error('The store has a newer setting than the configuration, but not the cluster secret')
     await adoptRetention(tree, held, { signal })
   }
 }

@@ -27,10 +27,12 @@ export function mayReplaceUnfetched(
 export function isUnfetchedErased(scope: BucketWriteScope, { versions }: ObjectHistory): boolean {
   const { watch, nodeStats } = scope.context
   const { writtenAtMs } = versions.at(-1) ?? versions[0]
-  const ofStores = bucketOf(scope).shards.flatMap(({ nodes }) =>
-    nodes.map(({ id }) => nodeStats.of(id)?.retention),
-  )
-  const { eraseAfterMs, keepDeletedMs } = effectiveRetention(watch.snapshot.retention, ...ofStores)
+  const { retention } = watch.snapshot
+  const ofStores = bucketOf(scope)
+    .shards.flatMap(({ nodes }) => nodes.flatMap(({ id }) => nodeStats.of(id)?.retention ?? []))
+    // The figures from before a change would keep a trash that has just ended.
+    .map((each) => (each.revision < (retention?.revision ?? 0) ? { eraseAfterMs: each.eraseAfterMs } : each))
+  const { eraseAfterMs, keepDeletedMs } = effectiveRetention(retention, ...ofStores)
   const isRetained = keepDeletedMs !== undefined && Date.now() < writtenAtMs + keepDeletedMs
   return eraseAfterMs !== undefined && !isRetained
 }

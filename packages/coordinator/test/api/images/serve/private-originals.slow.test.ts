@@ -285,7 +285,7 @@ test('a signed link opens exactly one variant', async () => {
     expect((await get(link, ports.s3)).status).toBe(403)
   }
   for (const link of [whole, `/photos/gps.jpg?${signLinkV2('GET /photos/gps.jpg')}`])
-    expect(await shown(get(`${link}&w=30`))).toMatch(/^jpeg 30x/)
+    expect(await shown(get(`${link}&size=thumb`))).toBe('jpeg 20x20')
   for (const words of ['', ' 400', ' w=4&hh=3', ' --widths 0', ' --qualities 75 thumb', ' thumb --off'])
     expect((await attempt(`bucket variants photos${words}`)).code, words).toBe(2)
 })

@@ -69,13 +69,9 @@ test('the setting of a store from another cluster is replaced, and that of a sto
   const open = await StoreNode.start()
   await open.store.retention.offer(foreign)
   await addServer(tree, { id: '13', url: open.url, ifExists: 'refuse' })
-  const isFailing = async () => {
-    const { jobs } = (await (await fetch(`${cluster.url}/-/cluster`)).json()) as {
-      jobs: { name: string; failing: boolean }[]
-    }
-    return jobs.some(({ name, failing }) => name === 'retention-delivery' && failing)
-  }
-  await until(isFailing, 'the job reports the store')
+  const isDown = () =>
+    (coordinator.core as Core).status.figures().nodes.some(({ id, isUp }) => id === '13' && !isUp)
+  await until(isDown, 'the store counts as unreachable')
   expect(coordinator.snapshot.retention).toBeUndefined()
   await open.stop()
 
