@@ -23,7 +23,7 @@ export function missingProgramsOf(file: string): string[] {
 export const programTags: Plugin = {
   name: 'program-tags',
   enforce: 'pre',
-  configureVitest({ experimental_defineCacheKeyGenerator: defineCacheKey }) {
+  configureVitest({ defineCacheKeyGenerator: defineCacheKey }) {
     // The result for a test file depends on what is installed, so it is never cached.
     defineCacheKey(({ id }) => (id.endsWith('.test.ts') ? false : undefined))
   },

@@ -19,7 +19,9 @@ export async function followRemedies(move: Move, refusal: string, listed: readon
     // The next round runs `status`, `--list` and `--off`.
     if (commands.includes(command, at + 1) || /^status|--(off|list)\b/.test(command)) continue
     const words = command.match(/(?:'[^']*'|[^\s'])+/g)!.map((word) => word.replaceAll("'", ''))
-    expect((await move.server.attempt(...words)).code, `The usage of: ${command}`).not.toBe(2)
+    const { code, stderr } = await move.server.attempt(...words)
+    expect(code, `The usage of: ${command}`).not.toBe(2)
+    if (stderr.includes('To go ahead, add --yes.')) await move.server.attempt(...words, '--yes')
   }
 }
 

@@ -25,8 +25,11 @@ export async function statVolumeFiles(directory: string): Promise<VolumeFiles> {
   const found: [string, Stats][] = []
   for (const name of ['.', ...(await volumesIn(directory))])
     found.push([name, await stat(join(directory, name))])
-  // Where the time of creation is unknown, Node gives 0 or the time of the last change. For one file, a quick copy gives the same.
-  const isKnown = found.some(([, { birthtimeMs, ctimeMs }]) => birthtimeMs !== ctimeMs)
+  // Where the time of creation is unknown, Node gives 0 or the time of the last change. A copy within one tick of the clock gives the same.
+  // The store's directory has changed since then, because it has got the lock file.
+  const parent = await stat(join(directory, '..'))
+  const samples = [...found.map(([, stats]) => stats), ...(parent.dev === found[0]?.[1].dev ? [parent] : [])]
+  const isKnown = samples.some(({ birthtimeMs, ctimeMs }) => birthtimeMs !== ctimeMs)
   for (const [name, { ino: inode, birthtimeMs, mtimeMs }] of found) {
     const existsSinceMs = isKnown && birthtimeMs > 0 ? Math.floor(birthtimeMs) : undefined
     files.set(name, { inode, existsSinceMs, changedAtMs: Math.floor(mtimeMs) })
