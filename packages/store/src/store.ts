@@ -1,4 +1,5 @@
 // The store. Its methods are in this order: open, put, get, delete, scan, list, close.
+import { refuseDemands } from '@backpack/protocol'
 import { followDisk, type IdentifiedDisk, type Jobs, type SpaceGuard } from '@backpack/system'
 import type { Readable } from 'node:stream'
 import { BlobHandle } from './engine/blob/blob-handle.js'
@@ -55,6 +56,8 @@ import { StoreLosses } from './maintenance/store-losses.js'
 import type { UndeleteOptions } from './maintenance/undelete/undeleter.js'
 import type { NeedleLocation } from './engine/volume/needle-location.js'
 import type { StoreDisk } from './engine/disk/store-disk.js'
+
+const conditions = ['ifMatch', 'ifNoneMatch', 'ifUnmodifiedSinceMs']
 
 /** A server asks all of its stores for the same name in a row. */
 let lastLookup: { name: string | undefined; bytes: Buffer } = { name: undefined, bytes: Buffer.alloc(0) }
@@ -210,6 +213,7 @@ export class Store implements AsyncDisposable {
   async put(name: string, source: BodySource, options: PutOptions = {}): Promise<PutResult> {
     const startedAtMs = performance.now()
     this.#state.requireWritable()
+    refuseDemands(options, conditions, StoreError)
     const encoded = encodePut(name, options)
     const takeTail = this.#writers.tails.for(encoded)
     const body = await this.bodies.receive(
@@ -241,13 +245,14 @@ export class Store implements AsyncDisposable {
    */
   async get(
     name: string,
-    { range }: { range?: ByteRange } = {},
+    options: { range?: ByteRange } = {},
   ): Promise<{ info: BlobInfo; data: Buffer } | undefined> {
+    refuseDemands(options, [], StoreError)
     const startedAtMs = performance.now()
     const blob = await this.openBlob(name)
     if (blob === undefined || blob.deleted) return undefined
     const chunks: Buffer[] = []
-    for await (const chunk of blob.read(range)) chunks.push(chunk)
+    for await (const chunk of blob.read(options.range)) chunks.push(chunk)
     const data = chunks.length === 1 ? (chunks[0] as Buffer) : Buffer.concat(chunks)
     this.gets.add(data.length, performance.now() - startedAtMs)
     return { info: blob.info, data }
@@ -259,8 +264,10 @@ export class Store implements AsyncDisposable {
    */
   async getStream(
     name: string,
-    { range }: { range?: ByteRange } = {},
+    options: { range?: ByteRange } = {},
   ): Promise<{ info: BlobInfo; stream: Readable } | undefined> {
+    refuseDemands(options, [], StoreError)
+    const { range } = options
     const blob = await this.openBlob(name)
     if (blob === undefined || blob.deleted) return undefined
     this.gets.add(range === undefined ? blob.info.sizeBytes : range.end - range.start + 1, 0)

@@ -56,3 +56,12 @@ test('a store reports at startup that its disk is smaller than the reserve', asy
   await openStore({ log, reserveBytes: 2 ** 52 })
   expect(warnings).toMatchObject([{ reserveBytes: 2 ** 52 }])
 })
+
+test('an option that asks for a protection or a check that the store does not give is refused', async () => {
+  const store = await openStore()
+  const refusal = { code: 'INVALID_OPTIONS' }
+  for (const options of [{ encrypt: true }, { contentMd5: 'wrong' }])
+    await expect(store.put('a', data, options as object)).rejects.toMatchObject(refusal)
+  await expect(store.get('a', { ifMatch: '"x"' } as object)).rejects.toMatchObject(refusal)
+  expect(await store.head('a')).toBeUndefined()
+})

@@ -19,20 +19,25 @@ export async function requireClosedStores(
 ): Promise<void> {
   const data = writes.findLast(({ path }) => path === treePaths.bucketsMap)?.data
   if (findOpenStores === undefined || data === undefined || hasLocalStores(model)) return
-  const closing = [...bucketsMapCodec.decode(treePaths.bucketsMap, data)].filter(
-    ([name, entry]) => privacyOf(entry) > privacyOf(model.buckets?.get(name)),
-  )
-  if (closing.length === 0) return
-  const storesOf = ({ shards }: BucketEntry) => shards.flatMap(({ id }) => model.shards?.get(id)?.nodes ?? [])
-  const ids = new Set(closing.flatMap(([, entry]) => storesOf(entry)))
+  const storesOf = (entry?: BucketEntry) =>
+    entry?.shards.flatMap(({ id }) => model.shards?.get(id)?.nodes ?? []) ?? []
+  // All stores of a bucket that becomes more private, and the new ones of a bucket that grows.
+  const checked = [...bucketsMapCodec.decode(treePaths.bucketsMap, data)].map(([name, entry]) => {
+    const before = model.buckets?.get(name)
+    const exempt =
+      privacyOf(entry) > privacyOf(before) ? [] : storesOf(privacyOf(entry) === 0 ? entry : before)
+    return { name, stores: storesOf(entry).filter((id) => !exempt.includes(id)) }
+  })
+  const ids = new Set(checked.flatMap(({ stores }) => stores))
+  if (ids.size === 0) return
   const open = await findOpenStores(
     [...(model.servers ?? [])].flatMap(([id, server]) => (ids.has(id) ? { id, url: urlOf(server) } : [])),
   )
-  for (const [name, entry] of closing) {
-    const own = storesOf(entry).filter((id) => open.includes(id))
+  for (const { name, stores } of checked) {
+    const own = stores.filter((id) => open.includes(id))
     if (own.length > 0)
       refuse(
-        `Bucket ${name} cannot become private, because anybody can read and delete its photos through the store of server ${listIds(own)}. ` +
+        `Bucket ${name} cannot be private on server ${listIds(own)}, because anybody can read and delete the photos of that store. ` +
           'First give all daemons a cluster secret, with --cluster-secret-file',
       )
   }

@@ -5,6 +5,8 @@ import { type BackupRecord, isInFuture } from '@backpack/cluster-model'
 import { messageOf } from '@backpack/protocol'
 import { countOf, formatBytes, formatCount, formatLocalTime, isDiskFull } from '@backpack/system'
 import { readDeadline } from '@backpack/store/internal'
+import { realpath } from 'node:fs/promises'
+import { basename, dirname } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import { refuseInDrill } from '../directory/drill-marker.js'
 import { listFiles, refuse, refuseMissing } from './problems.js'
@@ -205,7 +207,7 @@ async function backUpOnce(target: Target, options: BackupOptions): Promise<Check
 
 async function readTarget(run: Pick<Run, 'source' | 'target'>, options: BackupOptions) {
   const { name, files, anyEntry } = run.target
-  const { directory, requireExisting = recordOf(run)?.succeededAtMs !== undefined } = options
+  const { directory, requireExisting = await hasHadBackup(run) } = options
   const manifest = await readManifest(files)
   const foreign = manifest === undefined || manifest.state === 'restoring' ? await anyEntry() : undefined
   if (foreign !== undefined)
@@ -243,6 +245,16 @@ function chooseKeep(
 
 function recordOf({ source, target }: Pick<Run, 'source' | 'target'>): BackupRecord | undefined {
   return source.records?.find((record) => record.target === target.id)
+}
+
+/** A symbolic link may give the same directory another name. The target itself may be missing, so its parent is resolved. */
+async function hasHadBackup({ source, target }: Pick<Run, 'source' | 'target'>): Promise<boolean> {
+  const parentOf = (path: string) => realpath(dirname(path)).catch(() => dirname(path))
+  for (const { target: other, succeededAtMs } of source.records ?? []) {
+    if (succeededAtMs === undefined || basename(other) !== basename(target.id)) continue
+    if (other === target.id || (await parentOf(other)) === (await parentOf(target.id))) return true
+  }
+  return false
 }
 
 function localStoresOf({ shards }: Source): string[] {

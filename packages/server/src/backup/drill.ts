@@ -12,7 +12,7 @@ const variables: readonly string[] = Object.values(alertVariables)
 export async function makeDrill(directory: string): Promise<string[]> {
   await replacePrivateFile(join(directory, dataFiles.drill), '')
   await using tree = await FileTree.open({ path: join(directory, dataFiles.model) })
-  const notes = ['This is a drill. Start it at an address that no client of the original uses.']
+  const notes = ['This is a drill. It sends nothing to the application, and makes no backups.']
   const options = { actor: processActor('command') }
   for (const { name, events, origin } of (await readCluster(tree)).buckets.values()) {
     if (events !== undefined) {
@@ -29,11 +29,16 @@ export async function makeDrill(directory: string): Promise<string[]> {
   return notes
 }
 
-/** A drill ignores these options, so its start command leaves them out. */
-export function withoutAlerts(record: StartOptions): StartOptions {
+/** A drill listens on a free port of loopback, where no client of the original finds it. It would ignore the other options. */
+export function optionsOfDrill(record: StartOptions): StartOptions {
   return {
     ...record,
-    options: record.options.filter(({ name }) => !/^(?:alert-|heartbeat-|request-log$)/.test(name)),
+    options: [
+      ...record.options.filter(
+        ({ name }) => !/^(?:alert-|heartbeat-|(?:request-log|host|(?:plain-|store-)?port)$)/.test(name),
+      ),
+      { name: 'port', value: '0' },
+    ],
     secrets: record.secrets.filter((name) => !variables.includes(name)),
     formerTarget: undefined,
     dropped: undefined,

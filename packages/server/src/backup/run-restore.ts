@@ -47,7 +47,7 @@ import { planRestore } from './plan-restore.js'
 import { oneAtATime, readingInTurns, restoreInParallel } from './restore-in-parallel.js'
 import { describeLosses, type RestoredLosses, restoreLosses } from './restore-losses.js'
 import { findUnfinished, placeStores, removeAllButVolumes } from './restore-places.js'
-import { makeDrill, withoutAlerts } from './drill.js'
+import { makeDrill, optionsOfDrill } from './drill.js'
 import { directoryFiles } from './volumes/directory-files.js'
 import { SegmentFiles } from './volumes/segment-files.js'
 import { restoreStore } from './volumes/restore-store.js'
@@ -220,7 +220,7 @@ async function restore(
       { segments: new SegmentFiles(files, { signal: claimed }), directory },
     )
     for (const claim of claims) claim.confirm()
-    const inherited = drill && original ? withoutAlerts(original) : original
+    const inherited = drill && original ? optionsOfDrill(original) : original
     await writeImageSettings(directory, inherited)
     if (!isSingleStore)
       await writeModelForStores({

@@ -39,7 +39,7 @@ test('no bucket becomes private on it, and one that is private fails the check',
   const open = await serve(temporaryDirectory(), host, '0')
   for (const line of [`server add 1 ${open}`, 'shard add 1 1 1gb', 'shard enable 1', 'bucket add photos'])
     expect(await run(line)).toMatchObject({ code: 0 })
-  const refusal = { code: 1, stderr: containing('cannot become private') }
+  const refusal = { code: 1, stderr: containing('cannot be private') }
   for (const line of ['key create app --bucket photos', 'key create root --admin --yes'])
     expect(await run(line)).toMatchObject(refusal)
 
@@ -47,6 +47,10 @@ test('no bucket becomes private on it, and one that is private fails the check',
   for (const line of [`server add 1 ${closed} --update`, 'key create app --bucket photos'])
     expect(await run(line)).toMatchObject({ code: 0 })
   expect((await run('status --check')).stdout).not.toContain(alarm)
+  for (const line of [`server add 2 ${open}`, 'shard add 2 2 1gb', 'shard enable 2'])
+    expect(await run(line)).toMatchObject({ code: 0 })
+  expect(await run('bucket grow photos 2')).toMatchObject(refusal)
+  await run(`server add 2 http://127.0.0.1:1 --update`)
   await run(`server add 1 ${open} --update`)
   const { code, stdout } = await run('status --check')
   expect([code === 0, stdout]).toEqual([false, containing(alarm)])

@@ -1,6 +1,6 @@
 // The verification of a share of the backup after each run.
 import { runHosted } from '@backpack/test-cluster/command-host'
-import { mkdirSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs'
+import { mkdirSync, readFileSync, rmSync, symlinkSync, utimesSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { readManifest } from '../../src/backup/manifest.js'
@@ -103,6 +103,9 @@ test('a failed run makes `status --check` fail until a run succeeds, unless its 
     code: 1,
     stderr: expect.stringContaining('should have an earlier backup') as string,
   })
+  const link = join(machine.root, 'link')
+  symlinkSync(machine.root, link)
+  expect((await runHosted('backpack', ['backup', machine.directory, join(link, 'backup')])).code).toBe(1)
   await serve({ directory })
   await expect.poll(() => alarmsOf(machine)).toEqual(['BACKUP_FAILING'])
   expect((await runHosted('backpack', ['status', '--file', directory, '--check'])).code).not.toBe(0)

@@ -181,9 +181,14 @@ export function planAllowUser(model: ClusterModel, { name, ...given }: BucketReq
     changed = withGrants(model, changed, { ...others, user: writes ? 'write' : 'read', startup: false })
   }
   const warnings = []
-  if (entry.acl.length === 0) warnings.push(describeClosing(name, entry))
-  if ((flags & aclFlags.unsigned) !== 0 && (flags & aclFlags.write) !== 0)
-    warnings.push(`Everybody can write to bucket ${name} without a signature`)
+  const isOpen = (flags & aclFlags.unsigned) !== 0 && (flags & aclFlags.write) !== 0
+  if (isOpen) warnings.push(`Everybody can write to bucket ${name} without a signature`)
+  if (entry.acl.length === 0)
+    warnings.push(
+      isOpen
+        ? 'That now holds for any host name, and through a proxy. A request that is signed with an unknown key is refused'
+        : describeClosing(name, entry),
+    )
   const closing =
     user === '*' || hasKeys(model)
       ? undefined

@@ -19,7 +19,8 @@ export const configBytesMax = 1024 * 1024
 const problemsMax = 100
 const problemCharactersMax = 400
 const depthMax = 20
-const aliasesMax = 100
+/** Each of 1,000 buckets may merge the same section. */
+const aliasesMax = 2_000
 const tooDeep = { message: `the configuration has more than ${depthMax} levels; check for unclosed brackets` }
 const tooManyAliases = { message: `aliases are expanded more than ${aliasesMax} times; write the values out` }
 const badMerge = { message: '<< needs a section, or the alias of one, as in <<: *defaults' }

@@ -32,7 +32,7 @@ export function unlessOfQuota(remedy: Remedy): Remedy {
   return (situation) => {
     const { alarm, command } = situation
     if (alarm.bucket === undefined) return textOf(remedy, situation)
-    return `Delete photos, or raise the quota with ${command(`bucket quota ${alarm.bucket} SIZE`)}. If the size is unknown, check that the stores of the bucket run, and have this version.`
+    return `Raise the quota with ${command(`bucket quota ${alarm.bucket} SIZE`)}. Or delete photos, and run ${command(`trash empty ${alarm.bucket}`)} if the disks are nearly full. If the size is unknown, check that the stores of the bucket run.`
   }
 }
 

@@ -163,7 +163,7 @@ const remedies: Record<AlarmCode, Record<Setup, Remedy>> = {
   NODE_DOWN: {
     server: bringBackStore,
     member: bringBackMachine,
-    daemons: `Start the store, and check its log if it exits again. If its disk has failed, start it on a new disk, and replication refills it. ${keepOldDisk} If its machine is lost, run \`backpack-cluster server replace\`.`,
+    daemons: `Start the store, and check its log if it exits again. If it runs, check that it has the cluster secret of the coordinators. If its disk has failed, start it on a new disk, and replication refills it. ${keepOldDisk} If its machine is lost, run \`backpack-cluster server replace\`.`,
   },
   NODE_NOT_READY: {
     ...serverAndMember(

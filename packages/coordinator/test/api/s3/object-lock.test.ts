@@ -134,3 +134,9 @@ test('disks that are declared encrypted satisfy AES256, but no demand for a key'
   for (const headers of [{ [name]: 'aws:kms' }, { [`${name}-customer-algorithm`]: 'AES256' }])
     expect(await outcome('PUT /photos/a', { headers })).toBe('501 NotImplemented')
 })
+
+test('without any key, a new bucket cannot be private', async () => {
+  const { outcome } = await smallS3({ buckets: {} })
+  expect(await outcome('PUT /own', { headers: { 'x-amz-acl': 'private' } })).toBe('400 InvalidRequest')
+  expect(await outcome('HEAD /own')).toMatch(/^404/)
+})

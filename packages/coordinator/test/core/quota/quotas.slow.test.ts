@@ -92,6 +92,7 @@ test('a trash above the quota stops uploads only when the shards are nearly full
   })
   expect(error).toMatchObject({ ...refusal, message: expect.stringContaining('trash empty') as string })
   expect([36, 37]).toContain(count)
+  await expect(core.bucket('photos').retag('a', { tags: { pet: 'cat' } })).rejects.toMatchObject(refusal)
   await coordinator.bucket('other').put('a', kb(100))
   await photos.put('public', kb(1))
   await photos.delete('a')

@@ -29,7 +29,8 @@ import { promoteCopies } from '../disks/promote-copies.js'
 import { describeLoss } from '../disks/what-only-disk-has.js'
 import { commandText } from '../command-text.js'
 import { withServer } from '../with-server.js'
-import { examine, type OldDisk, refuseTrashLoss, retire } from './retire-disk.js'
+import { refuseTrashLoss } from '../disks/refuse-trash-loss.js'
+import { examine, type OldDisk, retire } from './retire-disk.js'
 
 const removeSchema = z.object({ disk: pathArgument, ...diskShape })
 const replaceSchema = removeSchema.extend({ place: pathArgument })
@@ -72,10 +73,10 @@ async function replaceWorking(
   args: DiskArguments,
 ): Promise<void> {
   const { tree, snapshot } = context
+  await refuseTrashLoss(context, old, args)
   const request = { places: [next], shard: old.shard, replaced: old.place, force: args.force }
   const plan = await planPlaces(snapshot, request, context)
   await checkRoom([{ ...next, shard: old.shard }])
-  await refuseTrashLoss(context, old, args)
   const change = await compareLayouts(context, plan.after)
   const warnings = [...plan.warnings, ...old.warnings]
   if (!args.dryRun) {
@@ -208,10 +209,11 @@ async function remove(context: DiskContext, old: OldDisk, args: DiskArguments): 
       throw new CliError(`No other copy of shard ${shard.id} is available, so ${place} cannot be removed.`, {
         advice: `Photos never move between shards. To retire the disk: backpack disk replace ${shellWord(place)} <empty directory>`,
       })
+    // First, because the --force for another refusal would give up the trash too.
+    await refuseTrashLoss(context, old, args)
     const sentence = describeLoss(old)
     const risks = works ? [] : [{ planned: sentence, accepted: sentence }]
     warnings.push(...acceptWeakenings([...risks, ...findWeakenings(before, shard.id, copies)], args.force))
-    await refuseTrashLoss(context, old, args)
   }
   const change = await compareLayouts(
     context,

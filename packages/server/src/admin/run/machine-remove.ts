@@ -21,7 +21,8 @@ import {
 } from '../disks/disk-commands.js'
 import { describeLoss } from '../disks/what-only-disk-has.js'
 import { withServer } from '../with-server.js'
-import { examine, type OldDisk, refuseTrashLoss, retire } from './retire-disk.js'
+import { refuseTrashLoss } from '../disks/refuse-trash-loss.js'
+import { examine, type OldDisk, retire } from './retire-disk.js'
 
 const schema = z.object({ machine: z.string().min(1), ...diskShape })
 
@@ -45,11 +46,11 @@ export function runMachineRemove(given: unknown, signal: AbortSignal): Promise<v
         advice:
           'Nothing was changed. If the machine can be started again, do that first. If it is lost, repeat this with --force.',
       })
+    for (const disk of disks) await refuseTrashLoss(context, disk, args)
     if (copiesIn(after) === 1 && !args.force)
       throw new CliError(`Without ${machine.host}, the cluster has ${describeCopies(after)}.`, {
         advice: 'Nothing was changed. Start a further machine first, or accept this with --force.',
       })
-    for (const disk of disks) await refuseTrashLoss(context, disk, args)
     const change = await compareLayouts(context, after)
     const warnings = [...risks, ...disks.flatMap((disk) => disk.warnings)]
     warnings.push(...(await whatEndsWith(tree, machine, machinesOf(snapshot))))

@@ -1,14 +1,5 @@
 // What `backpack disk` and `backpack machine` share to take a disk out of its shard.
-import {
-  confirmEdits,
-  dropCopies,
-  type EditOptions,
-  readRemovedBuckets,
-  removeServer,
-  type ServerNode,
-  type Shard,
-} from '@backpack/cluster-model'
-import { CliError, showName } from '@backpack/command-line'
+import { confirmEdits, dropCopies, removeServer, type ServerNode, type Shard } from '@backpack/cluster-model'
 import { placeOf } from '@backpack/coordinator/internal'
 import { acceptLastDisks } from '../disks/accept-disks.js'
 import { isAvailable, surveyDisks } from '../disks/survey-disks.js'
@@ -72,38 +63,6 @@ export async function examine(
     trashLostUntilMs,
     warnings: warnOfTrash(shard, trashLostUntilMs),
   }
-}
-
-/** Throws CliError if a disk that works may have the last copy of a version that can be restored now. */
-export async function refuseTrashLoss(
-  { signal }: Pick<EditOptions, 'signal'>,
-  { place, shard, works, trashLostUntilMs }: Pick<OldDisk, 'place' | 'shard' | 'works' | 'trashLostUntilMs'>,
-  args: ServerArguments & { readonly force?: boolean },
-): Promise<void> {
-  if (!works || shard === undefined || trashLostUntilMs === undefined || args.force === true) return
-  const findVersion = async (server: Server) => {
-    const core = await server.core()
-    const untilMs = (await core.versionTimes()).versionMsAt(trashLostUntilMs)
-    const present = [...core.snapshot().buckets.values()].filter(({ shards }) =>
-      shards.some(({ id }) => id === shard.id),
-    )
-    for (const [name, bucket] of [
-      ...present.map(({ name }) => [name, core.bucket(name)] as const),
-      ...(await readRemovedBuckets(server.tree)).map(
-        (each) => [each.name, core.removedBucket(each)] as const,
-      ),
-    ])
-      for await (const entry of await bucket.listTrash({ untilMs, signal })) return `${name}/${entry.name}`
-    return undefined
-  }
-  const found = await withServer(args, findVersion, { signal })
-  if (found === undefined) return
-  throw new CliError(
-    `The trash is not copied, and ${place} may have the last copy of deleted or overwritten photos, such as ${showName(found)}.`,
-    {
-      advice: `Nothing was changed. Keep the disk until they have left the trash, and add the new one meanwhile with \`backpack disk add DIRECTORY --shard ${shard.id}\`. To give them up, ${args.force === undefined ? 'use `backpack disk replace`' : 'repeat this'} with --force.`,
-    },
-  )
 }
 
 /** Returns warnings. */

@@ -13,7 +13,10 @@ import {
   type Shard,
 } from '@backpack/cluster-model'
 import { CliError, exitCodes, parseArguments, wholeNumberArgument } from '@backpack/command-line'
+import { effectiveRetention } from '@backpack/protocol'
 import { sleep } from '@backpack/system'
+import { coreShape } from '../cluster-options.js'
+import { queryTrashSinceMs, refuseTrashLoss } from '../disks/refuse-trash-loss.js'
 import { requireLeader } from '../repair/find-leader.js'
 import { followRepairs } from '../repair/follow-repairs.js'
 import { ProgressLines, renderProgress, renderResult } from '../repair/render-repair.js'
@@ -25,7 +28,13 @@ import { withServer } from '../with-server.js'
 /** Until every coordinator knows the new nodes of the shard, and has finished the uploads that it had begun. */
 const uploadsMs = 5_000
 
-const schema = z.object({ id: z.string(), copies: wholeNumberArgument({ min: 1, max: 100 }), ...editShape })
+const schema = z.object({
+  id: z.string(),
+  copies: wholeNumberArgument({ min: 1, max: 100 }),
+  force: z.boolean(),
+  ...editShape,
+  ...coreShape,
+})
 
 export function runServerDrain(given: unknown, signal: AbortSignal): Promise<number | void> {
   const { id, copies: copiesMin, ...args } = parseArguments(schema, given)
@@ -51,7 +60,18 @@ export function runServerDrain(given: unknown, signal: AbortSignal): Promise<num
       printReport({ ...planned, done: [...planned.done, ...found] }, args)
       return (compared?.nodesEqual ?? compared?.equal) === true ? exitCodes.done : exitCodes.failed
     }
-    const { begun, ended } = await drainServer(tree, { id, shard: shard.id, copiesMin }, context)
+    const checkTrash = async () => {
+      const { keepDeletedMs } = effectiveRetention(model.retention)
+      if (keepDeletedMs === undefined || args.force) return
+      const sinceMs = await queryTrashSinceMs(shard.nodes.filter((node) => node.id !== id))
+      const trashLostUntilMs = sinceMs > Date.now() - keepDeletedMs ? sinceMs : undefined
+      await refuseTrashLoss(context, { place: `server ${id}`, shard, works: true, trashLostUntilMs }, args)
+    }
+    const { begun, ended } = await drainServer(
+      tree,
+      { id, shard: shard.id, copiesMin },
+      { ...context, checkTrash },
+    )
     printReport(reportOf({ id, isLocal }, begun, ended), args)
     return exitCodes.done
   })
@@ -61,13 +81,18 @@ export function runServerDrain(given: unknown, signal: AbortSignal): Promise<num
 export async function drainServer(
   tree: ClusterTree,
   { id, shard, copiesMin }: { id: string; shard: string; copiesMin: number },
-  { signal, isQuiet }: { signal: AbortSignal; isQuiet: boolean },
+  {
+    signal,
+    isQuiet,
+    checkTrash,
+  }: { signal: AbortSignal; isQuiet: boolean; checkTrash?: () => Promise<void> },
 ): Promise<{ begun: EditReport; ended: EditReport }> {
   const context = { tree, shard, signal, isQuiet }
   const drained = { id, shard, model: await readCluster(tree) }
   requireEqual(await compare(context, false), drained)
   // If this is the only current store, the shard could not serve without it.
   await untilCurrent(tree, { shardIds: [shard], nodeId: undefined }, signal)
+  await checkTrash?.()
   const begun = await beginDrain(tree, { id, copiesMin }, { signal })
   await sleep(uploadsMs, { signal })
   requireEqual(await compare(context, false), drained)

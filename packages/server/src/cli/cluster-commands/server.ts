@@ -1,6 +1,7 @@
 import {
   clusterSecretOption,
   type Command,
+  redisAccessOptions,
   type CommandGroup,
   jsonOption,
   editOptions,
@@ -67,6 +68,13 @@ const drainCommand: Command = {
       default: '2',
       describe: 'The minimum number of servers that must remain in the shard',
     },
+    force: {
+      type: 'boolean',
+      default: false,
+      describe: 'Give up the restorable photos that only the trash of this server has',
+    },
+    ...clusterSecretOption,
+    ...redisAccessOptions,
     ...editOptions,
   },
   examples: [

@@ -76,6 +76,15 @@ export async function createBucket(call: Call): Promise<ApiResponse> {
   if (reserved !== undefined) throw new ApiError('InvalidBucketName', reserved)
   const acl = creator === 'anybody' ? {} : { acl: [{ ...creator, flags: aclFlags.write }] }
   const canned = cannedAclOf(call.request.headers)
+  if (
+    creator === 'anybody' &&
+    snapshot.hasKeys !== true &&
+    (canned === 'private' || canned === 'public-read')
+  )
+    throw new ApiError(
+      'InvalidRequest',
+      `Without a key, anybody may read and write every bucket, so the ACL ${canned} would have no effect. Leave it out, or first run \`key create\``,
+    )
   const cannedAcl = storedAclOf(canned)
   let earlier: NamedBucket | undefined
   try {
@@ -88,14 +97,6 @@ export async function createBucket(call: Call): Promise<ApiResponse> {
   }
   await untilSeen(call, (bucket) => bucket !== undefined)
   if (earlier !== undefined) throw alreadyExists(call, earlier)
-  if (
-    (canned === 'private' || canned === 'public-read') &&
-    core.snapshot().buckets.get(name)?.access === 'open'
-  )
-    core.log.warn(
-      { bucket: name, acl: canned },
-      'the ACL of a new bucket has no effect yet: anybody may read and write it until the command `key create` gives it a key',
-    )
   return { status: 200, headers: { Location: `/${name}` } }
 }
 

@@ -134,6 +134,9 @@ async function rewrite(
       metadata: { headers, expiresAtMs: blob.expiresAtMs },
       attributes,
       sizeBytes: blob.sizeBytes,
+      // Nothing grows, but the old version goes into the trash.
+      replacedBytes: blob.sizeBytes || undefined,
+      isWithdrawal,
       client,
     },
     { kind: 'retag', preferredShardId: shard.id, guard, isWithdrawal },

@@ -67,7 +67,7 @@ describe('the text', () => {
     ['a line that ends too early', 'proxy: {\n  redirect-token: "hush', 'line 2, column 19'],
     ['a tag of somebody else', 'proxy: !hush 3', 'line 1, column 8'],
     ['an alias of nothing', 'proxy: *hush', 'must be in quotes'],
-    ['aliases that multiply', bomb(), 'more than 100 times'],
+    ['aliases that multiply', bomb(), 'more than 2000 times'],
     ['brackets without end', '['.repeat(50_000), 'more than 20 levels'],
     ['dashes without end', '- '.repeat(20_000), 'more than 20 levels'],
     [
