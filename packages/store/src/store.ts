@@ -57,8 +57,6 @@ import type { UndeleteOptions } from './maintenance/undelete/undeleter.js'
 import type { NeedleLocation } from './engine/volume/needle-location.js'
 import type { StoreDisk } from './engine/disk/store-disk.js'
 
-const conditions = ['ifMatch', 'ifNoneMatch', 'ifUnmodifiedSinceMs']
-
 /** A server asks all of its stores for the same name in a row. */
 let lastLookup: { name: string | undefined; bytes: Buffer } = { name: undefined, bytes: Buffer.alloc(0) }
 
@@ -213,7 +211,6 @@ export class Store implements AsyncDisposable {
   async put(name: string, source: BodySource, options: PutOptions = {}): Promise<PutResult> {
     const startedAtMs = performance.now()
     this.#state.requireWritable()
-    refuseDemands(options, conditions, StoreError)
     const encoded = encodePut(name, options)
     const takeTail = this.#writers.tails.for(encoded)
     const body = await this.bodies.receive(

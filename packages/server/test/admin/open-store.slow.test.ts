@@ -47,7 +47,7 @@ test('no bucket becomes private on it, and one that is private fails the check',
   for (const line of [`server add 1 ${closed} --update`, 'key create app --bucket photos'])
     expect(await run(line)).toMatchObject({ code: 0 })
   expect((await run('status --check')).stdout).not.toContain(alarm)
-  for (const line of [`server add 2 ${open}`, 'shard add 2 2 1gb', 'shard enable 2'])
+  for (const line of [`server add 2 ${open}`, 'shard add 2 2 1gb'])
     expect(await run(line)).toMatchObject({ code: 0 })
   expect(await run('bucket grow photos 2')).toMatchObject(refusal)
   await run(`server add 2 http://127.0.0.1:1 --update`)

@@ -6,6 +6,7 @@ import {
   isEtagListed,
   isModifiedSince,
   mayBeWithdrawal,
+  refuseDemands,
   namespaceInName,
 } from '@backpack/protocol'
 import { formatEtag } from './blob-info.js'
@@ -58,6 +59,7 @@ export interface DeleteOptions extends Preconditions {
 const printableAscii = /^[\u0020-\u007e]*$/
 /** type "/" subtype, then optional parameters (RFC 9110, 8.3.1). */
 const mediaType = /^[\w!#$%&'*+.^`|~-]+\/[\w!#$%&'*+.^`|~-]+[ \t]*(;|$)/
+const conditions = ['ifMatch', 'ifNoneMatch', 'ifUnmodifiedSinceMs']
 export const versionMax = 2n ** 64n - 1n
 
 export function isMediaType(text: string): boolean {
@@ -79,6 +81,7 @@ export interface EncodedPut {
  * Throws NAME_INVALID, NAME_RESERVED, NAME_TOO_LONG, CONTENT_TYPE_INVALID, HEADERS_INVALID and VERSION_INVALID.
  */
 export function encodePut(name: string, options: PutOptions): EncodedPut {
+  refuseDemands(options, conditions, StoreError)
   const { contentType, headers, expiresAtMs, version } = options
   checkVersion(version)
   return {
