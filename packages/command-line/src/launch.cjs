@@ -6,7 +6,7 @@
 const fs = require('fs')
 const path = require('path')
 
-const nodeMin = [20, 19]
+const nodeMin = 26
 const threads = '8'
 // A disk that hangs keeps the threads of its reads and writes, so the commands that run stores need enough for all disks.
 const threadsByCommand = new Map([
@@ -37,10 +37,9 @@ function sizeThreadPool(command) {
 
 /** Loads dist/cli/<entry>.js, by default main.js, and passes it to `run`, together with the version. */
 exports.launch = function launch(run, entry) {
-  const node = process.versions.node.split('.').map(Number)
-  if (node[0] < nodeMin[0] || (node[0] === nodeMin[0] && node[1] < nodeMin[1])) {
+  if (parseInt(process.versions.node, 10) < nodeMin) {
     console.error(
-      'Backpack needs Node.js ' + nodeMin.join('.') + ' or newer; this is ' + process.version + '.',
+      'Backpack needs Node.js ' + nodeMin + ' or newer; this is ' + process.version + '.',
     )
     console.error('Install a newer one (https://nodejs.org/) and try again.')
     process.exit(1)

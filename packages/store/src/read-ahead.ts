@@ -1,6 +1,6 @@
 // Reads volumes for a repair or a scan, which asks for needles in their order on the disk. While it asks for most of what it passes, the next
 // blocks are read before they are needed. So the disk sees one ascending series of large reads, and works while the photos are sent.
-import { ReusedBuffers, usableMemoryBytes } from '@backpack/system'
+import { noteGarbage, ReusedBuffers, usableMemoryBytes } from '@backpack/system'
 import type { DiskShare } from './engine/disk/disk-share.js'
 import { readFully } from './engine/disk/whole-io.js'
 import type { VolumeFile } from './engine/volume/volume-file.js'
@@ -96,6 +96,7 @@ export class ReadAhead {
     const endBytes = Math.max(...ranges.map(({ offsetBytes, into }) => offsetBytes + into.length))
     const loadFromBytes = this.#moveTo(volume, startBytes)
     this.#addCredit(ranges)
+    noteGarbage(endBytes - startBytes)
     this.#loadAhead(volume, { loadFromBytes, endBytes, untilBytes })
     for (const block of this.#blocks) {
       if (block.startBytes >= endBytes) break

@@ -1,6 +1,23 @@
 import { setImmediate } from 'node:timers/promises'
+import { spareMemoryBytes } from './usable-machine.js'
+
+/** V8 lets each process keep about half of this in dead buffers, and knows nothing of the others. */
+const shortBytes = 128 * 1024 ** 2
+const checkEveryBytes = 8 * 1024 ** 2
 
 let collect: (() => void) | undefined
+let uncheckedBytes = 0
+let isCollecting = false
+
+/** For long streams: counts buffers that will soon be dead, and frees them early while memory is short. */
+export function noteGarbage(sizeBytes: number): void {
+  uncheckedBytes += sizeBytes
+  if (uncheckedBytes < checkEveryBytes || isCollecting) return
+  uncheckedBytes = 0
+  if (spareMemoryBytes() >= shortBytes) return
+  isCollecting = true
+  void collectGarbage().finally(() => (isCollecting = false))
+}
 
 /** Frees the buffers that nothing refers to. The process pauses meanwhile, so call it only when memory is short. */
 export async function collectGarbage(): Promise<void> {

@@ -85,7 +85,7 @@ test('the rarer commands of a cluster work on a server', async () => {
   expect((await backpack('why 1')).code).toBe(0)
   expect(
     (await backpack('sign --bucket photos --name a --variant w=1 --user u --expires 1h')).stderr,
-  ).toContain('First run: backpack bucket variants photos')
+  ).toContain('Bucket photos has no key u')
   await server.close()
   expect((await backpack('bucket check photos')).stdout).toContain('no parts are missing')
 })

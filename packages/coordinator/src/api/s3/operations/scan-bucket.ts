@@ -9,7 +9,7 @@ import {
   scanArchiveType,
   tarBlockBytes,
 } from '@backpack/protocol'
-import { logFailure, usableMemoryBytes } from '@backpack/system'
+import { logFailure, noteGarbage, usableMemoryBytes } from '@backpack/system'
 import { Readable } from 'node:stream'
 import { type Core, type Photo, s3EtagOf, s3ModifiedAtMs, type ScanItem } from '../../../core/index.js'
 import { ApiError, asApiError } from '../../common/api-error.js'
@@ -96,7 +96,9 @@ async function* unfinished(
   let held: Buffer = zeros.subarray(0, 0)
   for await (const piece of pieces) {
     const all = [held, ...piece].filter(({ length }) => length > 0)
-    const isSmall = all.reduce((sum, { length }) => sum + length, 0) <= joinedBytesMax
+    const sizeBytes = all.reduce((sum, { length }) => sum + length, 0)
+    const isSmall = sizeBytes <= joinedBytesMax
+    noteGarbage(sizeBytes)
     const last = isSmall ? Buffer.concat(all) : (all.pop() as Buffer)
     if (!isSmall) yield* all
     held = last.subarray(-1)
@@ -192,6 +194,7 @@ class ArchiveWriter {
     try {
       for await (const chunk of data === undefined ? (item.open() as AsyncIterable<Buffer>) : []) {
         if (isHeld) held.push(chunk)
+        else noteGarbage(chunk.length)
         if (this.#isQuiet) yield [this.#head({ type: 'progress' })]
       }
     } catch (error) {
