@@ -18,8 +18,8 @@ test('actionlint, which runs shellcheck on each step, finds nothing', async () =
 
 test.each(['ci', 'nightly'])('%s.yml runs on the Node of the image', (name) => {
   const read = (path: string) => readFileSync(join(workspaceRoot, path), 'utf8')
-  const [, versions = ''] = /node: \[(.*)\]/.exec(read(`.github/workflows/${name}.yml`)) ?? []
-  expect(versions.split(', ')).toContain(/^FROM node:(\d+)-slim$/m.exec(read('docs/docker/Dockerfile'))?.[1])
+  const versions = new Set(read(`.github/workflows/${name}.yml`).match(/(?<=node: )\d+/g))
+  expect([...versions]).toEqual([/^FROM node:(\d+)-slim$/m.exec(read('docs/docker/Dockerfile'))?.[1]])
 })
 
 test('the nightly workflow searches even a commit that has passed, and runs the gate', () => {
