@@ -213,7 +213,8 @@ async function stopCleanly(server: ServerProcess): Promise<void> {
 
 function filesBelow(directory: string) {
   return fs.readdirSync(directory, { recursive: true, withFileTypes: true }).flatMap((entry) => {
-    if (!entry.isFile()) return []
+    // Node also follows the link by which npm has installed the package.
+    if (!entry.isFile() || fs.realpathSync(entry.parentPath) !== entry.parentPath) return []
     const name = join(entry.parentPath, entry.name)
     const { size, mode, mtimeMs } = fs.statSync(name)
     return [{ name, size, mode, mtimeMs }]
