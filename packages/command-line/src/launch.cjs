@@ -38,9 +38,7 @@ function sizeThreadPool(command) {
 /** Loads dist/cli/<entry>.js, by default main.js, and passes it to `run`, together with the version. */
 exports.launch = function launch(run, entry) {
   if (parseInt(process.versions.node, 10) < nodeMin) {
-    console.error(
-      'Backpack needs Node.js ' + nodeMin + ' or newer; this is ' + process.version + '.',
-    )
+    console.error('Backpack needs Node.js ' + nodeMin + ' or newer; this is ' + process.version + '.')
     console.error('Install a newer one (https://nodejs.org/) and try again.')
     process.exit(1)
   }
