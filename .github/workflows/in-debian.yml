@@ -24,8 +24,6 @@ jobs:
     steps:
       - uses: actions/checkout@v6
         with:
-          # The tests of upgrades build earlier releases.
-          fetch-depth: 0
           persist-credentials: false
       - uses: mamba-org/setup-micromamba@v3
         with:

@@ -5,7 +5,6 @@ import { existsSync, statSync } from 'node:fs'
 import { join, relative } from 'node:path'
 import { condaPrefixOf, findProgram, run, workspaceRoot } from './commands.mjs'
 import { step } from './console.mjs'
-import { builtMarker, lastRelease, releases } from './releases.mjs'
 import { SetupError } from './setup-error.mjs'
 
 /**
@@ -130,10 +129,6 @@ export const catalogue = {
   ntfy: fromCondaForge('ntfy', 'ntfy'),
   seaweedfs: fromCondaForge('weed', 'seaweedfs'),
   garage: fromCondaForge('garage', 'garage'),
-  'last-release': fromHistory(lastRelease),
-  ...Object.fromEntries(
-    Object.keys(releases).map((version) => [`release-${version.replaceAll('.', '-')}`, fromHistory(version)]),
-  ),
   ...Object.fromEntries(
     [
       'caddy',
@@ -180,15 +175,6 @@ function fromCondaForge(command, name) {
   }
 }
 
-/** A release of Backpack. Its programs are in releaseFolder(). @param {string} version @returns {Program} */
-function fromHistory(version) {
-  return {
-    isThere: () => existsSync(builtMarker(version)),
-    setup: ['node', 'tools/setup/build-release.mjs', version],
-    elsewhere: `a clone whose history has version ${version} (git fetch --unshallow)`,
-  }
-}
-
 /** Version 2. Version managers of Python often put version 1 on PATH, ahead of Debian's. */
 export function findAwsCli() {
   return ['/usr/bin/aws', findProgram('aws')].find(
@@ -215,8 +201,7 @@ export async function installPrograms(names) {
   const setUp = async (/** @type {string} */ name) => {
     const { setup = [] } = programOf(name)
     const canSetUp = setup[0] !== undefined && !isMissing(setup[0]) && debianPackages(name).length === 0
-    // An earlier step may have installed it: the last release has two names.
-    if (canSetUp && findMissing([name]).length > 0) await attempt(`Setting up ${name}`, setup)
+    if (canSetUp) await attempt(`Setting up ${name}`, setup)
   }
   // Those that use the same installer run one after the other, because they share its cache.
   const installerOf = (/** @type {string} */ name) => programOf(name).setup?.[0]

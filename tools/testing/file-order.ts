@@ -30,7 +30,6 @@ const longFiles = [
   '/missing-programs.',
   '/zookeeper-unreachable.',
   '/faults/erasure.',
-  'test-cluster/test/upgrades/',
   '/faults/partitions.',
   '/faults/mutants-found.',
   '/consistency/mutants-found.',

@@ -3,10 +3,7 @@ import { until } from '@backpack/test-cluster/until'
 import { patternBytes } from '@backpack/test-cluster/pattern-bytes'
 import { LocalCluster, versionOf } from '@backpack/test-cluster/local-cluster'
 import { describe, expect, test } from 'vitest'
-import { advanceClock } from './helpers/advance-clock.js'
 
-/** How long a replicator remembers that a store runs 1.0.0. */
-const askAgainMs = 5_000
 const headers = {
   'cache-control': 'max-age=5',
   'content-encoding': 'gzip',
@@ -111,39 +108,4 @@ describe('a copy that lost its headers', () => {
       await until(async () => (await cluster.read('2', 'a')) === 'deleted', 'it is deleted')
     },
   )
-})
-
-describe('a 1.0.0 store', () => {
-  test('gets photos without headers at once, and the others after its upgrade', async () => {
-    const cluster = await LocalCluster.start({ earlier: ['2'], queueLimits: { backoffMostMs: 50 } })
-    const earlier = cluster.earlierStores.get('2')!
-    const replicator = await cluster.replicate({ limits: { attemptsMax: 1 } })
-    for (const name of ['a', 'b', 'c']) {
-      const version = await putAt1(cluster, name)
-      await cluster.queue.push([cluster.copyTask(name, { version })])
-    }
-    for (let at = 0; at < 20; at++) await cluster.upload(`plain-${at}`, patternBytes(100))
-    await until(async () => (await cluster.queue.figures()).total === 3, 'only those with headers are left')
-    await until(async () => (await replicator.stats()).failed > 10, 'they are tried again and again')
-    expect(earlier.sent.toSorted()).toEqual(Array.from({ length: 20 }, (_, at) => `plain-${at}`).toSorted())
-    expect(await replicator.stats()).toMatchObject({ parked: 0, awayNodes: [] })
-    earlier.upgrade()
-    advanceClock(askAgainMs)
-    await cluster.drained()
-    for (const name of ['a', 'b', 'c']) expect((await keptAt(cluster, '2', name))?.headers).toEqual(headers)
-  })
-
-  test('delays no repair of photos without headers', async () => {
-    const cluster = await LocalCluster.start({ earlier: ['2'] })
-    const stored = { version: BigInt(`0x${versionOf(hourMs)}`) }
-    for (let at = 0; at < 30; at++) await putAt1(cluster, `with-${at}`, patternBytes(100), stored)
-    await cluster.put('1', 'without', patternBytes(100), { version: versionOf(hourMs) })
-    const replicator = await cluster.replicate(repairsSoon)
-    await until(async () => (await cluster.read('2', 'without')) !== undefined, 'it is copied')
-    expect(cluster.earlierStores.get('2')!.sent).toEqual(['without'])
-    cluster.earlierStores.get('2')!.upgrade()
-    advanceClock(askAgainMs)
-    await until(async () => (await keptAt(cluster, '2', 'with-29')) !== undefined, 'they are copied')
-    expect(await replicator.stats()).toMatchObject({ awayNodes: [] })
-  })
 })

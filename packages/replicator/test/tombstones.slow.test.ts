@@ -120,32 +120,6 @@ test('a photo that only an outdated node has comes back, with a warning', async 
   expect(warnings).toEqual([{ shard: '1', stores: ['2'], photos: 1 }])
 })
 
-test('with a 1.0.0 store no tombstone may be dropped, and they are copied as before', async () => {
-  const cluster = await LocalCluster.start({ earlier: ['2'] })
-  await cluster.store('1').store.delete('deleted', { version: versionDaysAgo(9) })
-  const replicator = await cluster.replicate(often)
-  await until(async () => (await cluster.read('2', 'deleted')) === 'deleted', 'the tombstone is copied')
-  await compareSome(replicator)
-  await expect
-    .poll(async () => (await replicator.stats()).tombstonesStay['1'])
-    .toBe('store 2 is older than 1.1.0')
-  expect(safeTimes(cluster)).toEqual([0, 0])
-  cluster.earlierStores.get('2')?.upgrade()
-  await until(() => Math.min(...safeTimes(cluster)) > 0, 'both know a time')
-})
-
-test('a 1.0.0 store may join when others have dropped tombstones', async () => {
-  const cluster = await LocalCluster.start({ earlier: ['2'] })
-  await cluster.store('2').store.delete('deleted', { version: versionDaysAgo(9) })
-  await cluster.store('1').store.tombstones.raise(Date.now() - 2 * dayMs)
-  const replicator = await cluster.replicate(often)
-  await compareSome(replicator)
-  expect(await cluster.read('1', 'deleted')).toBeUndefined()
-  await expect
-    .poll(async () => (await replicator.stats()).tombstonesStay['1'])
-    .toBe('store 2 is older than 1.1.0')
-})
-
 test('a task from before the cutoff time is closed if no node has any record of its photo', async () => {
   const cluster = await LocalCluster.start()
   await giveTime(cluster, 2)

@@ -17,11 +17,8 @@ export interface TestClusterOptions {
   readonly replicators?: number
   /** Of each shard. Default: 100gb. */
   readonly shardCapacity?: string
-  /**
-   * The folder of another checkout, which is built: its daemons are started. upgrade() of a daemon changes to this workspace's.
-   * Default: none.
-   */
-  readonly formerWorkspace?: string
+  /** The folder of a built workspace, such as a mutant, whose daemons are started. Default: this one. */
+  readonly workspace?: string
   /** Arguments for every `backpack serve`, such as ['--reserve-bytes', '0']. */
   readonly storeArguments?: readonly string[]
   /** Arguments for every `backpack-coordinator`, after the four of 2013. */

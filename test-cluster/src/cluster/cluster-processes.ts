@@ -165,15 +165,13 @@ export class ClusterProcesses {
     readyUrls: readonly string[],
   ): Daemon {
     const env = { ...this.#options.env, TMPDIR: join(this.#directory.path, 'tmp') }
-    const { path } = findProgram(program)
-    const former = this.#options.formerWorkspace
-    const first = former === undefined ? path : findProgram(program, former).path
+    const { path } = findProgram(program, this.#options.workspace)
     const directory = this.#directoryOf(name)
     return new Daemon({
       name,
       port,
       directory,
-      programs: [first, path],
+      program: path,
       args,
       env,
       readyUrls,

@@ -10,8 +10,8 @@ export interface DaemonSettings {
   readonly port: number
   /** Holds a store's data or a coordinator's spool. */
   readonly directory: string
-  /** The file to run, and the one to run after upgrade(). */
-  readonly programs: readonly [string, string]
+  /** The file to run. */
+  readonly program: string
   readonly args: readonly string[]
   readonly env: NodeJS.ProcessEnv
   /** These URLs return 200 when it is ready. */
@@ -21,12 +21,10 @@ export interface DaemonSettings {
 
 export class Daemon implements ClusterMember {
   readonly #settings: DaemonSettings
-  #program: string
   #process: ServerProcess | undefined
 
   constructor(settings: DaemonSettings) {
     this.#settings = settings
-    this.#program = settings.programs[0]
   }
 
   get name(): string {
@@ -73,21 +71,8 @@ export class Daemon implements ClusterMember {
   async restart(): Promise<void> {
     await this.kill()
     const { name, args, env, logPath, readyUrls } = this.#settings
-    this.#process = new ServerProcess(process.execPath, [this.#program, ...args], { env, logPath })
+    this.#process = new ServerProcess(process.execPath, [this.#settings.program, ...args], { env, logPath })
     await this.#process.serves(name, async () => (await Promise.all(readyUrls.map(isReady))).every(Boolean))
-  }
-
-  /** Stops the program of the former workspace, and starts this workspace's. */
-  async upgrade(): Promise<void> {
-    await this.stop()
-    this.#program = this.#settings.programs[1]
-    await this.restart()
-  }
-
-  /** Reverts upgrade(), without starting the daemon. */
-  async downgrade(): Promise<void> {
-    await this.stop()
-    this.#program = this.#settings.programs[0]
   }
 
   async kill(): Promise<void> {

@@ -10,7 +10,6 @@ import { Replicator, type ReplicatorOptions } from '../../../packages/replicator
 import { HttpNodeClient } from '../../../packages/store-client/src/index.js'
 import type { RedisProcess } from '../servers/redis-process.js'
 import type { ZooKeeperEnsemble } from '../servers/zookeeper-ensemble.js'
-import { EarlierStore } from './earlier-store.js'
 import { type RunningCommand, startCommand } from './run-command.js'
 import { StoreNode, type StoreNodeOptions } from './store-node.js'
 import { temporaryDirectory } from './temporary-directory.js'
@@ -31,8 +30,6 @@ export interface LocalClusterOptions extends Omit<StoreNodeOptions, 'id'> {
   readonly otherNodes?: Readonly<Record<string, string>>
   /** For these nodes, the model has the address of a WeatherProxy. */
   readonly proxied?: readonly string[]
-  /** These stores behave like 1.0.0. */
-  readonly earlier?: readonly string[]
   /** For the test's own client. Stores and replicators have their own option. */
   readonly clusterSecret?: string
   /** Holds the model, below a new root. Default: a file. */
@@ -50,7 +47,6 @@ export class LocalCluster {
   readonly root = `/${this.queueKey}`
   readonly stores = new Map<string, StoreNode>()
   readonly proxies = new Map<string, FaultProxy>()
-  readonly earlierStores = new Map<string, EarlierStore>()
   readonly nodes: HttpNodeClient
   tree!: model.ClusterTree
   queue!: model.ReplicationQueue
@@ -168,8 +164,7 @@ export class LocalCluster {
     const node = await StoreNode.start({ ...this.#options, id })
     this.stores.set(id, node)
     if (this.#options.proxied?.includes(id)) this.proxies.set(id, await FaultProxy.start(() => node.port))
-    if (this.#options.earlier?.includes(id)) this.earlierStores.set(id, await EarlierStore.start({ node }))
-    return this.earlierStores.get(id)?.url ?? `http://127.0.0.1:${(this.proxies.get(id) ?? node).port}`
+    return `http://127.0.0.1:${(this.proxies.get(id) ?? node).port}`
   }
 
   async #openQueue(): Promise<model.ReplicationQueue> {

@@ -128,7 +128,7 @@ export class RunningCommand {
   }
 }
 
-/** In the stages whose files share the machine. An earlier release has other limits, and a test with a preload chooses its own. */
+/** In the stages whose files share the machine. A test with a preload chooses its own. */
 function getsLongDeadlines(file: string, [subcommand]: readonly string[], { env }: SpawnedOptions): boolean {
   const isServer = subcommand === 'start' && file === builtCommand('backpack')
   return isServer && env?.['NODE_OPTIONS'] === undefined && inject('hasLongDeadlines') === true

@@ -38,10 +38,10 @@ export class GuideCluster {
   }
 
   /** Starts all services at the same time, and does not wait for them. It sets up neither backups nor the heartbeat. */
-  static async start(network: Network, workspace?: string): Promise<GuideCluster> {
+  static async start(network: Network): Promise<GuideCluster> {
     const cluster = new GuideCluster(network)
     for (const name of clusterMachines) {
-      await GuideCluster.install(network, name, workspace)
+      await GuideCluster.install(network, name)
       for (const heading of ['Names', 'The firewall', 'ZooKeeper']) await cluster.follow(heading, name)
     }
     await cluster.follow('Secrets', 'one')
@@ -55,15 +55,10 @@ export class GuideCluster {
   }
 
   /** Prepares a machine for follow(). */
-  static async install(
-    network: Network,
-    name: MachineName,
-    workspace = workspaceFolder(),
-  ): Promise<GuideCluster> {
+  static async install(network: Network, name: MachineName): Promise<GuideCluster> {
     await network.machine(name).run(installed)
-    const cluster = new GuideCluster(network)
-    await cluster.switchLink(name, workspace)
-    return cluster
+    await network.machine(name).run(`ln -sfT '${workspaceFolder()}' ${installation}`)
+    return new GuideCluster(network)
   }
 
   /** Starts only the proxy. For other products, its health check can accept any response but a server error. */
@@ -80,11 +75,6 @@ export class GuideCluster {
   get key(): { accessKey: string; secretKey: string } {
     const secret = (name: string) => read(this.#network.machine('one'), `/etc/backpack/${name}`).trim()
     return { accessKey: secret('access-key'), secretKey: secret('secret-key') }
-  }
-
-  /** Commands and later starts use the build of this checkout. */
-  async switchLink(name: MachineName, workspace: string): Promise<void> {
-    await this.#network.machine(name).run(`ln -sfT '${workspace}' ${installation}`)
   }
 
   /** Runs the block below a heading of the page. */

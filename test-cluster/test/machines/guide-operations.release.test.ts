@@ -1,11 +1,9 @@
 // @module-tag curl
 // @module-tag flock
 // @module-tag haproxy
-// @module-tag last-release
 // @module-tag namespaces
 // @module-tag openssl
 // @module-tag redis
-// @module-tag release-1-5-0
 // @module-tag zookeeper
 // What the owner does with the running cluster of docs/machines/cluster.md.
 import { once } from 'node:events'
@@ -13,8 +11,6 @@ import { createServer } from 'node:http'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Agent } from 'undici'
 import { expect, onTestFinished, test } from 'vitest'
-import { lastRelease, releaseFolder } from '../../../tools/setup/releases.mjs'
-import { workspaceFolder } from '../../src/cluster/workspace-programs.js'
 import { until } from '../../src/helpers/until.js'
 import {
   alertPort,
@@ -25,7 +21,7 @@ import {
 } from '../../src/machines/guide-cluster.js'
 import { type MachineName, Network } from '../../src/machines/network.js'
 import { describeOutcomes, probeKinds, Probes, recoveryMs } from '../../src/machines/probes.js'
-import { Load, type LoadClient } from '../upgrades/s3-load.js'
+import { Load, type LoadClient } from './s3-load.js'
 
 /** Each attempt starts a process, so they are far apart. */
 const patiently = { interval: 2_000, timeout: 180_000 }
@@ -41,14 +37,14 @@ interface Site {
   readonly received: readonly string[]
 }
 
-async function startSite(workspace?: string): Promise<Site> {
+async function startSite(): Promise<Site> {
   const network = await Network.create()
   onTestFinished(() => network.close())
   const received: string[] = []
   const receiver = createServer(({ url = '' }, response) => response.end(() => received.push(url)))
   await once(receiver.listen(await network.socketFrom(alertPort)), 'listening')
   onTestFinished(() => void receiver.close().closeAllConnections())
-  const cluster = await GuideCluster.start(network, workspace)
+  const cluster = await GuideCluster.start(network)
   const socketPath = await network.socketTo(proxyAddress)
   const probes = new Probes({ socketPath, key: cluster.key, bucket: 'photos', kinds: probeKinds })
   onTestFinished(() => probes.close())
@@ -65,11 +61,11 @@ async function untilHealed(cluster: GuideCluster): Promise<void> {
   await expect.poll(() => cluster.follow('Checking the cluster', 'one'), patiently).toBe('')
 }
 
-/** What the guide's check reports, apart from what the guide permits during an upgrade. */
+/** What the guide's check reports. */
 async function obstaclesToRestart(cluster: GuideCluster, name: MachineName): Promise<string[]> {
   const output = await cluster.run(name, `backpack status --check ${file} 2>&1 || true`)
   console.log(`The check on ${name}: ${output || 'silent'}`)
-  return output.split('\n').filter((line) => /^\S/.test(line) && !line.includes('several versions'))
+  return output.split('\n').filter((line) => /^\S/.test(line))
 }
 
 async function untilMoreUploads({ acknowledged }: Probes): Promise<void> {
@@ -141,10 +137,8 @@ test('the restarts that begin the backups and the heartbeat cut no request', asy
       .toMatch(/\d{4}-\d\d-\d\d/)
 })
 
-const releases = ['1.5.0', lastRelease]
-
-test.for(releases)('a rolling upgrade from %s fails no request, although no client retries', async (from) => {
-  const { network, cluster, probes, socketPath } = await startSite(releaseFolder(from))
+test('a restart of one machine after the other fails no request, although no client retries', async () => {
+  const { network, cluster, probes, socketPath } = await startSite()
   const client = clientWithoutRetries(socketPath)
   const load = new Load(client)
   const list = async () => (await client.ask(1, 'GET /old?list-type=2')).status
@@ -170,7 +164,6 @@ test.for(releases)('a rolling upgrade from %s fails no request, although no clie
   await load.during(async (moreRounds) => {
     for (const name of dataMachines) {
       await moreRounds()
-      await cluster.switchLink(name, workspaceFolder())
       await expect.poll(() => obstaclesToRestart(cluster, name), patiently).toEqual([])
       expect(await network.machine(name).terminate('backpack')).toBe(0)
       await startUnit(network.machine(name), 'backpack')

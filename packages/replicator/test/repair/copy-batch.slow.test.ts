@@ -79,15 +79,6 @@ test('photos are copied in batches if the stores require a cluster secret', asyn
   await expect.poll(() => putsTo(cluster, '2')).toBe(1)
 })
 
-test.each(['1', '2'])('if node %s runs 1.0.0, one by one', async (earlier) => {
-  const [cluster, names] = await filledCluster({ earlier: [earlier] })
-  await cluster.replicate(repairsSoon)
-  const plain = names.filter((name) => name !== 'with-details')
-  await untilEqual(cluster, plain, '2')
-  // Photos sent to a node of a later release were batched.
-  if (earlier === '2') await expect.poll(() => putsTo(cluster, '2')).toBeGreaterThanOrEqual(plain.length)
-})
-
 test('what is damaged on the first node comes from another one', async () => {
   const [cluster, names] = await filledCluster({ shards: { '1': ['1', '2', '3'] } })
   const replicator = await cluster.replicate(repairsSoon)

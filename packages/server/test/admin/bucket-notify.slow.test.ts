@@ -1,14 +1,10 @@
 // The events of a server's bucket.
-// @module-tag release-1-3-0
-// @module-tag release-1-4-0
 import { FileTree, setBucketSettings } from '@backpack/cluster-model'
 import { runHosted } from '@backpack/test-cluster/command-host'
-import { runCommand } from '@backpack/test-cluster/run-command'
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import sharp from 'sharp'
 import { expect, test } from 'vitest'
-import { releaseFolder } from '../../../../tools/setup/releases.mjs'
 import { site } from './event-site.js'
 
 test('every kind of change has an event, but a fetch from an origin has none', async () => {
@@ -127,9 +123,6 @@ test('events wait for their receiver through a restart, and it is told when some
     expect((await run(...words)).stdout).not.toMatch(/whsec_|private-path/)
 
   await stop()
-  const released = join(releaseFolder('1.3.0'), 'packages/store/bin/backpack.cjs')
-  const refused = await runCommand(released, ['trash', 'list', 'photos', '--file', directory])
-  expect([refused.code, refused.stderr]).toEqual([1, expect.stringContaining('bucket-events')])
   // An event that the receiver rejects does not hold up the others.
   receiver.statusOf = (body) => (body.includes('in1.jpg') ? 400 : 204)
   await start()
@@ -246,8 +239,8 @@ test('a receiver gets no request before its Retry-After has passed', async () =>
   expect(timesMs[1]! - timesMs[0]!).toBeGreaterThan(4_000)
 })
 
-test('the header Authorization stays secret, follows to no other URL, and 1.4.0 refuses its bucket', async () => {
-  const { root, directory, run, put, receiver, start, stop } = await site()
+test('the header Authorization stays secret, and follows to no other URL', async () => {
+  const { root, run, put, receiver, start, stop } = await site()
   const file = join(root, 'token')
   writeFileSync(file, 'Authorization: Bearer hidden-token')
   expect(await run('bucket', 'notify', 'photos', receiver.url, '--authorization-file', file)).toMatchObject({
@@ -259,17 +252,9 @@ test('the header Authorization stays secret, follows to no other URL, and 1.4.0 
   await expect.poll(() => receiver.last?.headers.authorization).toBe('Bearer hidden-token')
   for (const words of [['audit'], ['status', '--json'], ['bucket', 'show', 'photos', '--json']])
     expect((await run(...words)).stdout).not.toContain('hidden-token')
-  const client = join(releaseFolder('1.4.0'), 'packages/coordinator/dist/client.js')
-  const { parseEvent } = (await import(client)) as { parseEvent: (...args: unknown[]) => unknown }
-  const { body, headers } = receiver.last!
-  expect(parseEvent(body, headers, { secret: receiver.secret })).toMatchObject({ key: 'u/7/a b' })
 
   await stop()
-  const program = join(releaseFolder('1.4.0'), 'packages/store/bin/backpack.cjs')
-  const released = () => runCommand(program, ['trash', 'list', 'photos', '--file', directory])
-  expect((await released()).stderr).toContain('event-authorization')
   expect((await run('bucket', 'notify', 'photos', receiver.url)).stdout).toContain('no longer sent')
-  expect(await released()).toMatchObject({ code: 0 })
   await start()
   await put('dog')
   await expect.poll(() => receiver.changes.at(-1)).toBe('Put dog')

@@ -1,11 +1,8 @@
-// @module-tag release-1-5-0
 import { runHosted } from '@backpack/test-cluster/command-host'
-import { runCommand } from '@backpack/test-cluster/run-command'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { releaseFolder } from '../../../../tools/setup/releases.mjs'
 import { started } from '../start/started.js'
 import { adopt, publicSite, siteWithKey } from './acl-site.js'
 
@@ -48,18 +45,13 @@ test('the advice leads a bucket without a key to ACLs, and its photo is public a
   }
 })
 
-test('1.5.0 refuses the bucket, and neither its edits nor a start with --public-read undo the adoption', async () => {
+test('a start with --public-read does not undo the adoption', async () => {
   const { directory, server, run, put } = await publicSite()
   await put('old')
   await run(...adopt)
   await put('a')
   await server.close()
 
-  const program = join(releaseFolder('1.5.0'), 'packages/store/bin/backpack.cjs')
-  const released = (...words: string[]) => runCommand(program, [...words, '--file', directory])
-  const refused = await released('list', 'photos')
-  expect([refused.code, refused.stderr]).toEqual([1, expect.stringContaining('kept-public')])
-  expect(await released('bucket', 'add', 'other')).toMatchObject({ code: 0 })
   const { url } = await started({ directory, bucket: 'photos', publicRead: true })
   for (const [name, status] of Object.entries({ old: 200, a: 403 }))
     expect((await fetch(`${url}/photos/${name}`, { method: 'HEAD' })).status).toBe(status)

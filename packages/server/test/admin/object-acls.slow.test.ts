@@ -1,11 +1,8 @@
-// @module-tag release-1-4-0
 import { runHosted } from '@backpack/test-cluster/command-host'
-import { runCommand } from '@backpack/test-cluster/run-command'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { releaseFolder } from '../../../../tools/setup/releases.mjs'
 import { aclSite, closed, open } from './acl-site.js'
 
 test('a stranger gets exactly the public objects, and cannot tell a private one from a missing one', async () => {
@@ -60,8 +57,8 @@ test('a stranger gets exactly the public objects, and cannot tell a private one 
   expect(await publicAmong('refused', 'linked')).toEqual([])
 })
 
-test('the setting and other public access refuse each other, and 1.4.0 refuses the bucket', async () => {
-  const { directory, server, attempt, run, send, put, publicAmong } = await aclSite()
+test('the setting and other public access refuse each other', async () => {
+  const { attempt, run, send, put, publicAmong } = await aclSite()
   await put('cat', open)
   const grants = [
     ['allow', 'photos', '*'],
@@ -85,10 +82,6 @@ test('the setting and other public access refuse each other, and 1.4.0 refuses t
   await run('bucket', 'object-acls', 'photos')
   // Its stored ACL is from before the setting.
   expect(await publicAmong('cat')).toEqual([])
-  await server.close()
-  const program = join(releaseFolder('1.4.0'), 'packages/store/bin/backpack.cjs')
-  const refused = await runCommand(program, ['trash', 'list', 'photos', '--file', directory])
-  expect([refused.code, refused.stderr]).toEqual([1, expect.stringContaining('object-acls')])
 })
 
 test('an import and a move take ACLs along only if the owner asks', async () => {

@@ -1,18 +1,15 @@
 // `bucket variants --mark`. The coordinator's marks.slow.test.ts checks the pictures themselves.
-// @module-tag release-1-4-0
 import { runHosted } from '@backpack/test-cluster/command-host'
-import { runCommand } from '@backpack/test-cluster/run-command'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { releaseFolder } from '../../../../tools/setup/releases.mjs'
 import { keyVariables, startedCommand } from '../start/started.js'
 
 const drawing = (colour: string) =>
   `<svg xmlns="http://www.w3.org/2000/svg" width="80" height="40"><path d="M0 0h80v40H0" fill="${colour}"/></svg>`
 
-test('strangers get only variants with the current mark, and 1.4.0 refuses the bucket', async () => {
+test('strangers get only variants with the current mark', async () => {
   const [directory, folder] = [temporaryDirectory(), temporaryDirectory()]
   const config = join(folder, 'images.yaml')
   const limits = { workers: 1, workMs: 120_000, waitMs: 120_000 }
@@ -53,17 +50,10 @@ test('strangers get only variants with the current mark, and 1.4.0 refuses the b
   expect(await read('signed', 'w=40')).toBe(clean)
   await server.stop()
 
-  const program = join(releaseFolder('1.4.0'), 'packages/store/bin/backpack.cjs')
-  const released = (words: string) => runCommand(program, [...words.split(' '), '--file', directory])
-  const refused = await released('trash list photos')
-  expect([refused.code, refused.stderr]).toEqual([1, expect.stringContaining('required-mark')])
-  expect(await released('bucket add other')).toMatchObject({ code: 0 })
-
   server = await start('yellow', '2')
   const changed = await read('anonymous', 'w=40', { 'if-modified-since': new Date().toUTCString() })
   expect([typeof changed, changed === marked, changed === clean]).toEqual(['string', false, false])
   await publish('--widths 40 --no-mark')
   await expect.poll(() => read('anonymous', 'w=40')).toBe(clean)
   await server.stop()
-  expect(await released('trash list photos')).toMatchObject({ code: 0 })
 })

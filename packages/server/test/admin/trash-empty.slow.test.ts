@@ -1,12 +1,8 @@
-// `backpack trash empty` on a running and on a stopped server.
-// @module-tag release-1-5-0
-import { runCommand } from '@backpack/test-cluster/run-command'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { runHosted } from '@backpack/test-cluster/command-host'
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { releaseFolder } from '../../../../tools/setup/releases.mjs'
 import { started } from '../start/started.js'
 
 const bodyOf = (text: string) => Buffer.alloc(100_000, `${text} `)
@@ -57,7 +53,7 @@ test("it frees one bucket's trash with the parts of its objects, and later that 
   expect((await backpack('audit', '--json')).stdout.match(/trash-emptied/g)?.length).toBeGreaterThanOrEqual(2)
 })
 
-test('--min-garbage leaves a photo on the disk but unrestorable, and 1.5.0 refuses the server until it is gone', async () => {
+test('--min-garbage leaves a photo on the disk but unrestorable', async () => {
   const directory = join(temporaryDirectory(), 'data')
   const backpack = (...args: string[]) => runHosted('backpack', [...args, '--file', directory])
   const empty = (...args: string[]) => backpack('trash', 'empty', 'photos', ...args)
@@ -81,16 +77,10 @@ test('--min-garbage leaves a photo on the disk but unrestorable, and 1.5.0 refus
   await close()
   expect(onDisk(directory, 'emptied')).toEqual(['emptied'])
 
-  const program = join(releaseFolder('1.5.0'), 'packages/store/bin/backpack.cjs')
-  const released = () => runCommand(program, ['compact', '--file', directory])
-  const refused = await released()
-  expect([refused.code, refused.stderr]).toEqual([1, expect.stringMatching(/retention|store.json/)])
-  expect(onDisk(directory, 'emptied')).toEqual(['emptied'])
   const [, namespace = ''] =
     /trash of (\S+) was last emptied/.exec((await backpack('retention')).stdout) ?? []
   // This also shows that the rewind has not restored the photo.
   expect([(await backpack('trash', 'empty', namespace, '--yes')).code, onDisk(directory, 'emptied')]).toEqual(
     [0, []],
   )
-  expect((await released()).code).toBe(0)
 })

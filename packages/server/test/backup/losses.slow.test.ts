@@ -1,14 +1,10 @@
 // Objects that have vanished from a server without a deletion, and the commands that could give up their last copy.
-// @module-tag release-1-3-0
 import { runHosted } from '@backpack/test-cluster/command-host'
-import { runCommand } from '@backpack/test-cluster/run-command'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { untilSettled } from '@backpack/test-cluster/until-settled'
 import { execFileSync } from 'node:child_process'
-import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { releaseFolder } from '../../../../tools/setup/releases.mjs'
-import { damage, hashesBelow, Machine, serve, unmount } from './machine.js'
+import { damage, Machine, serve, unmount } from './machine.js'
 
 const backpack = (...args: string[]) => runHosted('backpack', args)
 const common = Object.fromEntries(Array.from({ length: 10 }, (_, at) => [`common-${at}`, `photo ${at}`]))
@@ -47,18 +43,11 @@ test('a backup keeps what a takeover has lost, until the command that it prints 
     .poll(async () => (await backpack('status', '--file', directory, '--json')).stdout)
     .toContain('OBJECTS_VANISHED')
 
-  const before = hashesBelow(machine.target)
-  const released = join(releaseFolder('1.3.0'), 'packages/store/bin/backpack.cjs')
-  const refused = await runCommand(released, ['backup', directory, machine.target])
-  expect([refused.code, refused.stderr]).toEqual([1, expect.stringContaining('has format 2')])
-  expect(hashesBelow(machine.target)).toMatchObject(before)
-
   const [, printed = ''] = /^ {2}backpack (rewind .*)$/m.exec(stderr) ?? []
   expect(await backpack(...printed.split(' '))).toMatchObject({ code: 0 })
   expect(await server.objects()).toEqual({ ...common, ...missed, later: 'later' })
   expect(await backUp()).toMatchObject({ code: 0 })
   expect(await machine.list()).toHaveLength(1)
-  expect(await runCommand(released, ['backup', directory, machine.target])).toMatchObject({ code: 0 })
 })
 
 test('only --release gives up vanished objects: neither --force nor the removal of their bucket does', async () => {

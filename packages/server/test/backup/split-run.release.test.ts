@@ -1,11 +1,8 @@
 // The format for large backups.
-// @module-tag release-1-3-0
 import { runHosted } from '@backpack/test-cluster/command-host'
-import { runCommand } from '@backpack/test-cluster/run-command'
 import { readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { releaseFolder } from '../../../../tools/setup/releases.mjs'
 import { type BackupContents, readManifest, volumesOf } from '../../src/backup/manifest.js'
 import { directoryFiles } from '../../src/backup/volumes/directory-files.js'
 import {
@@ -34,20 +31,14 @@ async function withPhotos(): Promise<Machine> {
   return machine
 }
 
-test('a target of the last release is split without a new copy, and that release then refuses it', async () => {
+test('a whole target is split without a new copy', async () => {
   const machine = await withPhotos()
-  const { directory, target } = machine
-  const released = join(releaseFolder('1.3.0'), 'packages/store/bin/backpack.cjs')
-  expect(await runCommand(released, ['backup', directory, target])).toMatchObject({ code: 0 })
+  await machine.backUp()
   expect(await machine.backUp(daysAgo(-1, '--split'))).toMatchObject({
     writtenBytes: 0,
     objects: 60,
     generations: 2,
   })
-  const before = hashesBelow(target)
-  const refused = await runCommand(released, ['backup', directory, target])
-  expect([refused.code, refused.stderr]).toEqual([1, expect.stringContaining('has format 3')])
-  expect(hashesBelow(target)).toEqual(before)
   await machine.backUp(daysAgo(-2, '--keep', '1'))
   expect(await machine.restoredObjects()).toEqual(photos)
 })

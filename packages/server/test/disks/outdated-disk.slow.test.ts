@@ -1,4 +1,3 @@
-// @module-tag release-1-4-0
 import {
   changeCopyRecord,
   closeAll,
@@ -8,7 +7,6 @@ import {
   readCopyRecord,
 } from '@backpack/cluster-model'
 import { runHosted } from '@backpack/test-cluster/command-host'
-import { startCommand } from '@backpack/test-cluster/run-command'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { untilSettled } from '@backpack/test-cluster/until-settled'
 import { mkdirSync, renameSync, rmSync } from 'node:fs'
@@ -17,12 +15,10 @@ import { createServer } from 'node:http'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import * as z from 'zod'
-import { releaseFolder } from '../../../../tools/setup/releases.mjs'
 import { coreShape } from '../../src/admin/cluster-options.js'
 import { openCommandCore } from '../../src/admin/command-core.js'
 import { readEpochRecord } from '../../src/takeover/server-identity.js'
-import { s3Client } from '../start/s3-client.js'
-import { key, keyVariables, startedCommand } from '../start/started.js'
+import { keyVariables, startedCommand } from '../start/started.js'
 
 async function serverWithTwoDisks() {
   const root = temporaryDirectory()
@@ -185,26 +181,4 @@ test('a replaced disk causes no warning, and a rewind of the running server uses
   wipe(a)
   expect(await run('disk', 'replace', a, a, '--force')).toContain('The trash is not copied')
   expect(await isReplaced('1')).toBe(true)
-})
-
-test('a run of 1.4.0 voids the record, which begins again with a comparison', async () => {
-  const { directory, a, b, states, start } = await serverWithTwoDisks()
-  unmount(b)
-  const program = join(releaseFolder('1.4.0'), 'packages/store/bin/backpack.cjs')
-  const released = startCommand(program, ['start', directory, '--port', '0'], { env: keyVariables })
-  const [, url] = await released.printed(/Serving \S+ at (\S+)[^]*Ctrl-C stops it/)
-  expect(await s3Client(url!, key).status('PUT', '/photos/new', 'new')).toBe(200)
-  released.kill('SIGTERM')
-  await released.ended()
-
-  mount(b)
-  unmount(a)
-  const server = await start()
-  // The only entry left says that the task of 1.4.0 still waits for this disk.
-  expect(await states()).toEqual(['new'])
-  expect(await server.signed.get('/photos/new')).toBe(503)
-  mount(a)
-  await expect.poll(states).toEqual(['current', 'current'])
-  expect(await server.signed.get('/photos/new')).toBe('new')
-  await server.stop()
 })

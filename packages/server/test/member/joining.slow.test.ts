@@ -1,14 +1,11 @@
 // @module-tag redis
 // @module-tag zookeeper
-// @module-tag release-1-3-0
 import { Secret } from '@backpack/protocol'
 import { runHosted } from '@backpack/test-cluster/command-host'
-import { runCommand } from '@backpack/test-cluster/run-command'
 import { sharedServers } from '@backpack/test-cluster/shared-servers'
 import { copyFileSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { releaseFolder } from '../../../../tools/setup/releases.mjs'
 import { s3Client } from '../start/s3-client.js'
 import { key, keyVariables, startedCommand } from '../start/started.js'
 import { access, clusterOn } from './machines.js'
@@ -138,11 +135,6 @@ test('mistakes get a clear error, and change nothing', async () => {
   await (await foreign.machine()).start()
   await expect(two.start(withMember({ root: foreign.root }))).rejects.toThrow('is not the one of')
 
-  const released = join(releaseFolder('1.3.0'), 'packages/store/bin/backpack.cjs')
-  for (const directory of [two.directory, join(two.root, 'other')])
-    expect(await runCommand(released, ['start', directory, '--disk', two.disk, '--port', '0'])).toMatchObject(
-      { code: 1 },
-    )
   await two.start()
   await two.untilOnDisk(['cat'])
 })

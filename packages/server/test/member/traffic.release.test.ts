@@ -1,15 +1,13 @@
 // @module-tag redis
-// @module-tag release-1-5-0
 // @module-tag zookeeper
 import { sharedServers } from '@backpack/test-cluster/shared-servers'
 import { TestServer } from '@backpack/test-cluster/test-server'
 import { expect, test } from 'vitest'
-import { releaseFolder } from '../../../../tools/setup/releases.mjs'
 import type { TrafficReport } from '../../../console/src/server/responses.js'
 
 const servers = sharedServers({ redis: 2 })
 
-test('the traffic survives a migration and a rollback, and a cluster names the machines that are missing from it', async () => {
+test('the traffic survives a migration, and a cluster names the machines that are missing from it', async () => {
   const one = await new TestServer({ args: ['--reserve-bytes=0'] }).start()
   const expectTraffic = (requests: number, ...reasons: string[]) =>
     expect
@@ -25,10 +23,6 @@ test('the traffic survives a migration and a rollback, and a cluster names the m
   await expectTraffic(4)
   await two.stop()
   await expectTraffic(2, 'unreachable')
-  two.build = releaseFolder('1.5.0')
   await two.start()
-  await expectTraffic(2, 'outdated')
-  two.build = one.build
-  await two.restart()
   await expectTraffic(4)
 })

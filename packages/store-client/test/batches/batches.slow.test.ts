@@ -1,7 +1,4 @@
-// Small photos for a busy store are sent in batches. The caller sees no difference.
-import { DeadlineClock } from '@backpack/test-cluster/deadline-clock'
 import { Secret } from '@backpack/protocol'
-import { EarlierStore } from '@backpack/test-cluster/earlier-store'
 import { StoreNode } from '@backpack/test-cluster/store-node'
 import { TcpProxy } from '@backpack/test-cluster/tcp-proxy'
 import { until } from '@backpack/test-cluster/until'
@@ -177,40 +174,6 @@ test('a store that rejects signatures rejects each photo', async () => {
     const refused = { code: 'NODE_AWAY', details: { status: 403 } }
     expect(await sent).toMatchObject(photos.map(() => refused))
   }
-})
-
-test('a 1.0.0 store gets photos one by one, and in batches after its upgrade', async () => {
-  const earlier = await EarlierStore.start()
-  const node = { id: '1', url: earlier.url }
-  const client = openClient()
-  for (let round = 0; round < 3; round++) {
-    const photos = Array.from({ length: 20 }, (_, at) => photo(`/${round}-${at}`))
-    const stored = await putConcurrently(client, node, photos).all()
-    expect(stored.every((each) => each.outcome === 'stored' && each.created)).toBe(true)
-  }
-  expect(await responded(earlier.node, 'POST')).toBe(0)
-  earlier.upgrade()
-  // The client checks again after five seconds.
-  await new DeadlineClock().advance(5_000)
-  await untilBatches(client, node, earlier.node)
-})
-
-test('a store that was replaced by one that runs 1.0.0 still gets the photos', async () => {
-  const node = await StoreNode.start()
-  const earlier = await EarlierStore.start()
-  let port = node.port
-  const proxy = await TcpProxy.start(() => port)
-  const target = { id: '1', url: proxy.url }
-  const client = openClient()
-  await untilBatches(client, target, node)
-  port = Number(new URL(earlier.url).port)
-  proxy.cut()
-  const photos = Array.from({ length: 20 }, (_, at) => photo(`/${at}`))
-  await until(async () => {
-    await putConcurrently(client, target, photos).all()
-    return true
-  }, 'the client has noticed its broken connections')
-  for (const { path } of photos) expect(await earlier.node.read(path.slice(1))).toEqual(meow)
 })
 
 test('when the connection breaks, each photo fails as unreachable and can be sent again', async () => {

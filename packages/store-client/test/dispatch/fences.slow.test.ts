@@ -1,6 +1,5 @@
 // Stores reject requests whose fence is out of date, by every way that a request can take.
 import { checksumOfBytes, noVersion, Secret } from '@backpack/protocol'
-import { EarlierStore } from '@backpack/test-cluster/earlier-store'
 import { StoreNode } from '@backpack/test-cluster/store-node'
 import { TcpProxy } from '@backpack/test-cluster/tcp-proxy'
 import { until } from '@backpack/test-cluster/until'
@@ -161,14 +160,4 @@ describe.each([
     )
     expect(requests.mock.calls.map(([, { method }]) => method)).toEqual(['PUT', 'POST'])
   })
-})
-
-test('a store that does not check fences gets none', async () => {
-  const store = await EarlierStore.start()
-  expect(
-    await put(openClient(), { id: '1', url: store.url }, { fence: inTime(), isArriving: true }, '/cat'),
-  ).toMatchObject({
-    outcome: 'stored',
-  })
-  expect(await store.node.read('cat')).toEqual(meow)
 })

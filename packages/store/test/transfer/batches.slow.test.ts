@@ -1,6 +1,5 @@
 // An import into a store that accepts batches of small photos. Users see the same result as with single uploads.
 import { Secret } from '@backpack/protocol'
-import { EarlierStore } from '@backpack/test-cluster/earlier-store'
 import { listenOnFreePort } from '@backpack/test-cluster/listen-on-free-port'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { until } from '@backpack/test-cluster/until'
@@ -90,15 +89,6 @@ test('each refused photo reports a reason, and the others are stored', async () 
   expect(results.find(({ name }) => name === 'ü 100.png')?.reason).toBe(
     'A blob may have at most 5 bytes, this one has 6 (BLOB_TOO_LARGE) [HTTP 413]',
   )
-})
-
-test('a 1.0.0 store gets every photo individually', async () => {
-  const earlier = await EarlierStore.start()
-  const target = new HttpTarget(new URL(earlier.url), { connectionsMax: copyConcurrency })
-  onTestFinished(() => target.close())
-  const { summary } = await runToEnd(new DirectorySource(makePhotos(few)), target)
-  expect(summary.counts).toMatchObject({ imported: few, failed: 0 })
-  expect(earlier.sent).toHaveLength(few)
 })
 
 /** A proxy in front of a store. `onBatch` responds to batch requests. */

@@ -18,7 +18,7 @@ const daemonEntries = {
   replicator: { 'cli/main': 'src/cli/main.ts' },
 }
 
-/** Returns a temporary workspace whose daemons have the bug, for `formerWorkspace` of a `TestCluster`. */
+/** Returns a temporary workspace whose daemons have the bug, for `workspace` of a `TestCluster`. */
 export async function buildMutant(mutant: Omit<Mutant, 'suite'>): Promise<string> {
   const workspace = temporaryDirectory()
   const plugin: Plugin = {

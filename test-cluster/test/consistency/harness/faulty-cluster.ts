@@ -68,7 +68,7 @@ export class FaultyCluster implements AsyncDisposable {
       ...{ coordinators: 0, replicators: 0, redises: 1, s3: true },
       storeArguments: ['--reserve-bytes', '0', '--name-index'],
       env: { NODE_OPTIONS: `--import=${preload}`, BACKPACK_TEST_SETTINGS: folder },
-      ...(workspace === undefined ? {} : { formerWorkspace: workspace }),
+      ...(workspace === undefined ? {} : { workspace }),
       ...(logDirectory === undefined ? {} : { logDirectory }),
     })
     const faulty = new FaultyCluster(cluster, directory, bucketCount)

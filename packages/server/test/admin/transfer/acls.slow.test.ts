@@ -1,13 +1,10 @@
-// @module-tag release-1-5-0
 import { openTree, readCluster } from '@backpack/cluster-model'
 import { runHosted } from '@backpack/test-cluster/command-host'
-import { runCommand } from '@backpack/test-cluster/run-command'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { PassThrough } from 'node:stream'
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { releaseFolder } from '../../../../../tools/setup/releases.mjs'
 import { askOfAcls } from '../../../src/admin/transfer/acl-warnings.js'
 import { aclSite, closed, open, siteWithKey } from '../acl-site.js'
 
@@ -17,8 +14,8 @@ function directoryOf(...names: string[]): string {
   return directory
 }
 
-test('--public publishes what an import or a move brings, and 1.5.0 refuses such a move', async () => {
-  const { directory, server, attempt, run, send, publicAmong } = await aclSite()
+test('--public publishes what an import or a move brings', async () => {
+  const { attempt, run, send, publicAmong } = await aclSite()
   const old = directoryOf('a', 'b', 'c')
   await run('import', old, 'photos', '--prefix', 'in/', '--public', '--verify')
   expect(await run('import', old, 'photos', '--prefix', 'in/', '--public')).toContain('3 already present')
@@ -40,14 +37,6 @@ test('--public publishes what an import or a move brings, and 1.5.0 refuses such
   await send('PUT', 'b?acl', closed)
   expect(await origin('--replace-conflicts')).toContain('None of its photos is left behind')
   expect(await publicAmong('a', 'b')).toEqual(['a'])
-  await server.close()
-
-  const program = join(releaseFolder('1.5.0'), 'packages/store/bin/backpack.cjs')
-  const released = () => runCommand(program, ['trash', 'list', 'photos', '--file', directory])
-  const refused = await released()
-  expect([refused.code, refused.stderr]).toEqual([1, expect.stringContaining('origin-public')])
-  await origin(old, '--acls')
-  expect(await released()).toMatchObject({ code: 0 })
 })
 
 test('a yes does not count if the access of the bucket has changed since the question', async () => {

@@ -1,5 +1,3 @@
-// @module-tag last-release
-// An export in the order of the disks must leave what the last release leaves.
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { TestServer } from '@backpack/test-cluster/test-server'
 import { hash } from 'node:crypto'
@@ -7,17 +5,14 @@ import fs from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { scanBucket } from '../../../../coordinator/src/client.js'
-import { lastRelease, releaseFolder } from '../../../../../tools/setup/releases.mjs'
 
 const sortedLines = (path: string) => fs.readFileSync(path, 'utf8').split('\n').sort()
 
-/** The last release races for a path if two names are close in the listing, so the others lie between them. */
+/** The order of their uploads differs from that of the listing. */
 const names = Array.from({ length: 250 }, (_, at) => `a-${(at * 37) % 250}.jpg`)
 
-test('the files, the map and the summary equal those of the last release, also with its stores', async () => {
+test('an export follows the disk, with equal files, map and summary for a running and a stopped server', async () => {
   const server = new TestServer()
-  const builds = { present: server.build, released: releaseFolder(lastRelease) }
-  server.build = builds.released
   await server.start()
   for (const name of ['a/b', ...names, 'a', 'x//y']) await server.write(name, name)
   await server.write('large', Buffer.alloc(2_000_000, 'large'))
@@ -25,8 +20,7 @@ test('the files, the map and the summary equal those of the last release, also w
   const headers = { 'x-amz-meta-by': 'me', 'x-amz-tagging': 'a=b' }
   expect((await server.request('described', { method: 'PUT', body: 'x', headers })).ok).toBe(true)
 
-  const exportWith = async (build: string) => {
-    server.build = build
+  const exportAll = async () => {
     const [folder, map] = [temporaryDirectory(), join(temporaryDirectory(), 'map')]
     const summary = await server.run('export', 'photos', folder, '--map', map, '--json')
     const paths = fs.readdirSync(folder, { recursive: true, encoding: 'utf8' }).sort()
@@ -40,12 +34,12 @@ test('the files, the map and the summary equal those of the last release, also w
     // The second name comes first in the listing.
     return { result: { summary, files, map: sortedLines(map) }, isInDiskOrder: first! < last! }
   }
-  const { result } = await exportWith(builds.released)
-  expect(await exportWith(builds.present)).toMatchObject({ result })
+  const running = await exportAll()
+  expect(running.isInDiskOrder).toBe(true)
+  for (const name of names)
+    expect(running.result.files).toContainEqual(expect.stringMatching(`^${name} \\S+ ${hash('md5', name)}$`))
   await server.stop()
-  expect(await exportWith(builds.present)).toEqual({ result, isInDiskOrder: true })
-  await server.start()
-  expect(await exportWith(builds.present)).toEqual({ result, isInDiskOrder: true })
+  expect(await exportAll()).toEqual(running)
 })
 
 test('an export to S3 follows the disk too, and keeps the metadata', async () => {

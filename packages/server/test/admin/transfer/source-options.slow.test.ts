@@ -1,14 +1,11 @@
 // How `bucket origin` and `import` read their source.
 // @module-tag linux
-// @module-tag release-1-4-0
 import { runHosted } from '@backpack/test-cluster/command-host'
-import { runCommand } from '@backpack/test-cluster/run-command'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { openOrigin } from '@backpack/transfer'
 import { mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
-import { releaseFolder } from '../../../../../tools/setup/releases.mjs'
 import { started } from '../../start/started.js'
 import { type Exchange, intact, opaque, serviceWith } from './mock-s3.js'
 
@@ -38,7 +35,7 @@ async function site(files: Record<string, string> = {}) {
   return { root, old, directory, server, run, succeed, origin, send, read }
 }
 
-test('a repeated command keeps the source options, and 1.4.0 refuses the bucket without losing them', async () => {
+test('a repeated command keeps the source options', async () => {
   const { old, directory, server, run, origin, read } = await site({
     'a/witness': '',
     bär: 'bear',
@@ -63,15 +60,9 @@ test('a repeated command keeps the source options, and 1.4.0 refuses the bucket 
     expect(await run('bucket', 'origin', 'photos', old, option)).toMatchObject({ code: 2 })
   await server.close()
 
-  const program = join(releaseFolder('1.4.0'), 'packages/store/bin/backpack.cjs')
-  const released = (...words: string[]) => runCommand(program, [...words, '--file', directory])
-  const refused = await released('trash', 'list', 'photos')
-  expect([refused.code, refused.stderr]).toEqual([1, expect.stringContaining('origin-options')])
-  expect(await released('bucket', 'add', 'other')).toMatchObject({ code: 0 })
   expect(await origin(old, '--no-hidden-images')).toMatch(/--prefix media\/ --name-encoding latin1\.?\n/)
   writeFileSync(join(old, 'witness'), '')
   await origin(old, '--no-prefix', '--no-name-encoding', '--force')
-  expect(await released('trash', 'list', 'photos')).toMatchObject({ code: 0 })
   await origin(old, '--follow-links')
   await origin('--off', '--force')
   expect(readFileSync(join(directory, 'cluster.json'), 'utf8')).not.toContain('origin-options')

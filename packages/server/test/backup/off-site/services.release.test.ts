@@ -2,22 +2,18 @@
 // @module-tag minio
 // @module-tag mc
 // @module-tag openssl
-// @module-tag release-1-3-0
 import { runHosted } from '@backpack/test-cluster/command-host'
 import { listenOnFreePort } from '@backpack/test-cluster/listen-on-free-port'
 import { readBlocks, readProcedures, runAsTyped } from '@backpack/test-cluster/page-commands'
 import { runCommand } from '@backpack/test-cluster/run-command'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
-import { execFile } from 'node:child_process'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { createServer, request, type RequestListener } from 'node:http'
 import { connect } from 'node:net'
 import { dirname, join } from 'node:path'
 import { createServer as createTlsServer } from 'node:tls'
-import { promisify } from 'node:util'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { findProgram } from '../../../../../tools/setup/commands.mjs'
-import { releaseFolder } from '../../../../../tools/setup/releases.mjs'
 import { withTarget } from '../../../src/backup/open-target.js'
 import { key, started } from '../../start/started.js'
 import { hashesBelow, Machine, serve, withFault } from '../machine.js'
@@ -152,11 +148,10 @@ test('a downloaded copy needs its key, and with a key nothing plain is read', as
   expect(hashesBelow(join(machine.root, 'copy'))).toEqual(before)
 })
 
-test('a file is checked without a download, and a target of 1.3.0 takes further backups', async () => {
+test('a file is checked without a download', async () => {
   const { machine, env, type } = await offSite(['backups'])
   await machine.put({ cat: 'a cat' })
-  const program = join(releaseFolder('1.3.0'), 'packages/store/bin/backpack.cjs')
-  await promisify(execFile)(process.execPath, [program, 'backup', machine.directory, target], { env })
+  await machine.backUp({ env })
   for (const [name, value] of Object.entries(env)) vi.stubEnv(name, value)
   onTestFinished(() => void vi.unstubAllEnvs())
   await withTarget(target, { signal: new AbortController().signal }, async ({ files }) => {

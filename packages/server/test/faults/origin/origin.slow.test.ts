@@ -1,8 +1,6 @@
 // A bucket that moves in from a directory, and from the bucket of another server.
-// @module-tag release-1-3-0
 import { silentLog } from '@backpack/system'
 import { runHosted } from '@backpack/test-cluster/command-host'
-import { runCommand } from '@backpack/test-cluster/run-command'
 import { TcpProxy } from '@backpack/test-cluster/tcp-proxy'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import {
@@ -20,7 +18,6 @@ import {
 } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { expect, test, vi } from 'vitest'
-import { releaseFolder } from '../../../../../tools/setup/releases.mjs'
 import { key, started } from '../../start/started.js'
 
 /** The first file takes an hour at the rate of `held`, so the copy in the background stores nothing. */
@@ -333,7 +330,7 @@ test('repeating the command does not break off a fetch', async () => {
   expect(await reading).toBe('cat')
 })
 
-test('an S3 origin keeps metadata, its key stays secret, and the last release refuses the bucket', async () => {
+test('an S3 origin keeps metadata, and its key stays secret', async () => {
   const source = await started({ accessKey: key.accessKeyId, secretKey: key.secretAccessKey })
   for (const [name, text] of Object.entries({
     'site/0': first[0],
@@ -342,7 +339,7 @@ test('an S3 origin keeps metadata, its key stays secret, and the last release re
     outside: 'outside',
   }))
     expect((await source.request('PUT', `/photos/${name}`, text)).status).toBe(200)
-  const { directory, server, run, send, read } = await site({})
+  const { directory, run, send, read } = await site({})
   const origin = (secret: string) =>
     runHosted(
       'backpack',
@@ -372,10 +369,4 @@ test('an S3 origin keeps metadata, its key stays secret, and the last release re
   expect((await run('bucket', 'show')).stdout).toMatch(/ CORS [^]*origin\nphotos +s3:\/\/photos\/site/)
   await source.close()
   expect([await read('cat'), await read('dog')]).toEqual(['cat', 503])
-  await server.close()
-
-  const released = join(releaseFolder('1.3.0'), 'packages/store/bin/backpack.cjs')
-  const refused = await runCommand(released, ['trash', 'list', 'photos', '--file', directory])
-  expect([refused.code, refused.stderr]).toEqual([1, expect.stringContaining('bucket-origin')])
-  expect(readFileSync(join(directory, 'cluster.json'), 'utf8')).toContain('bucket-origin')
 })

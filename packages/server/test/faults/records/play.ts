@@ -28,8 +28,6 @@ export interface Sequence {
   readonly operations: readonly Operation[]
   /** Default: all troubles that can occur together. */
   readonly only?: readonly Evidence[]
-  /** The build that runs until the first operation. */
-  readonly firstBuild?: string
 }
 
 const patienceMs = Number(process.env['BACKPACK_MODEL_PATIENCE_MS'] ?? 60_000)
@@ -45,7 +43,7 @@ const rulesByFile: Record<string, RecordRules> = {
 
 export async function play(
   servers: ReturnType<typeof sharedServers>,
-  { operations, only, firstBuild }: Sequence,
+  { operations, only }: Sequence,
 ): Promise<void> {
   const chosen = Object.entries(troubles).flatMap(([name, trouble]) =>
     typeof trouble !== 'string' && (only?.includes(name as Evidence) ?? !trouble.isAlone)
@@ -54,8 +52,6 @@ export async function play(
   )
   const preload = join(import.meta.dirname, '../owner/server-preload.mjs')
   const first = new TestServer({ args: ['--keep-deleted=7d', '--reserve-bytes=0'], preload })
-  const { build } = first
-  first.build = firstBuild ?? build
   const site = {
     server: await first.start(),
     receiver: await EventReceiver.start(),
@@ -83,7 +79,6 @@ export async function play(
       chosen.flatMap(({ leave, verdict }) => (leave ? [] : [[verdict]])),
     )
     await site.server.stop()
-    site.server.build = build
     site.receiver.messages.length = 0
     for (const { leave } of chosen) await withTree(site, async (tree) => leave?.(site, tree))
 

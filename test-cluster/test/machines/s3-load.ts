@@ -1,13 +1,9 @@
-// S3 requests of every kind to a cluster whose daemons are being replaced, and a record of what they must leave behind.
+// S3 requests of every kind to a cluster whose daemons are being restarted, and a record of what they must leave behind.
 import { setTimeout as sleep } from 'node:timers/promises'
-import { setTimeout } from 'node:timers/promises'
 import { expect } from 'vitest'
 import type { HttpRequest } from '../../src/cluster/cluster-client.js'
-import type { TestCluster } from '../../src/cluster/test-cluster.js'
 import { until } from '../../src/helpers/until.js'
 
-const retryMs = 100
-const triesMax = 600
 const roundsMsMax = 300_000
 /** An unbounded rate would take the CPU from the daemons that are starting. */
 const roundMsMin = 500
@@ -15,38 +11,17 @@ const firstPart = 'p'.repeat(5 * 2 ** 20)
 
 type Sent = Pick<HttpRequest, 'body' | 'headers'>
 
-/** Anonymous S3 requests through either coordinator. */
-export class Client {
-  readonly #cluster: TestCluster
-
-  constructor(cluster: TestCluster) {
-    this.#cluster = cluster
-  }
-
-  /** The status is 0 if there was no response. */
-  async once(through: number, line: string, sent: Sent = {}) {
-    const [method, path = ''] = line.split(' ') as [NonNullable<HttpRequest['method']>, string?]
-    const response = await this.#cluster
-      .request({ url: this.#cluster.s3Urls.get(through)! }, { method, path, ...sent })
-      .catch(() => undefined)
-    return {
-      status: response?.status ?? 0,
-      etag: String(response?.headers['etag']),
-      text: String(response?.body),
-    }
-  }
-
-  /** Repeats a request after a server error, as SDKs do. */
-  async ask(through: number, line: string, sent?: Sent) {
-    for (let tries = 1; ; tries++) {
-      const response = await this.once(through, line, sent)
-      if ((response.status > 0 && response.status < 500) || tries === triesMax) return { ...response, tries }
-      await setTimeout(retryMs)
-    }
-  }
+interface Reply {
+  /** 0 if there was no response. */
+  readonly status: number
+  readonly etag: string
+  readonly text: string
 }
 
-export type LoadClient = Pick<Client, 'once' | 'ask'>
+export interface LoadClient {
+  once(through: number, line: string, sent?: Sent): Promise<Reply>
+  ask(through: number, line: string, sent?: Sent): Promise<Reply & { readonly tries: number }>
+}
 
 /** Writes of every kind to the bucket `old`. No key is written again after its round. */
 export class Load {
