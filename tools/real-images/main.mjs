@@ -38,7 +38,7 @@ async function roundTrip(directory, trees) {
   say(`• ${files.length} images, ${(bytes / mebibyte).toFixed(1)} MiB`)
   const importMs = await timed('Importing them with `backpack import`', async () => {
     for (const [prefix, folder] of Object.entries(trees)) {
-      await backpack(['import', folder, directory, '--prefix', `${prefix}/`])
+      await backpack(['import', folder, directory, '--store', '--prefix', `${prefix}/`])
     }
   })
   say(`  ${rate(files.length, bytes, importMs)}`)

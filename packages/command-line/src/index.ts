@@ -25,7 +25,6 @@ export type {
   Work,
 } from './command.js'
 export { commandsIn, nameOf } from './command.js'
-export { unmarkDashes } from './dash-arguments.js'
 export {
   imageArguments,
   imageOptionsOf,

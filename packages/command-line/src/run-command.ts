@@ -6,7 +6,7 @@ import { printNote } from './output.js'
 /** Advice for error codes whose message does not include any. */
 const advice: Readonly<Record<string, string>> = {
   DIRECTORY_NOT_EMPTY:
-    'To store and serve the files of a folder, import them: `backpack import <folder> <new directory>`.',
+    'To store and serve the files of a folder, import them: `backpack import <folder> <new directory> --store`.',
   FORMAT_UNKNOWN:
     'Check the path; `backpack serve <directory>` creates a new store. A store written by a newer version needs that version.',
   VOLUME_UNREADABLE: 'The other volumes are fine. Never delete this one: copy it somewhere safe first.',

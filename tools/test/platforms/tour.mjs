@@ -150,7 +150,7 @@ async function transfer(directory) {
   // An export that continues cuts off the line at which it was interrupted.
   const lines = join(directory, 'all.ndjson')
   fs.writeFileSync(lines, '{"name":')
-  await run(backpack, 'import', files, join(directory, 'store'))
+  await run(backpack, 'import', files, join(directory, 'store'), '--store')
   await run(backpack, 'export', join(directory, 'store'), lines, '--format', 'ndjson', '--after', '1:64')
   const names = fs
     .readFileSync(lines, 'utf8')

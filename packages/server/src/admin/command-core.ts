@@ -23,13 +23,11 @@ const withTargets = figuresSchema.extend({ byTarget: z.record(z.string(), z.numb
 interface CommandCoreOptions extends Pick<CoordinatorOptions, 'spoolDirectory' | 'limits'> {
   readonly tree: ClusterTree
   readonly closers: Closer[]
-  /** Whether a running server queues the copies that the command cannot make. */
-  readonly usesServerQueue: boolean
 }
 
 export async function openCommandCore(
   args: CoreArguments,
-  { tree, closers, usesServerQueue, spoolDirectory, limits }: CommandCoreOptions,
+  { tree, closers, spoolDirectory, limits }: CommandCoreOptions,
 ): Promise<Core> {
   const secret = await clusterSecretOf(args)
   const access = await redisAccessOf(args)
@@ -39,9 +37,8 @@ export async function openCommandCore(
     cluster: tree,
     redis: { ...access, password: access.password?.reveal() },
     clusterSecret: secret?.revealAll(),
-    // Every command needs the figures, to tell whether a disk may stand in for a missing sibling.
-    taskSink: usesServerQueue ? sink : sink && { ...sink, push: refuseTasks },
-    eventSink: usesServerQueue ? sink : undefined,
+    taskSink: sink,
+    eventSink: sink,
     spoolDirectory,
     limits,
     isCommand: true,
@@ -51,11 +48,7 @@ export async function openCommandCore(
   return core
 }
 
-function refuseTasks(): Promise<void> {
-  return Promise.reject(new ClusterError('QUEUE_AWAY', "This command does not use the server's queue"))
-}
-
-/** Sends tasks and events to the queue in the process of a running server. One of 1.2.0 has no such route, so its queue counts as unreachable. */
+/** Sends tasks and events to the queue in the process of a running server. */
 function serverQueue(tree: ClusterTree, secret: Secret): TaskSink & EventSink {
   async function send<Schema extends z.ZodType>(tasks: Parameters<typeof signTasks>[0], schema: Schema) {
     try {

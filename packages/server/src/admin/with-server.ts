@@ -40,11 +40,6 @@ export interface ServerArguments extends CoreArguments {
 export interface ServerOptions extends Pick<CoordinatorOptions, 'spoolDirectory' | 'limits'> {
   /** Ends the wait for a stopped server's directory and stores. */
   readonly signal?: AbortSignal | undefined
-  /**
-   * For the commands that `backpack-cluster` had in 1.2.0. In that program they still fail on a stopped server, and on a running one their
-   * writes need every node of the shard. Default: false.
-   */
-  readonly opensOnlyForOwner?: boolean
 }
 
 /** Calls `work`, and afterwards closes all that it has opened. Throws CliError if the file of the configuration does not exist. */
@@ -167,18 +162,12 @@ export class Server {
     return this.#queue
   }
 
-  get #mayOpen(): boolean {
-    const { args, options } = this.#context
-    return options.opensOnlyForOwner !== true || args.program === 'backpack'
-  }
-
   get #coreOptions(): Pick<CoordinatorOptions, 'spoolDirectory' | 'limits'> {
     const { spoolDirectory, limits } = this.#context.options
     return { spoolDirectory, limits: { ...commandLimits, ...limits } }
   }
 
   async #openIfStopped(): Promise<OpenServer | undefined> {
-    if (!this.#mayOpen) return undefined
     // Throws for a cluster that is not initialised.
     await this.watch()
     if ((await this.stoppedDirectory()) === undefined) return undefined
@@ -197,7 +186,7 @@ export class Server {
     if (opened !== undefined) return opened.coordinator.core as Core
     const { args, tree, closers } = this.#context
     const { openCommandCore } = await import('./command-core.js')
-    return openCommandCore(args, { ...this.#coreOptions, tree, closers, usesServerQueue: this.#mayOpen })
+    return openCommandCore(args, { ...this.#coreOptions, tree, closers })
   }
 
   #closeLater<Part extends { close(): Promise<void> | void }>(part: Part): Part {

@@ -4,7 +4,7 @@ import { nginxCommand } from './cluster-commands/nginx.js'
 import { doctorCommand, statsCommand } from './cluster-commands/inspect.js'
 import { initCommand, modelCommands } from './cluster-commands/model.js'
 import { queueCommands } from './shared-commands/queue.js'
-import { checkCommand, compactCommand, undeleteCommand } from './cluster-commands/photos.js'
+import { compactCommand, undeleteCommand } from './cluster-commands/photos.js'
 import { serverCommands } from './cluster-commands/server.js'
 import { shardCommands } from './shared-commands/shard.js'
 import { clusterOptions } from './cluster-commands/shared-options.js'
@@ -37,7 +37,6 @@ export const backpackCluster: ProgramOfCommands = {
     ...bindCommands([shardCommands, ...commonCommands, signCommand, queueCommands], withWork),
     modelCommands,
     compactCommand,
-    checkCommand,
     doctorCommand,
     statsCommand,
     ...bindCommands([whyCommand], withWork),
@@ -57,7 +56,7 @@ export const backpackCluster: ProgramOfCommands = {
       names: ['stats', 'trash', 'retention', 'compact'],
       isRare: true,
     },
-    { heading: 'Investigate', names: ['alarm', 'audit', 'check', 'lost', 'why'], isRare: true },
+    { heading: 'Investigate', names: ['alarm', 'audit', 'lost', 'why'], isRare: true },
     { heading: 'Other tasks', names: ['acl', 'sign', 'generate', 'model', 'nginx'], isRare: true },
   ],
   examples: [

@@ -22,7 +22,7 @@ import { everydayCommands, occasionalCommands } from './server-commands/shared.j
 import { exportCommand, importCommand } from './server-commands/transfer.js'
 import { listCommand } from './server-commands/list.js'
 import { getCommand, infoCommand } from './server-commands/read-object.js'
-import { withServerFallback } from './server-commands/server-fallback.js'
+import { onlyForStore } from './server-commands/server-or-store.js'
 
 /** These work on a single store. Some also have a form for a server. */
 const storeCommands = [
@@ -32,15 +32,13 @@ const storeCommands = [
   undeleteCommand,
   compactCommand,
   erasedCommand,
-  serveCommand,
+  onlyForStore(serveCommand),
   uploadCommand,
   getCommand,
   infoCommand,
-  volumesCommand,
+  onlyForStore(volumesCommand),
   dumpIndexCommand,
-  checkCommand,
-  rebuildCommand,
-  holdCommand,
+  ...[checkCommand, rebuildCommand, holdCommand].map(onlyForStore),
 ]
 
 const recoveryCommands = [backupCommand, restoreCommand, takeoverCommand, migrateCommand]
@@ -69,7 +67,7 @@ export const backpack: ProgramOfCommands = {
       ],
     },
   ],
-  commands: [...serverCommands, doctorCommand, ...storeCommands.map(withServerFallback)],
+  commands: [...serverCommands, doctorCommand, ...storeCommands],
   sections: [
     { heading: 'Run a server', names: ['start', 'status', 'doctor', 'disk'] },
     { heading: 'Manage photos and access', names: ['bucket', 'key', 'list', 'import', 'export'] },
@@ -100,6 +98,8 @@ export const backpack: ProgramOfCommands = {
     ['$0 serve ./store', 'Serve a single store on http://127.0.0.1:10001/'],
   ],
   epilogue: [
+    'A command works on a single store if you give --url, or the directory of a store. Otherwise it works on the server in --file, BACKPACK_FILE or ./data.',
+    '',
     'As in 2013:',
     '  backpack <path> <listen host> <listen port> [redis host] [redis port]',
     '',

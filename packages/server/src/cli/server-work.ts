@@ -75,10 +75,6 @@ export const serverWork = {
   list: async () => (await import('../admin/run/list.js')).runList,
   get: async () => (await import('../admin/run/read-object.js')).runGetObject,
   info: async () => (await import('../admin/run/read-object.js')).runObjectInfo,
-  /** Not a command: it succeeds if the default server has the bucket. */
-  'find bucket': async () => (await import('../admin/fallback/fall-back.js')).findBucket,
-  /** Not a command: it takes over from a command for a single store that was meant for a server. */
-  'fall back': async () => (await import('../admin/fallback/fall-back.js')).fallBack,
 } satisfies Record<string, () => Promise<Work>>
 
 export type WorkName = keyof typeof serverWork

@@ -100,7 +100,7 @@ test('a stopped server gets keys, a repair and its object back, and none of it i
   expect(status).toMatchObject({ code: 0, stdout: expect.stringContaining('backpack start data') as string })
   expect(status.stdout).not.toMatch(/CRITICAL|DOWN/)
   expect((await backpackCluster(['status', '--file', directory])).stdout).toContain('CRITICAL')
-  expect((await backpackCluster(['repair', '--file', directory])).code).toBe(1)
+  expect((await backpackCluster(['repair', '--file', directory])).code).toBe(0)
 })
 
 test('with a disk missing, commands say so, write nothing to its mount point, and keep the queued copies', async () => {
@@ -221,16 +221,4 @@ test.each([
     code: 2,
     stderr: expect.stringContaining('cannot be combined') as string,
   })
-})
-
-test('a command for a single store lists a bucket, or prints the command for the server', async () => {
-  const { root, a, b, server } = await serverWithTrash()
-  const backpack = (...words: string[]) => runHosted('backpack', words, { cwd: root })
-  expect(await backpack('list', 'photos')).toMatchObject({ code: 0, stdout: 'kept\n' })
-  expect((await backpack('check', 'data', '--json')).stderr).toContain(
-    `backpack check ${a} --json\n  backpack check ${b} --json\n`,
-  )
-  expect((await backpack('get', 'kept', '--url', server.url)).stderr).toMatch(
-    /\(NoSuchBucket\)[^]*backpack get BUCKET\/kept/,
-  )
 })

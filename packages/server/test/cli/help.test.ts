@@ -33,7 +33,6 @@ const commands = [
   'model restore',
   'repair',
   'compact',
-  'check',
   'status',
   'stats',
   'why',

@@ -21,16 +21,13 @@ async function site() {
   return { server, attempt, run, cwd }
 }
 
-test('export means the bucket, and import does with --file', async () => {
-  const { server, attempt, run, cwd } = await site()
-  const { code, stderr } = await attempt('import . photos')
-  expect(stderr).toContain('--file data')
-  expect(code).toBe(2)
+test('export and import mean the bucket, even if a folder has its name', async () => {
+  const { server, run, cwd } = await site()
   await run('export photos/pets/ photos')
   await run('export photos photos')
   expect(readFileSync(join(cwd, 'photos/cat.txt'), 'utf8')).toBe('cat.txt')
   writeFileSync(join(cwd, 'photos/new.txt'), 'new')
-  await run('import photos photos --file data')
+  await run('import photos photos')
   await run('import photos/pets photos/copy --file data')
   expect(await server.keys('photos')).toEqual([
     'cat.txt',
@@ -42,7 +39,7 @@ test('export means the bucket, and import does with --file', async () => {
   await run('bucket add empty')
   mkdirSync(join(cwd, 'empty'))
   for (const store of ['empty', 'other']) {
-    await run(`import photos ${store}`)
+    await run(`import photos ${store} --store`)
     expect(existsSync(join(cwd, store, 'store.json'))).toBe(true)
   }
   expect(await server.keys('empty')).toEqual([])

@@ -27,5 +27,5 @@ test('the commands of a server name both versions, and those of a store still wo
     expect(stderr).toContain(`@backpack/store is ${manifest.version}, and @backpack/coordinator is 9.0.0`)
     expect([exitCode, existsSync(join(root, 'data'))]).toEqual([1, false])
   }
-  expect((await backpack('import', 'store/bin', 'single')).exitCode).toBe(0)
+  expect((await backpack('import', 'store/bin', 'single', '--store')).exitCode).toBe(0)
 })

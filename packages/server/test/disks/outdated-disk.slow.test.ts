@@ -44,7 +44,7 @@ async function headAsCommand(directory: string, name: string) {
   const closers: Closer[] = []
   try {
     const args = z.object(coreShape).parse({ file: directory })
-    const core = await openCommandCore(args, { tree, closers, usesServerQueue: false })
+    const core = await openCommandCore(args, { tree, closers })
     return await core.bucket('photos').head(name)
   } finally {
     await closeAll(closers)

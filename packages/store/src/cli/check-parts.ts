@@ -1,5 +1,5 @@
 // Verifies the multipart objects of buckets as far as one store can: the parts that their lists place in this store's shard must be
-// here. Lists and parts in other shards are left to `backpack-cluster check`. See docs/design/formats/buckets.md.
+// here. Lists and parts in other shards are left to `backpack-cluster bucket check`. See docs/design/formats/buckets.md.
 import { parseJson } from '@backpack/system'
 import * as z from 'zod'
 import { StoreError } from '../errors.js'

@@ -44,7 +44,7 @@ export const commandsOf2013 = {
         say: 'To try it:',
         lines: [
           'mkdir tree && echo hello > tree/hello.txt',
-          'backpack import tree ./photos',
+          'backpack import tree ./photos --store',
           'backpack-get-file-info ./photos hello.txt',
         ],
       },

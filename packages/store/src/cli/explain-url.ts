@@ -7,14 +7,14 @@ const secretAdvice =
   "Give the store's cluster secret with --cluster-secret-file or in BACKPACK_CLUSTER_SECRET, and check that the clocks agree."
 
 /** Returns an error unchanged if it is about neither a signature nor the connection. */
-export function explainUrl(error: unknown, url: URL, moreAdvice = ''): unknown {
+export function explainUrl(error: unknown, url: URL): unknown {
   const { code = '', message } = error as NodeJS.ErrnoException
   if (code === 'SIGNATURE_REQUIRED' || code === 'SIGNATURE_INVALID') {
     return new CliError(message, { advice: secretAdvice, cause: error })
   }
   if (!connectionErrors.has(code)) return error
   return new CliError(`${url.origin} cannot be reached: ${message}`, {
-    advice: `Start a store with \`backpack serve <directory>\`, or give the address of a running one with --url.${moreAdvice}`,
+    advice: `Start a store with \`backpack serve <directory>\`, or give the address of a running one with --url.`,
     cause: error,
   })
 }

@@ -102,7 +102,7 @@ async function withDaemon<Result>(
     return await work(daemon)
   } catch (thrown) {
     signal?.throwIfAborted()
-    throw explainUrl(systemErrorOf(thrown), url, ' For a server, give its data directory with --file.')
+    throw explainUrl(systemErrorOf(thrown), url)
   }
 }
 

@@ -237,6 +237,7 @@ test('the store accepts the sample command that it prints', async () => {
 test('an import into a directory has no requests to sign', async () => {
   const args = [
     'import',
+    '--store',
     temporaryDirectory(),
     temporaryDirectory(),
     '--cluster-secret-file',

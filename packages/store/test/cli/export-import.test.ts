@@ -43,7 +43,7 @@ test('what was exported to files is imported under its old names', async () => {
   const folder = temporaryDirectory()
   expect((await backpack(['export', await makeStore(), folder])).code).toBe(0)
   const directory = temporaryDirectory()
-  const imported = await backpack(['import', folder, directory, '--verify'])
+  const imported = await backpack(['import', '--store', folder, directory, '--verify'])
   expect(imported).toMatchObject({ code: 0, stdout: expect.stringContaining('Imported 5 blobs') as string })
   await expectAll(directory)
 })
@@ -57,7 +57,7 @@ test('a file and an exported blob of one name are never mixed up', async () => {
   const exported = await backpack(['export', await makeStore(), folder])
   expect(exported.code).toBe(0)
   const directory = temporaryDirectory()
-  const imported = await backpack(['import', folder, directory])
+  const imported = await backpack(['import', '--store', folder, directory])
   expect(imported.stderr).toContain('the blob pets/cat.jpg was exported to it, but there is another file')
   expect(imported.code).toBe(1)
   const store = await openStore({ path: directory, readOnly: true })
@@ -68,13 +68,16 @@ test('a file of JSON lines is imported, also with a prefix; damage is reported',
   const file = join(temporaryDirectory(), 'all.ndjson')
   expect((await backpack(['export', await makeStore(), file, '--format', 'ndjson'])).code).toBe(0)
   const directory = temporaryDirectory()
-  expect(await backpack(['import', file, directory, '--verify'])).toMatchObject({ code: 0, stderr: '' })
+  expect(await backpack(['import', '--store', file, directory, '--verify'])).toMatchObject({
+    code: 0,
+    stderr: '',
+  })
   await expectAll(directory, 'image/x-own')
 
   const text = fs.readFileSync(file, 'latin1')
   // A different first byte, and truncated.
   fs.writeFileSync(file, text.replace('"dataBase64":"Y', '"dataBase64":"Z').slice(0, -10), 'latin1')
-  const damaged = await backpack(['import', file, temporaryDirectory(), '--prefix', 'old/'])
+  const damaged = await backpack(['import', '--store', file, temporaryDirectory(), '--prefix', 'old/'])
   expect(damaged.stderr).toContain('failed: line 1: The data in the file is not what was exported')
   expect(damaged.stderr).toContain('failed: line 5: it is not a complete line of an export')
   expect(damaged.stdout).toContain('Imported 3 blobs')
@@ -82,7 +85,7 @@ test('a file of JSON lines is imported, also with a prefix; damage is reported',
 
   const [first, second = '', ...others] = text.split('\n')
   fs.writeFileSync(file, [first, second.slice(0, 30), ...others].join('\n'), 'latin1')
-  const cut = await backpack(['import', file, temporaryDirectory()])
+  const cut = await backpack(['import', '--store', file, temporaryDirectory()])
   expect(cut.stderr).toContain('failed: line 2: it is not a complete line of an export')
   expect(cut.stdout).toMatch(/^Imported 4 blobs .*, 1 failed/)
 })
@@ -119,7 +122,7 @@ test('an export saves another file that has the size and the time of a blob', as
 test('an import into a store leaves hidden files out', async () => {
   const folder = temporaryDirectory()
   for (const name of ['.env', 'cat.jpg']) fs.writeFileSync(join(folder, name), name)
-  const { stdout } = await backpack(['import', folder, temporaryDirectory(), '--json'])
+  const { stdout } = await backpack(['import', '--store', folder, temporaryDirectory(), '--json'])
   expect(JSON.parse(stdout)).toMatchObject({
     counts: { imported: 1, skipped: 1 },
     hiddenFiles: { examples: ['.env'], areLeftOut: true },

@@ -18,7 +18,7 @@ async function exportTo(target: string, path: string, ...options: string[]): Pro
 
 async function importedFrom(target: string): Promise<{ stderr: string; store: Store }> {
   const path = temporaryDirectory()
-  const { code, stderr } = await backpack(['import', target, path])
+  const { code, stderr } = await backpack(['import', '--store', target, path])
   expect(code).toBe(0)
   return { stderr, store: await openStore({ path, readOnly: true }) }
 }
@@ -131,9 +131,9 @@ test('a photo that has expired since the export is not imported, unless it gets 
   expect(stderr).toMatch(/skipped: short: it expired at 2020-/)
   expect(await copy.head('short')).toBeUndefined()
   const other = temporaryDirectory()
-  expect((await backpack(['import', target, other, '--expire-after', '1h', '--verify'])).stdout).toContain(
-    'Imported 1 blob',
-  )
+  expect(
+    (await backpack(['import', '--store', target, other, '--expire-after', '1h', '--verify'])).stdout,
+  ).toContain('Imported 1 blob')
   const end = (await headOf(await openStore({ path: other, readOnly: true }), 'short')).expiresAtMs ?? 0
   expect(end).toBeGreaterThan(Date.now())
   expect(end).toBeLessThanOrEqual(Date.now() + 3_601_000)

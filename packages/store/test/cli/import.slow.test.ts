@@ -25,7 +25,17 @@ test('a tree is imported, compared and reported; a second import finds it all th
   symlinkSync('a.txt', join(root, 'link'))
   const directory = temporaryDirectory()
   const report = join(temporaryDirectory(), 'report.ndjson')
-  const first = await backpack(['import', root, directory, '--prefix', 'p/', '--verify', '--report', report])
+  const first = await backpack([
+    'import',
+    '--store',
+    root,
+    directory,
+    '--prefix',
+    'p/',
+    '--verify',
+    '--report',
+    report,
+  ])
   expect(first.stderr).toBe('skipped: link: a symbolic link; `import --follow-links` follows it\n')
   expect(first.stdout).toBe('Imported 3 blobs (1.9 MB), 1 skipped\nRead back 3 blobs: 0 differ.\n')
   expect(first.code).toBe(0)
@@ -53,7 +63,7 @@ test('a file whose name cannot be stored makes the exit code 1, the rest is impo
   const root = makeTree()
   writeFileSync(Buffer.concat([Buffer.from(`${root}/bad-`), Buffer.from([0xff])]), 'x')
   writeFileSync(join(root, 'esc\u001b[31m'), 'x')
-  const { code, stdout, stderr } = await backpack(['import', root, temporaryDirectory()])
+  const { code, stdout, stderr } = await backpack(['import', '--store', root, temporaryDirectory()])
   expect(stdout).toBe('Imported 3 blobs (1.9 MB), 2 failed\n')
   expect(stderr).toContain('failed: bad-\\xff: its name is not UTF-8; ')
   expect(stderr).toContain('failed: esc\\u001b[31m: ')
@@ -67,7 +77,14 @@ test('symlinks are followed on request, but not in a cycle', async () => {
   symlinkSync(join(elsewhere, 'a.txt'), join(root, 'b.txt'))
   symlinkSync(root, join(root, 'pets', 'circle'))
   const directory = temporaryDirectory()
-  const { code, stdout, stderr } = await backpack(['import', root, directory, '--follow-links', '--verify'])
+  const { code, stdout, stderr } = await backpack([
+    'import',
+    '--store',
+    root,
+    directory,
+    '--follow-links',
+    '--verify',
+  ])
   expect(stderr).toBe('failed: pets/circle: this link leads to one of its parent folders\n')
   expect(stdout).toContain('Imported 7 blobs')
   expect(code).toBe(1)
@@ -79,7 +96,7 @@ test('failures are shown before skipped files', async () => {
   const root = temporaryDirectory()
   for (let link = 0; link < 30; link++) symlinkSync('z', join(root, `link-${link}`))
   writeFileSync(join(root, 'z\u001b'), 'x')
-  const { stderr } = await backpack(['import', root, temporaryDirectory()])
+  const { stderr } = await backpack(['import', '--store', root, temporaryDirectory()])
   const lines = stderr.trimEnd().split('\n')
   expect(lines[0]).toContain('failed: z\\u001b: ')
   expect(lines).toHaveLength(21)
@@ -88,7 +105,14 @@ test('failures are shown before skipped files', async () => {
 
 test('a prefix that would only lengthen the names is pointed out', async () => {
   const root = makeTree()
-  const { code, stderr } = await backpack(['import', root, temporaryDirectory(), '--prefix', 'photos'])
+  const { code, stderr } = await backpack([
+    'import',
+    '--store',
+    root,
+    temporaryDirectory(),
+    '--prefix',
+    'photos',
+  ])
   expect(stderr).toContain('--prefix photos/')
   expect(code).toBe(0)
 })
@@ -125,7 +149,7 @@ test('photos keep the times of their files, unless the name was used later', asy
   expect(Date.parse((await timeOf('a.txt')) ?? '')).toBeGreaterThanOrEqual(startedAtMs)
 
   const directory = temporaryDirectory()
-  expect(await backpack(['import', root, directory])).toMatchObject({ code: 0, stderr: '' })
+  expect(await backpack(['import', '--store', root, directory])).toMatchObject({ code: 0, stderr: '' })
   const store = await openStore({ path: directory, readOnly: true })
   expect((await store.head('a.txt'))?.modifiedAtMs).toBe(taken.getTime())
 })
@@ -162,9 +186,9 @@ test('wrong arguments and unreachable targets are told apart by exit codes, neve
     [['import', root, 'data', '--redis', `127.0.0.1:${port}`], 2, '--from-2013'],
     [['import', '--from-2013', root, 'one', 'two'], 2, 'one path'],
     [['import', '--from-2013', root, temporaryDirectory()], 1, 'no data of a 2013 store'],
-    [['import', join(root, 'missing'), 'data'], 1, 'no such file'],
-    [['import', root, join(root, 'data')], 1, 'imported into itself'],
-    [['import', root, temporaryDirectory(), '--report', join(root, 'r')], 1, 'somewhere else'],
+    [['import', '--store', join(root, 'missing'), 'data'], 1, 'no such file'],
+    [['import', '--store', root, join(root, 'data')], 1, 'imported into itself'],
+    [['import', '--store', root, temporaryDirectory(), '--report', join(root, 'r')], 1, 'somewhere else'],
     [['import', root, '--url', `http://127.0.0.1:${port}`], 1, 'cannot be reached'],
   ]
   for (const [args, code, message] of cases) {

@@ -205,10 +205,18 @@ test('dump-index refuses files that are neither index log nor volume', async () 
   }
 })
 
+test('list refuses a cursor that it has not printed', async () => {
+  const path = temporaryDirectory()
+  await (await openStore({ path })).close()
+  expect(await backpack(['list', path, '--after', 'first'])).toMatchObject({
+    code: 2,
+    stderr: expect.stringContaining('after: must be the cursor') as string,
+  })
+})
+
 test('read-only commands refuse a directory that is not a store, and create none', async () => {
   const folder = join(temporaryDirectory(), 'nothing')
   for (const args of [
-    ['list', folder],
     ['info', folder, 'x'],
     ['volumes', folder],
     ['rebuild', folder],
@@ -217,5 +225,6 @@ test('read-only commands refuse a directory that is not a store, and create none
     expect(code).toBe(1)
     expect(stderr).toContain('is not a store')
   }
+  expect((await backpack(['list', folder])).stderr).toContain('nor the directory of a single store')
   expect(fs.existsSync(folder)).toBe(false)
 })

@@ -26,7 +26,7 @@ test('names in a legacy encoding are refused, with their decodings in the most c
   const root = makeOldTree()
   write(root, 'm\x84rz.jpg', 'from a ZIP file')
   const directory = temporaryDirectory()
-  const { code, stdout, stderr } = await backpack(['import', root, directory])
+  const { code, stdout, stderr } = await backpack(['import', '--store', root, directory])
   expect(stdout).toBe('Imported 1 blob (1 B), 2 failed\n')
   const why = 'its name is not UTF-8; with `import --name-encoding`, latin1 reads'
   expect(stderr).toContain(`F\\xe4hren/10 \\x80 \\x96 b\\xe4r.jpg: ${why} Fähren, cp850 reads Fõhren\n`)
@@ -46,7 +46,15 @@ test.each([
     write(root, bytes, 'old')
     writeFileSync(join(root, 'Ü.jpg'), 'new')
     const directory = temporaryDirectory()
-    const imported = await backpack(['import', root, directory, '--name-encoding', label, '--verify'])
+    const imported = await backpack([
+      'import',
+      '--store',
+      root,
+      directory,
+      '--name-encoding',
+      label,
+      '--verify',
+    ])
     expect(imported).toMatchObject({ code: 0, stderr: '' })
     const store = await openStore({ path: directory, readOnly: true })
     expect((await store.get(name))?.data.toString()).toBe('old')
@@ -59,7 +67,7 @@ test('of two files with one name in two encodings, none replaces the other', asy
   mkdirSync(join(root, 'Fähren'))
   writeFileSync(join(root, 'Fähren', '10 € – bär.jpg'), 'another')
   const directory = temporaryDirectory()
-  const { code, stderr } = await backpack(['import', root, directory, '--name-encoding', 'latin1'])
+  const { code, stderr } = await backpack(['import', '--store', root, directory, '--name-encoding', 'latin1'])
   expect(stderr).toContain('there is another file with the name Fähren/10 € – bär.jpg, in UTF-8; keep one')
   expect(code).toBe(1)
   expect(await namesIn(directory)).toHaveLength(2)
@@ -69,10 +77,17 @@ test('of two files with one name in two encodings, none replaces the other', asy
 
 test('a mismatched or unknown encoding is reported', async () => {
   const root = makeOldTree()
-  const unfit = await backpack(['import', root, temporaryDirectory(), '--name-encoding', 'euc-kr'])
+  const unfit = await backpack(['import', '--store', root, temporaryDirectory(), '--name-encoding', 'euc-kr'])
   expect(unfit.stderr).toContain('its name is neither UTF-8 nor in the given encoding')
   for (const label of ['utf-16le', 'latin']) {
-    const unknown = await backpack(['import', root, temporaryDirectory(), '--name-encoding', label])
+    const unknown = await backpack([
+      'import',
+      '--store',
+      root,
+      temporaryDirectory(),
+      '--name-encoding',
+      label,
+    ])
     expect(unknown.stderr).toContain('name-encoding: must be a legacy encoding, such as latin1')
     expect(unknown.code).toBe(2)
   }
@@ -83,6 +98,6 @@ test('an argument that is not UTF-8 is refused with a hint on how to store it', 
   expect(upload.stderr).toContain(
     'its name is not UTF-8; `backpack import` can import its folder with --name-encoding',
   )
-  const folder = await backpack(['import', 'F\ufffdhren', temporaryDirectory()])
+  const folder = await backpack(['import', '--store', 'F\ufffdhren', temporaryDirectory()])
   expect(folder.stderr).toContain('Import the folder above it with --name-encoding, or rename it.')
 })

@@ -21,7 +21,7 @@ test('two folders of photos are refused with the commands that import both', asy
     fs.writeFileSync(join(parent, year, `${year}.png`), 'photo')
   }
   const folders = [join(parent, '2022'), join(parent, '2023')]
-  const { code, stdout, stderr } = await backpack(['import', ...folders])
+  const { code, stdout, stderr } = await backpack(['import', '--store', ...folders])
   expect({ code, stdout }).toEqual({ code: 1, stdout: '' })
   expect(fs.readdirSync(join(parent, '2023'))).toEqual(['2023.png'])
   const commands = [...stderr.matchAll(/^backpack (import .*)$/gm)].map(([, command = '']) => command)
@@ -38,20 +38,20 @@ test('a store is not imported as photos, and a single file leaves no store behin
   const directory = temporaryDirectory()
   await (await openStore({ path: directory })).close()
   const photos = folderWith('a.png')
-  const swapped = await backpack(['import', directory, photos])
+  const swapped = await backpack(['import', '--store', directory, photos])
   expect(swapped.stderr).toContain(`${directory} is a store`)
   expect(swapped.stderr).toContain(`backpack import ${photos} ${directory}`)
   expect(swapped.code).toBe(1)
   expect(fs.readdirSync(photos)).toEqual(['a.png'])
   const empty = temporaryDirectory()
-  const file = await backpack(['import', join(photos, 'a.png'), empty])
+  const file = await backpack(['import', '--store', join(photos, 'a.png'), empty])
   expect(file.stderr).toContain('not a directory')
   expect(file.code).toBe(1)
   expect(fs.readdirSync(empty)).toEqual([])
 })
 
 test.each(['serve', 'import'])('%s creates no store in a folder of photos', async (name) => {
-  const rest = name === 'serve' ? ['--port', '0'] : [temporaryDirectory()]
+  const rest = name === 'serve' ? ['--port', '0'] : ['--store', temporaryDirectory()]
   // A store would empty a folder called incoming.
   for (const photo of ['a.png', 'incoming/a.png', 'volumes/1.pdf']) {
     const photos = folderWith(photo)

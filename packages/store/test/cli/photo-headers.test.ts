@@ -24,7 +24,7 @@ const disposition = Buffer.from('attachment; filename="Fähre 日本 à"').toStr
 test('import gives every photo the same headers and expiry, including photos that already exist', async () => {
   const root = makeTree()
   const path = temporaryDirectory()
-  expect((await backpack(['import', root, path])).stdout).toContain('Imported 2 blobs')
+  expect((await backpack(['import', '--store', root, path])).stdout).toContain('Imported 2 blobs')
   const about = [...yearly, ...named, '--expire-after', '30d']
   expect((await backpack(['import', ...about, root, path])).stdout).toContain('Imported 2 blobs')
   expect((await backpack(['import', ...about, root, path])).stdout).toContain('2 already present')
@@ -178,7 +178,7 @@ test('invalid headers and expiry times are refused before anything is stored', a
   ]
   for (const [options, message] of cases) {
     for (const command of [
-      ['import', root, path],
+      ['import', '--store', root, path],
       ['upload', join(root, 'a.jpg'), '--url', url],
     ]) {
       const { code, stderr } = await backpack([...command, ...options])

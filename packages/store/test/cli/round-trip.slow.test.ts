@@ -85,7 +85,7 @@ test.each(forms)('all metadata of photos survives $form', async ({ target, optio
   const result = await backpack(['export', await makeStore(), exported, ...options])
   expect(result).toMatchObject({ code: 0, stderr: expect.stringContaining('Exported 10 blobs') as string })
   const directory = temporaryDirectory()
-  const imported = await backpack(['import', exported, directory, '--verify'])
+  const imported = await backpack(['import', '--store', exported, directory, '--verify'])
   expect(imported).toMatchObject({ code: 0, stdout: expect.stringContaining('Imported 10 blobs') as string })
   const again = await backpack(['import', exported, directory])
   expect(again.stdout).toContain('Imported 0 blobs (0 B), 10 already present')
@@ -107,7 +107,10 @@ test.each(forms)('the bucket data of a store survives $form', async ({ target, o
   await first.close()
   const [exported, directory, daemon] = [target(), temporaryDirectory(), await runDaemon()]
   expect(await backpack(['export', path, exported, ...options])).toMatchObject({ code: 0 })
-  for (const to of [[directory], ['--url', daemon.url]])
+  for (const to of [
+    [directory, '--store'],
+    ['--url', daemon.url],
+  ])
     expect(await backpack(['import', exported, ...to, '--verify'])).toMatchObject({ code: 0 })
   for (const store of [await openStore({ path: directory, readOnly: true }), daemon.store])
     for (const name of names) expect((await store.get(name))?.data.toString()).toBe(name)

@@ -36,7 +36,7 @@ export async function refuseStore(from: string, to: string | undefined): Promise
 export function adviceForTwoFolders(folders: readonly [string, string]): string {
   const commands = folders.map((folder) => {
     const prefix = shellWord(`${basename(resolve(folder))}/`)
-    return `backpack import ${shellWord(folder)} ./photos-store --prefix ${prefix}`
+    return `backpack import ${shellWord(folder)} ./photos-store --store --prefix ${prefix}`
   })
   return ['The data directory comes last. To import both folders into a new store:', ...commands].join('\n')
 }

@@ -103,7 +103,7 @@ const remedies: Record<AlarmCode, Record<Setup, Remedy>> = {
         `${command('bucket check')} names all such objects. Restore them with ${rewindFromBackup}, upload them again, or delete them.`,
     ),
     daemons:
-      '`backpack-cluster check` names all such objects. Restore their shards from a backup, or upload them again, or delete them.',
+      '`backpack-cluster bucket check` names all such objects. Restore their shards from a backup, or upload them again, or delete them.',
   },
   EVENTS_DROPPED: everywhere(
     'Start or repair the receiver. It gets a notice when it has caught up, and must then compare its data with a listing of the bucket.',

@@ -71,7 +71,7 @@ test('a multipart object that lacks a part raises an alarm, and fails `check` an
   const replicator = await Replicator.open({ cluster: tree, queue, repairEveryMs: 2 ** 40 })
   onTestFinished(() => replicator.close())
   const checkStore = () => runHosted('backpack', ['check', node('11').path], {})
-  expect(await run('check')).toMatchObject({
+  expect(await run('bucket', 'check')).toMatchObject({
     code: 0,
     stdout: expect.stringContaining('2 multipart objects') as string,
   })
@@ -85,7 +85,7 @@ test('a multipart object that lacks a part raises an alarm, and fails `check` an
   const stdout = expect.stringContaining(
     'Bucket photos: PARTS ARE MISSING from 1 of 2 multipart objects\n  broken\n',
   ) as string
-  expect(await run('check')).toMatchObject({ code: 1, stdout })
+  expect(await run('bucket', 'check')).toMatchObject({ code: 1, stdout })
   expect(await run('repair', '--watch')).toMatchObject({ code: 1, stdout })
   expect(await checkStore()).toMatchObject({
     code: 1,

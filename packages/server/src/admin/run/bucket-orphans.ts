@@ -33,7 +33,7 @@ export async function runBucketOrphans(given: unknown, signal: AbortSignal): Pro
     }
     return shown
   }
-  const orphans = await withServer(args, find, { signal, opensOnlyForOwner: true })
+  const orphans = await withServer(args, find, { signal })
   if (json)
     return printJson({ bucket: name, orphans: orphans.map((each) => ({ ...each, name: each.name ?? null })) })
   const rows = orphans.map((orphan) => [

@@ -42,5 +42,5 @@ export function runCheck(given: unknown, signal: AbortSignal): Promise<number> {
     if (damaged > 0) printNote(damageAdvice)
     return areSound ? exitCodes.done : exitCodes.failed
   }
-  return withServer(args, check, { signal, opensOnlyForOwner: true })
+  return withServer(args, check, { signal })
 }

@@ -36,7 +36,7 @@ type RepairArguments = z.output<typeof schema>
 
 export function runRepair(given: unknown, signal: AbortSignal): Promise<number> {
   const args = parseArguments(schema, given)
-  return withServer(args, (server) => repair(server, args, signal), { signal, opensOnlyForOwner: true })
+  return withServer(args, (server) => repair(server, args, signal), { signal })
 }
 
 async function repair(server: Server, args: RepairArguments, signal: AbortSignal): Promise<number> {

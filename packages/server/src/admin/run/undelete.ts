@@ -47,10 +47,7 @@ const schema = z.object({
 export async function runUndelete(given: unknown, signal: AbortSignal): Promise<number | void> {
   const args = parseArguments(schema, given)
   if (args.list && args.version !== undefined) throw usageError('version: cannot be combined with --list')
-  return withServer(args, (server) => listOrUndelete(server, args, signal), {
-    signal,
-    opensOnlyForOwner: true,
-  })
+  return withServer(args, (server) => listOrUndelete(server, args, signal), { signal })
 }
 
 async function listOrUndelete(

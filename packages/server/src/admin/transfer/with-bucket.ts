@@ -114,5 +114,5 @@ export async function withBucket<Result>(
       await photos.close()
     }
   }
-  return withServer(args, withPhotos, { spoolDirectory: args.spool, limits, signal, opensOnlyForOwner: true })
+  return withServer(args, withPhotos, { spoolDirectory: args.spool, limits, signal })
 }

@@ -1,14 +1,12 @@
-// The commands that act on photos: compact, check and undelete.
+// The commands that act on photos: compact and undelete.
 import {
   clusterSecretOption,
   type Command,
   compactOptions,
   quietOption,
   jsonOption,
-  redisAccessOptions,
 } from '@backpack/command-line'
 import { serverWork } from '../server-work.js'
-import { checkEpilogue } from '../shared-commands/bucket.js'
 
 export const compactCommand: Command = {
   usage: 'compact',
@@ -21,23 +19,6 @@ export const compactCommand: Command = {
   epilogue:
     'Exit code 1: damage was found, a volume was skipped for lack of disk space, or a store is unreachable.',
   load: serverWork.compact,
-}
-
-export const checkCommand: Command = {
-  usage: 'check',
-  describe: 'Verify that no multipart object lacks parts',
-  options: {
-    bucket: { type: 'string', describe: 'The name of the bucket to check; default: all buckets' },
-    ...clusterSecretOption,
-    ...redisAccessOptions,
-    ...jsonOption,
-  },
-  examples: [
-    ['$0 check', 'Check all buckets'],
-    ['$0 check --bucket photos --json', 'Check one bucket and print a JSON object'],
-  ],
-  epilogue: checkEpilogue,
-  load: serverWork['bucket check'],
 }
 
 export const undeleteCommand: Command = {

@@ -2,6 +2,7 @@
 import { type Command, fileOption } from '@backpack/command-line'
 import { listCommand as storeList } from '@backpack/store/internal'
 import { loadOwnerWork } from './load-work.js'
+import { type Given, meansStore } from './server-or-store.js'
 
 export const listCommand: Command = {
   ...storeList,
@@ -19,10 +20,8 @@ export const listCommand: Command = {
     ...storeList.examples,
   ],
   epilogue: `If a single store has the same name as a bucket, add --file to list the bucket.\n\n${storeList.epilogue}`,
-  load: () =>
-    Promise.resolve(async (given, signal) => {
-      const { file } = given as { file?: unknown }
-      const work = await (file === undefined ? storeList.load() : loadOwnerWork('list'))
-      return work(given, signal)
-    }),
+  load: async () => async (given, signal) => {
+    const work = await (meansStore(given as Given) ? storeList.load() : loadOwnerWork('list'))
+    return work(given, signal)
+  },
 }

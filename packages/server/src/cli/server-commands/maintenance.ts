@@ -7,10 +7,9 @@ import {
   jsonOption,
   quietOption,
 } from '@backpack/command-line'
-import { defaultUrl } from '@backpack/transfer'
 import { keyMapOptions, storeWork } from '@backpack/store/internal'
 import { loadOwnerWork } from './load-work.js'
-import { defaultServer, serverOrStore } from './server-or-store.js'
+import { objectOrDirectory, serverOrStore } from './server-or-store.js'
 
 export const compactCommand: Command = {
   usage: 'compact [directory]',
@@ -50,11 +49,10 @@ export const compactCommand: Command = {
     '',
     'Exit code 1: damage was found, a volume was skipped for lack of disk space, or a store is unreachable.',
   ].join('\n'),
-  load: () =>
+  load: async () =>
     serverOrStore({
       server: () => loadOwnerWork('compact'),
       store: storeWork.compact,
-      defaultsToServer: true,
     }),
 }
 
@@ -62,12 +60,12 @@ export const undeleteCommand: Command = {
   usage: 'undelete <name> [directory]',
   describe: 'Restore a deleted or overwritten object',
   positionals: {
-    name: { type: 'string', describe: 'The name of the blob; for a server: <bucket>/<key>' },
+    name: { type: 'string', describe: 'BUCKET/KEY, or the name of a blob in a single store' },
     directory: { type: 'string', describe: 'The data directory of a server, or of a single stopped store' },
   },
   options: {
-    file: { type: 'string', describe: 'The data directory of `backpack start`' },
-    url: { type: 'string', describe: `The URL of a single store, if it is running; default: ${defaultUrl}` },
+    ...fileOption,
+    url: { type: 'string', describe: 'The URL of a single store, if it is running' },
     list: { type: 'boolean', default: false, describe: 'Only list the versions that can be restored' },
     version: {
       type: 'string',
@@ -82,15 +80,13 @@ export const undeleteCommand: Command = {
     'Only for a single store': ['url', 'cluster-secret-file', ...Object.keys(keyMapOptions)],
   },
   examples: [
-    ['$0 undelete photos/cat.jpg --file ./data', 'Restore the previous version on a server, running or not'],
-    ['$0 undelete cat.jpg', 'Restore the previous version in a single running store'],
-    ['$0 undelete cat.jpg --list', 'List the available versions'],
-    ['$0 undelete cat.jpg --version 019b7ca990700007', 'Restore a specific version'],
+    ['$0 undelete photos/cat.jpg', 'Restore the previous version on the server in ./data, running or not'],
+    ['$0 undelete photos/cat.jpg --list', 'List the available versions'],
+    ['$0 undelete photos/cat.jpg --version 019b7ca990700007', 'Restore a specific version'],
+    ['$0 undelete cat.jpg --url http://127.0.0.1:10001/', 'Restore in a single running store'],
     ['$0 undelete cat.jpg ./store', 'Restore in a single stopped store'],
   ],
   epilogue: [
-    'Without a directory, --file or --url, the command tries the single store at the default URL. If nothing listens there, it uses the server in BACKPACK_FILE or ./data.',
-    '',
     'The version that is replaced can be restored in the same way, so for an overwritten blob, repeating the command undoes it.',
     '',
     'A store keeps deleted and overwritten blobs for the time set by `backpack retention` or `backpack serve --keep-deleted`, or otherwise until compaction reclaims their space.',
@@ -99,7 +95,7 @@ export const undeleteCommand: Command = {
     '',
     'Exit code 1: there is nothing to restore, or the store rejected the request.',
   ].join('\n'),
-  load: () =>
+  load: async () =>
     serverOrStore({
       server: async () => {
         const work = await loadOwnerWork('undelete')
@@ -107,7 +103,6 @@ export const undeleteCommand: Command = {
           work({ ...(given as object), photo: (given as { name: unknown }).name }, signal)
       },
       store: storeWork.undelete,
-      defaultsToServer: false,
     }),
 }
 
@@ -141,11 +136,10 @@ export const doctorCommand: Command = {
   ],
   epilogue:
     'Exit code 0: all checks passed, possibly with warnings. 1: a check failed.\nTo measure sync latency, the command writes a small temporary file beside the data.',
-  load: () =>
+  load: async () =>
     serverOrStore({
       server: () => loadOwnerWork('doctor'),
       store: storeWork.doctor,
-      defaultsToServer: true,
     }),
 }
 
@@ -170,18 +164,10 @@ export const erasedCommand: Command = {
     '',
     'Exit code 0: no data remains, or only the current blob. 1: old data remains, a disk or a damaged part of a volume may contain some, or the name begins with no known bucket.',
   ].join('\n'),
-  async load() {
-    const server = () => loadOwnerWork('erased')
-    const work = await serverOrStore({
-      server,
+  load: async () =>
+    objectOrDirectory({
+      server: () => loadOwnerWork('erased'),
       store: storeWork.erased,
-      defaultsToServer: false,
       prefersServer: true,
-    })
-    return async (given, signal) => {
-      const { directory, name, file = defaultServer() } = given as Record<string, string | undefined>
-      if (name !== undefined) return work(given, signal)
-      return (await server())({ ...(given as object), directory: file, file, name: directory }, signal)
-    }
-  },
+    }),
 }

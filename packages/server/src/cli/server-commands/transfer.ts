@@ -1,17 +1,17 @@
 // `backpack import` and `backpack export`. They work on a bucket of a server, or on a single store.
-import { type Command, type SharedCommand, usageError, type Work } from '@backpack/command-line'
+import { type Command, fileOption, type SharedCommand, usageError, type Work } from '@backpack/command-line'
 import { isBucketName } from '@backpack/protocol'
 import { exportCommand as storeExport, importCommand as storeImport } from '@backpack/store/internal'
 import { exportCommand as bucketExport, importCommand as bucketImport } from '../shared-commands/transfer.js'
 import { loadOwnerWork } from './load-work.js'
-import { refuseMistakenStore, storeGroup } from './server-fallback.js'
+import { type Given, meansStore } from './server-or-store.js'
 import { withoutClusterOptions } from './shared.js'
 
 type Options = NonNullable<Command['options']>
 type StoreForm = typeof storeImport
-type Given = Readonly<Record<string, unknown>>
 
 const bucketGroup = 'Only for a bucket:'
+const storeGroup = 'Only for a single store:'
 
 export const importCommand: Command = {
   ...storeImport,
@@ -24,8 +24,7 @@ export const importCommand: Command = {
     },
     directory: {
       type: 'string',
-      describe:
-        'With --file, BUCKET or BUCKET/FOLDER/. Otherwise the data directory of a single store, which is created if missing',
+      describe: 'BUCKET, BUCKET/FOLDER/, or the data directory of a single store',
     },
   },
   options: combineOptions(storeImport, bucketImport),
@@ -34,18 +33,12 @@ export const importCommand: Command = {
     'From a directory': ['follow-links', 'exclude-hidden', 'hidden-images', 'layout', 'name-encoding'],
   },
   examples: [
+    ['$0 import ./pictures photos', 'Fill the bucket photos of the server in ./data, running or not'],
     [
-      '$0 import ./pictures photos --file ./data',
-      'Fill the bucket photos of the server in ./data, running or not',
-    ],
-    [
-      '$0 import ./site photos --file ./data --exclude-hidden --verify',
+      '$0 import ./site photos --exclude-hidden --verify',
       'Leave out .htaccess and the like, and compare everything afterwards',
     ],
-    [
-      '$0 import s3://old/uploads photos --file ./data --s3-endpoint http://minio:9000',
-      'Migrate from another S3 service',
-    ],
+    ['$0 import s3://old/uploads photos --s3-endpoint http://minio:9000', 'Migrate from another S3 service'],
     ...storeImport.examples,
   ],
   epilogue: combineEpilogues(storeImport, bucketImport),
@@ -58,8 +51,7 @@ export const exportCommand: Command = {
   positionals: {
     directory: {
       type: 'string',
-      describe:
-        'BUCKET or BUCKET/PREFIX. Otherwise the data directory of a single store, which may be running',
+      describe: 'BUCKET, BUCKET/PREFIX, or the data directory of a single store, which may be running',
     },
     target: {
       type: 'string',
@@ -85,8 +77,7 @@ function combineOptions(ofStore: StoreForm, ofBucket: SharedCommand): Options {
     if (!(name in bucketOptions)) return [name, { ...option, group: storeGroup }] as const
     return [name, name in (ofStore.options ?? {}) ? option : { ...option, group: bucketGroup }] as const
   })
-  const describe = 'The data directory of the server. Default for an export: BACKPACK_FILE, else ./data'
-  return { file: { type: 'string', describe, group: bucketGroup }, ...Object.fromEntries(combined) }
+  return { file: { ...fileOption.file, group: bucketGroup }, ...Object.fromEntries(combined) }
 }
 
 function combineEpilogues(ofStore: StoreForm, ofBucket: SharedCommand): string {
@@ -99,16 +90,17 @@ function bucketOrStore(
 ): Work {
   return async (parsed, signal) => {
     const given = parsed as Given
-    const { file, directory } = given
+    const { directory } = given
     const options = combineOptions(ofStore, ofBucket)
-    if (file === undefined) {
-      refuseOptions(given, options, { group: bucketGroup, reason: 'only for a bucket, with --file' })
-      await refuseMistakenStore({ usage: ofStore.usage, options }, given, signal)
+    if (meansStore(given, name === 'import' ? ' To create a single store there, add --store.' : '')) {
+      refuseOptions(given, options, { group: bucketGroup, reason: 'only for a bucket' })
       return (await ofStore.load())(given, signal)
     }
-    refuseOptions(given, options, { group: storeGroup, reason: 'only for a single store, not with --file' })
+    refuseOptions(given, options, { group: storeGroup, reason: 'only for a single store' })
     if (directory === undefined)
-      throw usageError('Give the source and the bucket: backpack import SOURCE BUCKET --file DIR')
+      throw usageError(
+        'Give the source and the bucket, or --url for a running single store: backpack import SOURCE BUCKET',
+      )
     return (await loadOwnerWork(name))({ ...given, ...folderOf(name, given) }, signal)
   }
 }

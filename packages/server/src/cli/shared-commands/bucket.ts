@@ -430,12 +430,6 @@ const importCommand: SharedCommand = {
   ],
 }
 
-export const checkEpilogue = [
-  'The command looks up the parts of every listed object, and names up to 1,000 objects per bucket that lack some. It reads no data: `backpack check` verifies the bytes of a store.',
-  '',
-  'Exit code 1: parts are missing, or a bucket could not be checked.',
-].join('\n')
-
 const checkCommand: SharedCommand = {
   usage: 'check [bucket]',
   describe: 'Verify that no multipart object lacks parts',
@@ -447,7 +441,11 @@ const checkCommand: SharedCommand = {
     ['$0 bucket check', 'Check all buckets'],
     ['$0 bucket check photos --json', 'Check one bucket and print a JSON object'],
   ],
-  epilogue: checkEpilogue,
+  epilogue: [
+    'The command looks up the parts of every listed object, and names up to 1,000 objects per bucket that lack some. It reads no data: `backpack check` verifies the bytes of a store.',
+    '',
+    'Exit code 1: parts are missing, or a bucket could not be checked.',
+  ].join('\n'),
 }
 
 const showCommand: SharedCommand = {

@@ -79,8 +79,10 @@ test('a transfer that ignores ACLs, or finds none, says so', async () => {
   const single = join(temporaryDirectory(), 'single')
   const refusal = { code: 1, stderr: expect.stringContaining('add --yes') as string }
   expect(await attempt('import', exported, 'site')).toMatchObject(refusal)
-  expect(await runHosted('backpack', ['import', exported, single])).toMatchObject(refusal)
-  expect(await runHosted('backpack', ['import', exported, single, '--yes'])).toMatchObject({ code: 0 })
+  expect(await runHosted('backpack', ['import', exported, single, '--store'])).toMatchObject(refusal)
+  expect(await runHosted('backpack', ['import', exported, single, '--store', '--yes'])).toMatchObject({
+    code: 0,
+  })
   const imported = await warningsOf('import', exported, 'site', '--quiet', '--json', '--yes')
   expect(imported).toMatch(exposed)
   expect(imported).toContain('1 public object of the export (shop/cat) will be private')

@@ -46,16 +46,14 @@ test('an import reports hidden files, into a bucket and into a store', async () 
   const { code, stderr } = await backpack('import uploads photos --file data --no-exclude-hidden --verify')
   expect([code, await server.status('GET', '/photos/.htaccess')]).toEqual([0, 200])
   expect(stderr).toContain('includes 4 hidden or system files: .git/config, .htaccess, Thumbs.db, …')
-  const { stdout } = await backpack('import uploads single --no-exclude-hidden --json')
+  const { stdout } = await backpack('import uploads single --store --no-exclude-hidden --json')
   expect(JSON.parse(stdout)).toMatchObject({ counts: { imported: 6 }, hiddenFiles: { count: 4 } })
 })
 
-test('only the bare name of a bucket that is no directory is refused as a store', async () => {
+test('an import refuses the options of its other form', async () => {
   const { cwd, backpack, server } = await site()
   for (const [words, advice] of [
-    ['import uploads photos', 'backpack import uploads photos --file data'],
-    ['import uploads data', 'backpack import uploads photos --file data'],
-    ['import uploads photos --s3-region x', 's3-region: only for a bucket'],
+    ['import uploads photos --store --s3-region x', 's3-region: only for a bucket'],
     ['import uploads photos --file data --report x', 'report: only for a single store'],
     ['import uploads --file data', 'Give the source and the bucket'],
   ] as const)
@@ -71,7 +69,7 @@ test('only the bare name of a bucket that is no directory is refused as a store'
   expect(existsSync(join(cwd, 'copy/cat.jpg'))).toBe(true)
 
   for (const store of ['other', './photos', 'photos'])
-    expect((await backpack(`import uploads ${store}`)).code).toBe(0)
+    expect((await backpack(`import uploads ${store} --store`)).code).toBe(0)
   expect(existsSync(join(cwd, 'photos/store.json'))).toBe(true)
 })
 

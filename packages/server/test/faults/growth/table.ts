@@ -174,7 +174,6 @@ export const table: Readonly<Record<string, Entry>> = {
   ),
   'backpack-cluster stats': nothing(command('backpack-cluster stats')),
   'backpack-cluster compact': bytes(),
-  'backpack-cluster check': names(),
   'backpack-cluster model save': nothing(command('backpack-cluster model save model.json')),
   'backpack-cluster model restore': unmeasured('nothing', needs.daemons),
   'backpack-cluster nginx': unmeasured('nothing', needs.daemons),

@@ -11,6 +11,11 @@ import { metadataOptions, treeOptions } from '@backpack/transfer'
 export const importCommand: Omit<Command, 'describe'> = {
   usage: 'import [source] [directory]',
   options: {
+    store: {
+      type: 'boolean',
+      default: false,
+      describe: 'Import into a single store in the directory, and create the store if it is missing',
+    },
     url: {
       type: 'string',
       describe: 'Upload to this running store instead of a data directory: http://host:port/',
@@ -43,7 +48,10 @@ export const importCommand: Omit<Command, 'describe'> = {
     ...quietOption,
   },
   examples: [
-    ['$0 import ./photos ./store', 'Store ./photos/pets/1.jpg in a single store as pets/1.jpg, and so on'],
+    [
+      '$0 import ./photos ./store --store',
+      'Store ./photos/pets/1.jpg in a new single store as pets/1.jpg, and so on',
+    ],
     ['$0 import ./photos --url http://127.0.0.1:10001/', 'Import into a running store'],
     ['$0 import ./old-nas ./store --name-encoding latin1', 'Import file names in a legacy encoding'],
     ['$0 import all.ndjson ./store', 'Store what `export --format ndjson` wrote'],

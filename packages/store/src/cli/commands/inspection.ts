@@ -1,13 +1,15 @@
 // The commands that read a store and change nothing.
 import { clusterSecretOption, type Command, quietOption, jsonOption } from '@backpack/command-line'
-import { defaultUrl } from '@backpack/transfer'
 
 export const getCommand: Command = {
   usage: 'get <name>',
   describe: 'Download a blob from a running store',
   positionals: { name: { type: 'string', describe: 'The name of the blob' } },
   options: {
-    url: { type: 'string', default: defaultUrl, describe: 'The URL of the store' },
+    url: {
+      type: 'string',
+      describe: 'Download from the single store at this URL, such as http://127.0.0.1:10001/',
+    },
     output: { type: 'string', default: '-', describe: 'Write to this file; - is standard output' },
     range: {
       type: 'string',
@@ -17,9 +19,8 @@ export const getCommand: Command = {
     ...quietOption,
   },
   examples: [
-    ['$0 get pets/1.jpg --output cat.jpg', 'Download a photo to a file'],
-    ['$0 get hello.txt', 'Print a text file'],
-    ['$0 get big.tif --range 0-1023 --output head', 'Get the first 1,024 bytes'],
+    ['$0 get photos/big.tif --range 0-1023 --output head', 'Get the first 1,024 bytes'],
+    ['$0 get hello.txt --url http://127.0.0.1:10001/', 'Print a text file from a single store'],
   ],
   load: async () => (await import('../run/get.js')).runGet,
 }

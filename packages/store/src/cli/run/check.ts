@@ -106,7 +106,7 @@ function printReport(report: FullReport): void {
   if (multipart !== undefined && multipart.unverified > 0) {
     const objects = countOf(multipart.unverified, 'multipart object')
     printLine(
-      `${objects} may have parts in other shards: verify them with \`backpack bucket check\` or \`backpack-cluster check\`.`,
+      `${objects} may have parts in other shards: verify them with \`backpack bucket check\` or \`backpack-cluster bucket check\`.`,
     )
   }
   const problems = [

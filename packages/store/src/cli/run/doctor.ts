@@ -7,7 +7,6 @@ import {
   printFindings,
   printJson,
   sizeArgument,
-  usageError,
 } from '@backpack/command-line'
 import { keyMapArguments, keyMapOf } from '../key-map-arguments.js'
 import { resolveOptions, type StoreOptions } from '../../engine/options.js'
@@ -21,7 +20,7 @@ import * as z from 'zod'
 const spareRatio = 0.25
 
 const schema = z.object({
-  directory: pathArgument.optional(),
+  directory: pathArgument,
   json: z.boolean(),
   reserveBytes: sizeArgument.optional(),
   ...keyMapArguments,
@@ -29,8 +28,6 @@ const schema = z.object({
 
 export async function runDoctor(given: unknown): Promise<number> {
   const { directory, json, reserveBytes, ...redis } = parseArguments(schema, given)
-  if (directory === undefined)
-    throw usageError('directory: give a data directory, because there is no server in ./data')
   const findings = await examineStore({ path: directory, keyMap: await keyMapOf(redis), reserveBytes })
   if (json) printJson({ directory, ok: !hasFailed(findings), findings })
   else printFindings(findings)

@@ -45,7 +45,7 @@ export function runErased(given: unknown, signal: AbortSignal): Promise<number> 
 
 /** Searches the places for the name on the command line, and prints the result. Returns the exit code. */
 export async function searchErased(given: unknown, places: Places, signal: AbortSignal): Promise<number> {
-  const { name, json } = parseArguments(schema, given)
+  const { name, json } = parseArguments(schema.omit({ directory: true }), given)
   // Throws NAME_INVALID and NAME_TOO_LONG. The URL of a valid name may be longer.
   if (!name.includes('/')) encodeName(name)
   const meant = new MeantNames(name, places.stripping)

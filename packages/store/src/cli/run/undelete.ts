@@ -11,7 +11,6 @@ import {
 import { versionPattern } from '@backpack/protocol'
 import { formatBytes, formatTime } from '@backpack/system'
 import type { BlobInfo } from '../../engine/blob/blob-info.js'
-import { defaultUrl } from '@backpack/transfer'
 import type { DeletedVersions } from '../../maintenance/undelete/deleted-versions.js'
 import { formatVersion } from '../../engine/volume/blob-version.js'
 import { describeBlob } from '../describe-blob.js'
@@ -64,8 +63,8 @@ interface UndeleteTarget {
 }
 
 async function throughDaemon(args: UndeleteArguments, signal: AbortSignal): Promise<UndeleteTarget> {
-  const { url = new URL(defaultUrl), clusterSecretFile, redis } = args
-  if (redis !== undefined) throw usageError('redis: only with a data directory')
+  const { url, clusterSecretFile, redis } = args
+  if (url === undefined || redis !== undefined) throw usageError('redis: only with a data directory')
   const store = { url, secret: await readClusterSecret(clusterSecretFile) }
   return {
     list: (name) => listThrough(store, name, signal),
