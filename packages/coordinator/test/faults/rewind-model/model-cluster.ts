@@ -162,7 +162,7 @@ async function startStore(id: string): Promise<Daemon> {
     builtCommand('backpack'),
   ]
   const store = new Daemon({
-    ...{ name: `store ${id}`, port, directory, programs: [program, program], logPath: undefined },
+    ...{ name: `store ${id}`, port, directory, program, logPath: undefined },
     args: [
       ...['serve', directory, '--port', String(port), '--log-level', 'warn', '--reserve-bytes', '0'],
       ...['--compact-garbage', '0', '--compact-grace', '0'],
