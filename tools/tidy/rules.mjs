@@ -148,7 +148,7 @@ function checkCombinedSignals(file) {
   return grep(
     file,
     /AbortSignal\.any\(/,
-    () => 'use anySignal(), because AbortSignal.any() can lose a timeout',
+    () => 'use anySignal(), because AbortSignal.any() hides the sources from noteProgress()',
   )
 }
 

@@ -73,7 +73,7 @@ test.each([
 })
 
 test('commands that need no client and no server load none', async () => {
-  const light = [...librariesOfHelp, 'zod']
+  const light = [...librariesOfHelp, 'zod', '@exodus/bytes', 'fastest-levenshtein']
   const cwd = temporaryDirectory()
   await runCommand('backpack-add', [join(cwd, 'photos')])
   for (const [command = '', ...args] of [

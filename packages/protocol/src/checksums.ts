@@ -1,4 +1,4 @@
-// The CRC-32 of photos. On x86, that of Node does not use the processor's instructions for it, and takes nearly three times as long as
+// The CRC-32 of photos. On x86, that of Node does not use the processor's instructions for it, and takes three times as long as
 // that of the optional package.
 import { createRequire } from 'node:module'
 import { crc32 as ofNode } from 'node:zlib'
@@ -6,39 +6,22 @@ import { createReadStream } from 'node:fs'
 
 type Checksum = (bytes: Uint8Array, before: number) => number
 
-/** For fewer bytes, calling the package costs more than it saves. */
+/** For fewer bytes the package saves little, so short commands need not load it. */
 const quickBytesMin = 2_048
-/** Loading the package takes as long as it saves on many megabytes. So short commands do without. */
-let bytesUntilLoad = 8 * 1024 * 1024
-const bytesPerAttempt = 1024 ** 3
 let quick: Checksum | undefined
 
 /** Like that of node:zlib. `before` is the checksum of what came before these bytes. */
 export function crc32(bytes: Uint8Array, before = 0): number {
-  if (bytes.length < quickBytesMin) return ofNode(bytes, before)
-  if (quick === undefined) {
-    bytesUntilLoad -= bytes.length
-    if (bytesUntilLoad > 0) return ofNode(bytes, before)
-    quick = load()
-    if (quick === undefined) {
-      bytesUntilLoad = bytesPerAttempt
-      return ofNode(bytes, before)
-    }
-  }
-  return quick(bytes, before)
+  return (bytes.length < quickBytesMin ? ofNode : preloadCrc32())(bytes, before)
 }
 
-/** A daemon loads the package at its start. If memory is short at that moment, the package aborts the process. */
-export function preloadCrc32(): void {
-  quick ??= load()
-}
-
-function load(): Checksum | undefined {
+/** A daemon loads the package at its start, because the package aborts the process if memory is short while it loads. */
+export function preloadCrc32(): Checksum {
   try {
-    return (createRequire(import.meta.url)('@node-rs/crc32') as { crc32: Checksum }).crc32
+    return (quick ??= (createRequire(import.meta.url)('@node-rs/crc32') as { crc32: Checksum }).crc32)
   } catch {
-    // It was left out, or has no binary for this platform. But the loader reports a shortage in the same way.
-    return undefined
+    // It was left out, or has no binary for this platform.
+    return (quick = ofNode)
   }
 }
 

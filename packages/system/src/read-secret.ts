@@ -51,7 +51,7 @@ export async function readSecret({
     throw new SecretError(`The ${noun} cannot be read from ${file}: ${reasonOfUnread(cause)}`, { cause })
   }
   const place = `${noun} in ${file}`
-  const text = textOf(bytes, place)
+  const text = decodeText(bytes, { replaces: true })
   const lines = secretLinesOf(text)
   if (lines.length === 0) throw new SecretError(`The ${place} is missing: the file ${whyNoSecret(text)}`)
   return parseSecret(lines.join('\n'), place, bytesMin)
@@ -68,14 +68,6 @@ export function secretLinesOf(text: string): string[] {
 /** For a file in which secretLinesOf() finds nothing. Continues a sentence that names the file. */
 export function whyNoSecret(text: string): string {
   return text.trim() === '' ? 'is empty' : 'has only comments (lines that begin with #)'
-}
-
-function textOf(bytes: Buffer, place: string): string {
-  try {
-    return decodeText(bytes)
-  } catch (cause) {
-    throw noText(place, cause)
-  }
 }
 
 /**
@@ -101,12 +93,6 @@ function parseLine(text: string, noun: string, bytesMin: number): string {
     throw new SecretError(`The ${noun} has ${sizeBytes} bytes; it must have ${bytesMin} to ${secretBytesMax}`)
   }
   if (!secret.isWellFormed() || secret.includes(replacement) || controlCharacter.test(secret))
-    throw noText(noun)
+    throw new SecretError(`The ${noun} is not a line of UTF-8 text; \`openssl rand -hex 32\` generates one`)
   return secret
-}
-
-function noText(place: string, cause?: unknown): SecretError {
-  return new SecretError(`The ${place} is not a line of UTF-8 text; \`openssl rand -hex 32\` generates one`, {
-    cause,
-  })
 }

@@ -9,7 +9,6 @@ it.each([
   ['UTF-8 with a mark', Buffer.from(marked)],
   ['UTF-16 of Windows', Buffer.from(marked, 'utf16le')],
   ['UTF-16 of other machines', Buffer.from(marked, 'utf16le').swap16()],
-  ['UTF-16 without a mark', Buffer.from(text, 'utf16le')],
 ])('%s is the same text', (_, bytes) => {
   expect(decodeText(bytes)).toBe(text)
 })

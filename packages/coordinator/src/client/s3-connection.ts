@@ -1,9 +1,11 @@
 // Signed GET requests to the S3 port of Backpack, for the functions of the client.
 import {
   bucketNameRule,
+  childrenOf,
   ClusterError,
   isBucketName,
   messageOf,
+  parseXmlDocument,
   percentEncode,
   Secret,
   signRequest,
@@ -17,7 +19,6 @@ import * as z from 'zod'
 /** A scan sends something every few seconds, unless a lookup waits for busy disks. */
 const silenceMsMax = 120_000
 const errorBytesMax = 16 * 1024
-const entities: Readonly<Record<string, string>> = { lt: '<', gt: '>', amp: '&', quot: '"', apos: "'" }
 
 /** The first four are named as in the AWS SDK, so one object can configure both. */
 export interface BucketAccess {
@@ -91,11 +92,12 @@ export async function getFromBucket(
   const { statusCode: status = 0 } = reader.response
   if (status >= 200 && status < 300) return reader
   const text = await reader.text(errorBytesMax).catch(() => '')
-  const element = (name: string) =>
-    new RegExp(`<${name}>([^<]*)<`)
-      .exec(text)?.[1]
-      ?.replace(/&(\w+);/g, (all, own: string) => entities[own] ?? all)
-  throw refusal({ status, code: element('Code'), message: element('Message') })
+  // A proxy may respond with anything.
+  const error = await parseXmlDocument(Buffer.from(text), 'Error', (why) => new Error(why)).catch(
+    () => undefined,
+  )
+  const textOf = (name: string) => error && childrenOf(error, name)[0]?.text
+  throw refusal({ status, code: textOf('Code'), message: textOf('Message') })
 }
 
 /** `code` is that of S3. */

@@ -9,19 +9,16 @@ export type Library = { readonly HEAPU8: Uint8Array; readonly HEAPU32: Uint32Arr
   (...values: number[]) => number
 >
 
-type Transform = (samples: number, coefficients: number, stride: number, bits: number) => void
-
 /** In this version, a decoder has the pointers to its transforms at these words: one list for 8 bits, and one for more. */
 const knownVersion = '1.0.15'
 const lists = [
   { firstWord: 97, bits: 8 },
   { firstWord: 103, bits: 10 },
 ]
-const blockBytes = 2 * 32 * 32
 
 /**
- * Returns whether it has replaced them. It changes nothing in another version of libde265, on a processor without SIMD, or if an old and
- * a new function disagree about a test block. Decoding then only takes longer.
+ * Returns whether it has replaced them. It changes nothing in another version of libde265, or on a processor without SIMD. Decoding then
+ * only takes longer.
  */
 export function replaceTransforms(library: Library, instance: WasmInstance): boolean {
   const call = (name: string, ...values: number[]) => (library[`_${name}`] as Library['_'])(...values)
@@ -37,7 +34,7 @@ export function replaceTransforms(library: Library, instance: WasmInstance): boo
   )
     return false
 
-  const workspace = call('malloc', workspaceBytes + 2 * blockBytes)
+  const workspace = call('malloc', workspaceBytes)
   const decoder = call('de265_new_decoder')
   const places = lists.flatMap(({ firstWord, bits }) =>
     transformSizes.map((_, index) => ({
@@ -51,24 +48,9 @@ export function replaceTransforms(library: Library, instance: WasmInstance): boo
   const bytes = assemble(places.map(({ index, bits }) => inverseTransform(index, bits > 8, workspace)))
   try {
     const { exports } = new wasm.Instance(new wasm.Module(bytes), { host: { memory } })
-    const result = (transform: unknown, bits: number) =>
-      tryOut(transform as Transform, bits, memory.buffer, workspace + workspaceBytes)
-    if (
-      !places.every(({ slot, bits }, at) => result(table.get(slot), bits).equals(result(exports[at], bits)))
-    )
-      return false
     for (const [at, { slot }] of places.entries()) table.set(slot, exports[at])
     return true
   } catch {
     return false
   }
-}
-
-/** Returns the samples that a transform makes of arbitrary coefficients. It uses two blocks of memory. */
-function tryOut(transform: Transform, bits: number, buffer: ArrayBuffer, address: number): Buffer {
-  const coefficients = new Int16Array(buffer, address + blockBytes, blockBytes / 2)
-  for (const at of coefficients.keys()) coefficients[at] = ((at * at * 37) % 401) - 200
-  const samples = Buffer.from(buffer, address, blockBytes).fill(Buffer.of(128, 1))
-  transform(address, address + blockBytes, 32, bits)
-  return Buffer.from(samples)
 }

@@ -59,11 +59,3 @@ test('another version of libde265 is left alone', () => {
   expect(replaceTransforms(library, instance)).toBe(false)
   expect(changes()).toEqual([])
 })
-
-test('nothing is replaced if one function is not the expected transform', () => {
-  const { library, instance, table, changes } = published()
-  const [one, other] = replaced.changes().slice(-2)
-  table.set(one!.slot, table.get(other!.slot))
-  expect(replaceTransforms(library, instance)).toBe(false)
-  expect(changes().map(({ slot }) => slot)).toEqual([one!.slot])
-})

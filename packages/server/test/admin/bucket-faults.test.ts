@@ -1,7 +1,7 @@
 // Bucket files with duplicates, limits, and the output when nobody may administer.
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { beforeEach, expect, test } from 'vitest'
-import { repeatedKeys } from '../../src/admin/json-problems.js'
+import { problemsOfJson } from '../../src/admin/json-problems.js'
 import { BucketCluster } from './bucket-cluster.js'
 
 let cluster: BucketCluster
@@ -62,7 +62,7 @@ test.each([
   ['{"":1,"":2}', ['line 1:  appears twice']],
 ])('in %j the repeated keys are %j', (text, expected) => {
   JSON.parse(text)
-  expect(repeatedKeys(text)).toEqual(expected)
+  expect(problemsOfJson(text)).toEqual(expected)
 })
 
 test('sign creates no link for a name that no store can hold, or for an invalid bucket', async () => {

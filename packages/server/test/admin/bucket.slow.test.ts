@@ -96,6 +96,11 @@ describe('bucket import', () => {
       text: `{"generic":{"acl":[{"user":"a","token":"${writerToken}","flags":9}]},"buckets":{"b1":{}}}`,
       says: /^generic\.acl\.0\.flags: .*\nbuckets\.b1\.groups: /,
     },
+    {
+      what: 'nested very deeply',
+      text: '['.repeat(100_000) + ']'.repeat(100_000),
+      says: /nested too deeply/,
+    },
     { what: 'empty', text: '', says: /is not valid JSON/ },
     {
       what: 'JSON with a comma too many',
@@ -105,7 +110,7 @@ describe('bucket import', () => {
     {
       what: 'in a code page',
       text: Buffer.from(`{"generic":{"acl":[\n{"user":"m\u00fcller","token":"${writerToken}"}]}}`, 'latin1'),
-      says: /^Standard input: line 2 is not UTF-8 text; save the file as UTF-8\.\n$/,
+      says: /^Standard input: line 2: generic\.acl\.0\.user is not UTF-8 text; save the file as UTF-8\n$/,
     },
   ])('refuses a file that is $what without showing a token', async ({ text, says }) => {
     const result = await cluster.run(['bucket', 'import', '-'], { input: text })

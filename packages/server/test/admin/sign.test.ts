@@ -133,7 +133,7 @@ describe('sign', () => {
     const ansi = Buffer.from('schl\u00fcssel', 'latin1')
     expect(await backpackCluster([...args, '--token-file', '-'], { input: ansi })).toMatchObject({
       code: 1,
-      stderr: 'Standard input: line 1 is not UTF-8 text; save the file as UTF-8.\n',
+      stderr: 'Standard input: the token is not UTF-8 text; save the file as UTF-8.\n',
     })
     const empty = await backpackCluster([...args, '--token-file', '-'], { input: '\n' })
     expect(empty).toMatchObject({ code: 1, stderr: 'Standard input is empty: it must hold a token.\n' })

@@ -1,41 +1,31 @@
 // Reads file names from before UTF-8, as old cameras, ZIP files and Windows shares leave them.
+import type Iconv from 'iconv-lite'
 import { isUtf8 } from 'node:buffer'
+import { createRequire } from 'node:module'
 import { TextDecoder } from 'node:util'
 
 /** Returns undefined if the bytes are not valid text in the encoding. */
 export type NameDecoder = (bytes: Buffer) => string | undefined
 
-/**
- * The characters from 128 on. ZIP files have their names in the code pages of DOS, which TextDecoder does not know. It also
- * accepts the five bytes that Windows-1252 leaves undefined.
- */
-const pages = new Map([
-  [
-    'cp437',
-    'ÇüéâäàåçêëèïîìÄÅÉæÆôöòûùÿÖÜ¢£¥₧ƒáíóúñÑªº¿⌐¬½¼¡«»░▒▓│┤╡╢╖╕╣║╗╝╜╛┐└┴┬├─┼╞╟╚╔╩╦╠═╬╧╨╤╥╙╘╒╓╫╪┘┌█▄▌▐▀αßΓπΣσµτΦΘΩδ∞φε∩≡±≥≤⌠⌡÷≈°∙·√ⁿ²■\u00a0',
-  ],
-  [
-    'cp850',
-    'ÇüéâäàåçêëèïîìÄÅÉæÆôöòûùÿÖÜø£Ø×ƒáíóúñÑªº¿®¬½¼¡«»░▒▓│┤ÁÂÀ©╣║╗╝¢¥┐└┴┬├─┼ãÃ╚╔╩╦╠═╬¤ðÐÊËÈıÍÎÏ┘┌█▄¦Ì▀ÓßÔÒõÕµþÞÚÛÙýÝ¯´\u00ad±‗¾¶§÷¸°¨·¹³²■\u00a0',
-  ],
-  ['windows-1252', `€\ufffd‚ƒ„…†‡ˆ‰Š‹Œ\ufffdŽ\ufffd\ufffd‘’“”•–—˜™š›œ\ufffdžŸ${charactersBetween(160, 255)}`],
-])
-const undefinedCharacter = '\ufffd'
+/** ZIP files have their names in these code pages of DOS, which TextDecoder does not know. */
+const dosPages = new Set(['cp437', 'cp850'])
+/** A byte that an encoding leaves undefined becomes U+FFFD, or in the code pages of Windows a control character. */
+const undefinedCharacter = /[\u0080-\u009f\ufffd]/
 
 /** `label` is cp437, cp850 or an encoding of the WHATWG standard. Returns undefined if it is unknown, or a form of Unicode. */
 export function nameDecoder(label: string): NameDecoder | undefined {
-  const decoder = textDecoder(label)
-  const page = pages.get(decoder?.encoding ?? label.toLowerCase())
-  if (page === undefined && (decoder === undefined || decoder.encoding.startsWith('utf-'))) return undefined
+  const decoder = dosPages.has(label.toLowerCase()) ? dosDecoder(label) : textDecoder(label)
+  if (decoder === undefined || decoder.encoding.startsWith('utf-')) return undefined
   return (bytes) => {
-    const text =
-      page === undefined
-        ? decoder?.decode(bytes)
-        : bytes
-            .toString('latin1')
-            .replace(/[\u0080-\u00ff]/g, (byte) => page.charAt(byte.charCodeAt(0) - 128))
-    return text?.includes(undefinedCharacter) === true ? undefined : text
+    const text = decoder.decode(bytes)
+    return undefinedCharacter.test(text) ? undefined : text
   }
+}
+
+function dosDecoder(encoding: string) {
+  // Loaded only here, because every command imports this file.
+  const iconv = createRequire(import.meta.url)('iconv-lite') as typeof Iconv
+  return { encoding, decode: (bytes: Buffer) => iconv.decode(bytes, encoding) }
 }
 
 function textDecoder(label: string): TextDecoder | undefined {
@@ -44,10 +34,6 @@ function textDecoder(label: string): TextDecoder | undefined {
   } catch {
     return undefined
   }
-}
-
-function charactersBetween(first: number, last: number): string {
-  return String.fromCharCode(...Array.from({ length: last - first + 1 }, (_, index) => first + index))
 }
 
 /** Each segment of a path may come from another system, so segments in UTF-8 stay as they are. */

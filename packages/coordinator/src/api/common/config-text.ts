@@ -1,6 +1,6 @@
 // Reads the text of a configuration file, and parses it as YAML, which includes JSON.
 import { ClusterError, messageOf } from '@backpack/protocol'
-import { decodeText, readRegularFile, reasonOfUnread, TextError } from '@backpack/system'
+import { decodeText, readRegularFile, reasonOfUnread } from '@backpack/system'
 import { Lexer, LineCounter, parseDocument } from 'yaml'
 import { type ConfigProblem, showPath, showProblem } from './schema-problems.js'
 import { crOnly, placesOf, syntaxProblems } from './yaml-problems.js'
@@ -30,26 +30,14 @@ const scalarMark = '\x1f'
 const problemsByError = new WeakMap<WeakKey, readonly ConfigProblem[]>()
 
 /**
- * Returns the text of the file. Throws INVALID_OPTIONS if it cannot be read, is not a regular file, has more than 1 MiB, or is not
- * text.
+ * Returns the text of the file for parseConfigText(). Throws INVALID_OPTIONS if it cannot be read, is not a regular file, or has more than
+ * 1 MiB.
  */
 export async function readConfigText(file: string): Promise<string> {
   try {
-    return decodeConfig(await readRegularFile(file, { bytesMax: configBytesMax }))
+    return decodeText(await readRegularFile(file, { bytesMax: configBytesMax }), { replaces: true })
   } catch (cause) {
-    const message =
-      cause instanceof TextError ? cause.message : `the file cannot be read: ${reasonOfUnread(cause)}`
-    throw configError([{ message }], { file, cause })
-  }
-}
-
-/** A comment may be in any encoding, because comments are ignored. */
-function decodeConfig(bytes: Buffer): string {
-  try {
-    return decodeText(bytes)
-  } catch {
-    const text = bytes.toString('latin1').replace(/^((?:[^"'#\n\r\u2028\u2029]*[ \t])?)#.*$/gm, '$1')
-    return decodeText(Buffer.from(text, 'latin1'))
+    throw configError([{ message: `the file cannot be read: ${reasonOfUnread(cause)}` }], { file, cause })
   }
 }
 
@@ -85,6 +73,10 @@ export function parseConfigText(text: string, file?: string): ParsedText {
   }
   if (!isShallow(value, depthMax)) throw configError([tooDeep], { file })
   const places = placesOf(source)
+  const undecoded = [...places].flatMap(([path, { line, isUndecoded }]) =>
+    isUndecoded ? { message: `line ${line}: ${path}: is not UTF-8 text; save the file as UTF-8` } : [],
+  )
+  if (undecoded.length > 0) throw configError(undecoded, { file })
   const warnings = [...places].flatMap(([path, { line, hint }]) =>
     hint === undefined ? [] : [`line ${line}: ${path}: ${hint}`],
   )

@@ -29,6 +29,8 @@ export interface Place {
   readonly hint: string | undefined
   /** Set for a value such as `"0.2"`. */
   readonly typeWithoutQuotes: 'number' | 'boolean' | undefined
+  /** Whether decodeText() has replaced bytes of the key or the value. */
+  readonly isUndecoded: boolean
 }
 
 const mistakesMax = 1_000
@@ -146,7 +148,10 @@ export function placesOf({ text, document, lines }: YamlSource): ReadonlyMap<str
     const hint = hintFor(start, text) ?? hintFor(value, text)
     if (offset !== undefined && (path.length > 0 || hint !== undefined)) {
       const { line } = lines.linePos(offset)
-      places.set(showPath(path), { line, hint, typeWithoutQuotes: typeWithoutQuotes(value) })
+      const isUndecoded = [start, value].some(
+        (node) => isScalar(node) && node.range && text.slice(node.range[0], node.range[1]).includes('\ufffd'),
+      )
+      places.set(showPath(path), { line, hint, typeWithoutQuotes: typeWithoutQuotes(value), isUndecoded })
     }
     if (isSeq(value)) for (const [index, item] of value.items.entries()) add([...path, index], item, item)
     if (!isMap(value)) return

@@ -36,7 +36,7 @@ import {
 import { describeSize, querySizes, sizeOptions } from '../bucket-sizes.js'
 import { clusterSecretOf, clusterShape } from '../cluster-options.js'
 import { renderLifecycle } from '../render-lifecycle.js'
-import { placeOfFault, repeatedKeys } from '../json-problems.js'
+import { placeOfFault, problemsOfJson } from '../json-problems.js'
 import { nameOfInput, readInput } from '../read-input.js'
 import { editShape, runEdits } from '../run-edit.js'
 import { surveyNamespaces } from '../../start/survey-namespaces.js'
@@ -61,15 +61,17 @@ export async function runBucketImport(given: unknown, signal: AbortSignal): Prom
 
 /** The parser's own message is not shown, because it quotes the text and so its tokens. */
 async function readJson(file: string): Promise<unknown> {
-  const text = await readInput(file, { bytesMax: bucketFileBytesMax })
+  const text = await readInput(file, { bytesMax: bucketFileBytesMax, replaces: true })
   const value = parseJson(text)
   if (value === undefined) {
     throw new CliError(`${nameOfInput(file)} is not valid JSON: see ${placeOfFault(text)}.`, {
       advice: 'JSON has straight quotes, no comments, and no comma before a closing bracket.',
     })
   }
-  const repeated = repeatedKeys(text).map((sentence) => `${nameOfInput(file)}: ${showName(sentence)}`)
-  if (repeated.length > 0) throw new CliError(repeated.join('\n'))
+  const problems = problemsOfJson(text, { refusesReplaced: true }).map(
+    (sentence) => `${nameOfInput(file)}: ${showName(sentence)}`,
+  )
+  if (problems.length > 0) throw new CliError(problems.join('\n'))
   return value
 }
 

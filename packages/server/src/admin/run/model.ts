@@ -10,7 +10,7 @@ import {
 } from '@backpack/cluster-model'
 import { parseArguments, pathArgument, printJson, printLine } from '@backpack/command-line'
 import { clusterSecretOf, clusterShape } from '../cluster-options.js'
-import { placeOfFault, repeatedKeys } from '../json-problems.js'
+import { placeOfFault, problemsOfJson } from '../json-problems.js'
 import { editShape, runEdits } from '../run-edit.js'
 import { describeUnused, surveyNamespaces } from '../../start/survey-namespaces.js'
 import { warnOfLaterAcls } from '../../takeover/public-buckets.js'
@@ -60,7 +60,7 @@ export async function runModelRestore(given: unknown, signal: AbortSignal): Prom
 
 function checkJson(text: string): string[] {
   if (parseJson(text) === undefined) return [`not valid JSON: see ${placeOfFault(text)}`]
-  return repeatedKeys(text)
+  return problemsOfJson(text)
 }
 
 const queueSchema = z.object({

@@ -44,10 +44,12 @@ describe('the text', () => {
     }
   })
 
-  test('in a code page is refused with its line', async () => {
+  test('in a code page is refused with the name of the value', async () => {
     const file = written('')
     writeFileSync(file, Buffer.from(saved, 'latin1'))
-    expect(await problemsOf(file)).toEqual(['line 3 is not UTF-8 text; save the file as UTF-8'])
+    expect(await problemsOf(file)).toEqual([
+      'line 3: proxy.headers.A: is not UTF-8 text; save the file as UTF-8',
+    ])
   })
 
   test.each([
