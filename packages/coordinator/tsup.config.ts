@@ -13,7 +13,6 @@ export default tsupPreset(
     'cli/main': 'src/cli/main.ts',
     'cli/admin': '../server/src/cli/run-admin.ts',
     'cli/server-work': '../server/src/cli/server-work.ts',
-    'cli/shared-work': '../server/src/cli/earlier-stores.ts',
   },
   () => buildConsole('dist/console.html'),
 )

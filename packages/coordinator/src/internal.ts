@@ -27,7 +27,6 @@ export {
   type Weakening,
   withShard,
 } from './disks/layout.js'
-export { describeVersion } from './package-version.js'
 export { acceptSchema, acceptSettings } from './settings/accepted-images.js'
 export { corsSchema, corsSettings } from './settings/cors-origins.js'
 export {

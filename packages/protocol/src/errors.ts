@@ -122,7 +122,7 @@ export const clusterErrorCatalogue = {
   NO_WRITABLE_SHARD: { status: 500 },
   /**
    * The upload failed on every store of the shards that were tried (at most 4). In a bucket, the status is 507 if their disks are full.
-   * Remedy: Retry, and check the log. Upgrade the stores if the message says so.
+   * Remedy: Retry, and check the log.
    */
   NO_NODE_TOOK_IT: { status: 500 },
   /**

@@ -151,10 +151,8 @@ export {
   numberInEntry,
   type PackedHead,
   type PackedPage,
-  packPending,
   pendingAttributes,
   unknownAttributes,
-  unpackPending,
   versionInEntry,
 } from './names/packed-page.js'
 export { historyGapTarget, type HistoryPeriod, type HistoryReport } from './history-bounds.js'

@@ -230,7 +230,6 @@ function startRepairs(
     jobs,
     copyTask: (task, signal) => copyTask(copy, task, signal),
     copyBatch: (tasks, signal, onDone) => copyBatch(copy, tasks, signal, onDone),
-    supportsMetadata: (node) => copy.nodes.supportsMetadata(node),
     prepare: async (given, signal) => {
       const shard = await learnUuids({ tree, watch, nodes: copy.nodes, log }, given, signal)
       await copy.breakers.tryAgain(shard.nodes)

@@ -1,4 +1,4 @@
-// Copies keep the headers and the expiry of a photo, even while some daemons run 1.0.0.
+// Copies keep the headers and the expiry of a photo.
 import { until } from '@backpack/test-cluster/until'
 import { patternBytes } from '@backpack/test-cluster/pattern-bytes'
 import { LocalCluster, versionOf } from '@backpack/test-cluster/local-cluster'

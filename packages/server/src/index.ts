@@ -7,7 +7,5 @@ export type {
   WebhookDeclaration,
 } from './declaration/bucket-declaration.js'
 /** @internal */
-export { loadCommand } from './cli/earlier-stores.js'
-/** @internal */
 export { openServer } from './start/open-server.js'
 export { startBackpack } from './start/start-backpack.js'

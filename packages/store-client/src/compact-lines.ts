@@ -11,7 +11,7 @@ export const compactRequest = z.strictObject({
 
 export type CompactRequest = z.output<typeof compactRequest>
 
-/** A later release may add fields. */
+/** Further fields are passed on. */
 const volume = z.looseObject({
   volumeId: z.number(),
   usedBytes: z.number(),

@@ -1,7 +1,7 @@
 // The messages about the history of a store. See docs/design/formats/history.md.
 import type { BlobHeaders } from '@backpack/protocol'
 
-/** Says which names are not needed. A store may report them all the same, as the stores of 1.5.0 and earlier do. */
+/** Says which names are not needed. A store may report them all the same. */
 export interface HistorySelection {
   /** Only the versions that may be in the trash, and what has replaced them. */
   readonly isTrashOnly?: boolean | undefined
@@ -15,7 +15,7 @@ export interface HistorySelection {
   readonly beforeMs?: number | undefined
   /**
    * Only the current versions of the names that were written last, and only this many. It is for a whole bucket, and excludes the other
-   * fields. No store ignores it: one of 1.6.0 or earlier refuses it.
+   * fields. A store never ignores it.
    */
   readonly newest?: number | undefined
 }
@@ -70,7 +70,7 @@ export interface HistoryEnd {
   /** Set if `latest` or `newest` has left out the changes up to this time. */
   readonly omittedUntilMs?: number | undefined
   readonly keepDeletedMs?: number | undefined
-  /** The store retains what was replaced after this time. Missing without a trash, and up to 1.3.0. */
+  /** The store retains what was replaced after this time. Missing without a trash. */
   readonly dueUntilMs?: number | undefined
   /** Whether an index log is damaged, so that versions may be missing. */
   readonly isDamaged: boolean

@@ -14,9 +14,7 @@ import {
 import { parseJson, problemsOf } from '@backpack/system'
 import type { Readable } from 'node:stream'
 import { batchedBytesMax, recordOf, BatchedRequests } from './batches/batched-requests.js'
-import { BatchSupport, MetadataSupport, ofEarlierRelease } from './operations/store-features.js'
 import {
-  hasMetadata,
   blobOf,
   drain,
   notAStore,
@@ -92,9 +90,7 @@ export class HttpNodeClient implements NodeClient {
   readonly #batches: StoreRequests
   /** Listings and lookups on the disk. They also have a fast path, and can take long, so others must not wait for their connections. */
   readonly #longReads: StoreRequests
-  readonly #metadataSupport = new MetadataSupport((node) => this.getJson(node, '/-/stats'))
   readonly #batched: BatchedRequests<PutNodeResult>
-  readonly #batchSupport = new BatchSupport((node) => this.getJson(node, '/-/stats'))
   readonly #lookups: NameLookups
   readonly #fences: StoreFences
   /** By address: the queries for a store's clock that are in flight. */
@@ -126,10 +122,10 @@ export class HttpNodeClient implements NodeClient {
     this.#longReads = new StoreRequests(shared)
     this.variants = new StoredVariants(this.#others)
     this.history = new StoreHistoryClient(this.#others, fences)
-    this.batches = new PhotoBatches({ requests: batches, routed: this.#others }, this.#batchSupport)
-    this.#batched = new BatchedRequests(this.#batchSupport, (node, records) =>
-      sendBatch(batches, node, records),
-    )
+    this.batches = new PhotoBatches({ requests: batches, routed: this.#others })
+    this.#batched = new BatchedRequests((node, records) => sendBatch(batches, node, records), {
+      pausesAfterRefusal: true,
+    })
     this.#lookups = new NameLookups({
       requests: { memory: batches, disk: this.#longReads },
       client: this,
@@ -182,8 +178,7 @@ export class HttpNodeClient implements NodeClient {
 
   /**
    * Small photos are batched if the store is busy with others. An error of the body's source is thrown unchanged.
-   * Throws TypeError when a request must be signed and has no checksum. If the store needs an upgrade for this blob,
-   * needsUpgrade() is true of the error.
+   * Throws TypeError when a request must be signed and has no checksum.
    */
   async put(
     node: StoreNode,
@@ -195,12 +190,7 @@ export class HttpNodeClient implements NodeClient {
     if (this.#clusterSecret !== undefined && checksum === undefined) {
       throw new TypeError('A body must come with its checksum when requests are signed')
     }
-    if (metadata !== undefined) await this.#metadataSupport.check(node)
-    if (
-      options.isArriving === true &&
-      !Buffer.isBuffer(body) &&
-      !(await this.#takesArriving(node, options))
-    ) {
+    if (options.isArriving === true && !Buffer.isBuffer(body) && !this.#takesArriving(node, options)) {
       const whole = { isArriving: false, checksum: await checksumOfBytes(body()), finalMetadata: undefined }
       options = { ...options, ...whole, metadata: options.finalMetadata?.() ?? metadata }
     }
@@ -215,13 +205,10 @@ export class HttpNodeClient implements NodeClient {
     })
   }
 
-  /** Whether the store supports everything that would trail the body. Otherwise it gets the body when that has arrived. */
-  async #takesArriving(node: StoreNode, { fence, finalMetadata }: PutNodeOptions): Promise<boolean> {
-    if (finalMetadata !== undefined && (fence === undefined || !this.#fences.takesTrailingMetadata(node)))
-      return false
-    if (this.#clusterSecret === undefined) return true
-    // Only a store that accepts batches supports a MAC that trails the body.
-    return node.storeUuid !== undefined && (await this.#batchSupport.find(node))
+  /** Metadata trails a body only with a fence, and a MAC needs the store's UUID. Otherwise the store gets the body when that has arrived. */
+  #takesArriving(node: StoreNode, { fence, finalMetadata }: PutNodeOptions): boolean {
+    if (finalMetadata !== undefined && fence === undefined) return false
+    return this.#clusterSecret === undefined || node.storeUuid !== undefined
   }
 
   #write<Result>(
@@ -282,8 +269,8 @@ export class HttpNodeClient implements NodeClient {
           ]),
       }
     } else if (finalMetadata !== undefined) {
-      // It would store the placeholders.
-      throw new ClusterError('NODE_AWAY', 'The store has stopped accepting fences', { nodeId: node.id })
+      // The store would keep the placeholders.
+      throw new TypeError('Only a body that is arriving can have final metadata')
     }
     const sent = new SentBody(body, sizeBytes, trailer)
     const plain = {
@@ -307,23 +294,9 @@ export class HttpNodeClient implements NodeClient {
     const { status } = response
     const text = response.body.toString('utf8')
     response.release()
-    if (status !== 201 && status !== 204 && status !== 409) {
-      const error = errorIn(node, status, text)
-      throw status === 411 && sent.sizeBytes === 0 && version !== undefined
-        ? ofEarlierRelease(node, 'does not accept empty photos')
-        : error
-    }
+    if (status !== 201 && status !== 204 && status !== 409) throw errorIn(node, status, text)
     if (status === 409) return { outcome: 'older', version: presentVersion(response.headers) }
-    if (metadata !== undefined && !hasMetadata(response.headers)) throw this.#metadataSupport.dropped(node)
     return { outcome: 'stored', created: status === 201, ...versionOf(node, status, response.headers) }
-  }
-
-  supportsMetadata(node: StoreNode): Promise<boolean> {
-    return this.#metadataSupport.has(node)
-  }
-
-  dropsMetadata(node: StoreNode): boolean {
-    return this.#metadataSupport.lacks(node)
   }
 
   async delete(

@@ -55,6 +55,7 @@ export {
   blobOf,
   checksumOfEtag,
   drain,
+  notAStore,
   readBytes,
   readDeferredJson,
   readText,
@@ -86,7 +87,6 @@ export {
   readModelCopy,
   writeModelCopy,
 } from './operations/model-copy.js'
-export { BatchSupport, needsUpgrade } from './operations/store-features.js'
 export type {
   HistoryEnd,
   HistoryPage,

@@ -122,11 +122,11 @@ export interface NodeVersions {
   readonly versions: readonly NodeVersion[]
   /** How long the node retains them. Undefined: only until their space is needed. */
   readonly keepDeletedMs?: number | undefined
-  /** Older versions were in the trash when that was emptied. Stores up to 1.5.0 do not report it. */
+  /** Older versions were in the trash when that was emptied. */
   readonly emptiedBefore?: string | undefined
 }
 
-/** What a write was planned on. A store of 1.2.0 or later rejects the write if that is out of date. */
+/** What a write was planned on. A store rejects the write if that is out of date. */
 export interface WriteFence {
   /** On the clock of performance.now(). It is read again before each send, and when a body that was still arriving has ended. */
   readonly deadlineMs?: number | undefined
@@ -163,7 +163,7 @@ export interface PutNodeOptions {
   readonly checksum?: string | undefined
   /** The body is a stream that is still arriving, so `checksum` is ignored. */
   readonly isArriving?: boolean | undefined
-  /** Undefined for most blobs. If set, the blob is sent only to stores that support metadata. */
+  /** Undefined for most blobs. */
   readonly metadata?: BlobMetadata | undefined
   /** For a body that is arriving: `metadata` has placeholders, and this returns metadata of the same length once the body has ended. */
   readonly finalMetadata?: (() => BlobMetadata | undefined) | undefined
@@ -226,16 +226,12 @@ export interface NodeClient extends AsyncDisposable {
   isDirect(node: StoreNode): boolean
   /** True if the node is a store of this process, and lookUp() would find nothing now. False says nothing. */
   lacks(node: StoreNode, name: string): boolean
-  /** The first step of lookUp(), which the node serves from memory. Stores up to 1.3.0 read their disk, and do the whole lookup. */
+  /** The first step of lookUp(), which the node serves from memory. */
   peek(node: StoreNode, name: string, variantKey?: string): Promise<PeekResult>
   /** The second step. */
   lookUpOnDisk(node: StoreNode, name: string, variantKey?: string): Promise<HeadResult>
   get(node: StoreNode, path: string, signal?: AbortSignal): Promise<GetResult>
   put(node: StoreNode, path: string, body: ResendableBody, options: PutNodeOptions): Promise<PutNodeResult>
-  /** Whether the node can store metadata. Version 1.0.0 drops it. True if the node refuses the query. Throws NODE_AWAY. */
-  supportsMetadata(node: StoreNode): Promise<boolean>
-  /** Whether the node is known to drop metadata. Sends no request. */
-  dropsMetadata(node: StoreNode): boolean
   delete(
     node: StoreNode,
     path: string,
@@ -243,9 +239,9 @@ export interface NodeClient extends AsyncDisposable {
     signal?: AbortSignal,
     fence?: WriteFence,
   ): Promise<DeleteNodeResult>
-  /** The versions that the node can restore. For a 1.0.0 store, needsUpgrade() is true of the error. */
+  /** The versions that the node can restore. */
   deletedVersions(node: StoreNode, path: string, signal?: AbortSignal): Promise<NodeVersions>
-  /** Restores a deleted or overwritten photo. Throws like deletedVersions(). */
+  /** Restores a deleted or overwritten photo. */
   undelete(node: StoreNode, path: string, options: UndeleteNodeOptions): Promise<UndeleteNodeResult>
   /** Gets one of the node's own routes. `/-/stats` is in its short form by default. Returns the parsed JSON (at most 16 MiB) unchecked. */
   getJson(node: StoreNode, target: string, signal?: AbortSignal, form?: 'full'): Promise<unknown>
@@ -257,7 +253,7 @@ export interface NodeClient extends AsyncDisposable {
   getNames(node: StoreNode, query: string): Promise<string>
   /**
    * The UUID of the store that responds at the node's address, if it proves that it has the cluster secret. Undefined if it does
-   * not, as in 1.0.0, and without a secret.
+   * not, and without a secret.
    */
   identify(node: StoreNode, signal?: AbortSignal): Promise<string | undefined>
   close(): Promise<void>

@@ -1,5 +1,3 @@
-/** @internal */
-export { backupInternals } from './earlier-coordinators.js'
 export type {
   CompactedVolume,
   CompactOptions,

@@ -69,12 +69,12 @@ export interface StoreStats {
   /** Bytes that may be written before the disk's reserve is reached. */
   readonly availableBytes: number
   /** What deleted and overwritten blobs occupy of `usedBytes`. */
-  readonly deletedSpace?: DeletedSpace
+  readonly deletedSpace: DeletedSpace
   readonly gets: { readonly count: number; readonly bytes: number; readonly averageMs: number }
   readonly puts: { readonly count: number; readonly bytes: number; readonly averageMs: number }
   readonly deletes: number
   /** How many blobs and tombstones were replaced by a newer version or a deletion since the store was opened. */
-  readonly replacedNeedles?: number
+  readonly replacedNeedles: number
   /** Reads that were refused because a checksum did not match. */
   readonly damagedReads: number
   /** The number of commits. batchedBlobs / batches is how many blobs share one sync on average. */
@@ -86,7 +86,7 @@ export interface StoreStats {
   /** Tombstones with versions before this time need not be kept for other stores. 0: all are kept. */
   readonly tombstonesSafeBeforeMs: number
   /** The time in the highest version. With a key map in Redis, only versions that were written since the start count. */
-  readonly highestVersionMs?: number
+  readonly highestVersionMs: number
   /** Since when the store has every version that was deleted or overwritten. */
   readonly history?: HistoryReport
   /** Undefined if the store does not scrub. */
@@ -102,7 +102,7 @@ export interface StoreStats {
   /** Unless it is ready, the trash, undeletes and rewinds scan the index logs. */
   readonly changeIndex?: NameIndexStats
   /** Whether listings fail until somebody acts, because the name index is disabled or cannot proceed. */
-  readonly refusesListings?: boolean
+  readonly refusesListings: boolean
   /** The variants that image servers have made of the blobs. They are not in `usedBytes`, and their space counts as available. */
   readonly sizes: SizesStats
   /** The background jobs, such as compaction and the scrub. */

@@ -19,7 +19,6 @@ export {
   type DiskIdentity,
   diskIdentitySchema,
   type DiskLocation,
-  identityOfDevice,
   locateDisks,
   sharingOf,
 } from './disk-identity.js'

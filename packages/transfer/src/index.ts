@@ -47,9 +47,7 @@ export { listLine } from './export-format/listed-photo.js'
 export { listName, ownFolder } from './export-format/own-folder.js'
 export type { TargetFiles } from './export-format/target-disk.js'
 export {
-  droppedText,
   expiresAtMsOf,
-  hasDropped,
   headersOf,
   noMetadata,
   type ObjectMetadata,

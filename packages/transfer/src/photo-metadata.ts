@@ -1,7 +1,6 @@
 // What is known of a photo besides its bytes, and how its headers and its expiry are sent.
 import {
   type BlobHeaders,
-  metadataHeader,
   expireAfterHeader,
   expiresAtHeader,
   headersToStore,
@@ -81,21 +80,6 @@ export function headersOf({ headers, expiry }: PhotoMetadata): Readonly<Record<s
     ? { ...headers, [expireAfterHeader]: `${wholeSeconds(expiry.afterMs)}s` }
     : { ...headers, [expiresAtHeader]: new Date(wholeSeconds(expiry.atMs) * 1000).toUTCString() }
 }
-
-type ResponseHeaders = Readonly<Record<string, string | string[] | undefined>>
-
-/** Whether the response to a PUT is from a 1.0.0 store, which silently drops headers and expiry. */
-export function hasDropped({ headers, expiry }: PhotoMetadata, responseHeaders: ResponseHeaders): boolean {
-  const hasMetadata = expiry !== undefined || headersToStore(headers) !== undefined
-  return (
-    hasMetadata &&
-    responseHeaders[metadataHeader.toLowerCase()] === undefined &&
-    responseHeaders['x-backpack-shard'] === undefined
-  )
-}
-
-export const droppedText =
-  'This store runs a version before 1.1.0, so it stored the photo without its headers and expiry. Upgrade it, and send the photo again'
 
 function wholeSeconds(ms: number): number {
   return Math.ceil(ms / 1000)

@@ -472,10 +472,10 @@ export interface TrafficReport {
   readonly damagedDays: readonly string[]
   /** False for separate daemons and temporary servers: the figures are those of this process, since its start. */
   readonly isStored: boolean
-  /** Both lists are empty unless this is a member of a cluster. An `outdated` machine runs 1.5.0 or earlier. */
+  /** Both lists are empty unless this is a member of a cluster. The `missing` machines are unreachable. */
   readonly machines: {
     readonly counted: readonly string[]
-    readonly missing: readonly { readonly host: string; readonly reason: 'unreachable' | 'outdated' }[]
+    readonly missing: readonly string[]
   }
   readonly space: {
     readonly samples: readonly { readonly atMs: number; readonly usedBytes: number }[]

@@ -16,8 +16,6 @@ import { BucketLink, BucketTable, DayTable } from './usage-tables.js'
 /** Each request reads the stored figures of every machine. */
 const everyMs = 60_000
 
-const absences = { unreachable: 'is unreachable', outdated: 'needs an upgrade' }
-
 export function UsageView({ route }: { route: Route }): VNode {
   const { bucket = '' } = route
   // The first response replaces the browser's time, which may be wrong.
@@ -107,7 +105,7 @@ function Report({ bucket, period, onTime }: Choice & { onTime: (atMs: number) =>
 
 /** Why the figures may be too low. */
 function caveatsOf({ machines: { missing }, damagedDays, isStored }: TrafficReport): string[] {
-  const absent = missing.map(({ host, reason }) => `${host} ${absences[reason]}`).join(', ')
+  const absent = missing.map((host) => `${host} is unreachable`).join(', ')
   const damaged =
     damagedDays.length > 3
       ? countOf(damagedDays.length, 'day')

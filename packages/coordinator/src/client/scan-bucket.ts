@@ -276,6 +276,6 @@ function fail(fault: string): never {
 }
 
 function noScan({ endpoint }: ParsedAccess): ClusterError {
-  const message = `${endpoint.origin} has not responded with a scan. It must be the S3 port of Backpack 1.7.0 or later`
+  const message = `${endpoint.origin} has not responded with a scan. It must be the S3 port of Backpack`
   return new ClusterError('REQUEST_REFUSED', message, { status: 200 })
 }

@@ -157,7 +157,7 @@ export async function openCore(options: ResolvedOptions, closers: Closer[]): Pro
   })
   const onRound: StatsContext['onRound'] = (responded) => {
     incompleteNodes.refresh()
-    if (!options.isCommand) leases.refreshCopies((nodeId) => responded.get(nodeId)?.diskLoad !== undefined)
+    if (!options.isCommand) leases.refreshCopies((nodeId) => responded.has(nodeId))
     if (options.isWorker) return
     retention.noteRound(responded, versions.timeMs - versions.largeLeadMs)
     maintenance.noteRound()
@@ -327,7 +327,7 @@ function startNodeStats(
     onRound: async (responded, signal) => {
       writes.keep(watch.snapshot.servers)
       clocks.note(responded)
-      versions.observe([...responded.values()].map(({ highestVersionMs = 0 }) => highestVersionMs))
+      versions.observe([...responded.values()].map(({ highestVersionMs }) => highestVersionMs))
       onRound(responded)
       if (!isWorker) void publishDigests({ watch, nodes, health, limits }, responded)
       if (!leadership.isLeader) return

@@ -122,7 +122,7 @@ async function readVariantAt(
   const result = await nodes.lookUp(node, name, key)
   if (result.outcome !== 'found' || result.blob.version !== version) return undefined
   const { variant } = result.blob
-  // A large variant needs a request of its own, and so does a store before 1.2.0.
+  // A large variant needs a request of its own.
   return variant === undefined ? nodes.variants.get(node, { name, version, key }) : variant.stored
 }
 

@@ -160,16 +160,12 @@ test('on the first day, earlier days are unknown, and the page says what its fig
   await ask('PUT', '/photos/cat', { body: 'meow' })
   await page.route('**/-/ui/traffic?*', async (route) => {
     const report = (await (await route.fetch()).json()) as TrafficReport
-    const missing = [
-      { host: 'b', reason: 'unreachable' },
-      { host: 'c', reason: 'outdated' },
-    ] as const
     const json: TrafficReport = {
       ...report,
       // The upload may have come before midnight.
       days: report.days.slice(-1).map((day) => ({ ...day, bytesIn: 4 })),
       buckets: report.buckets.map((bucket) => ({ ...bucket, growthBytes: 4 })),
-      machines: { counted: ['a'], missing },
+      machines: { counted: ['a'], missing: ['b', 'c'] },
       damagedDays: ['2026-12-31'],
     }
     await route.fulfill({ json })
@@ -179,9 +175,7 @@ test('on the first day, earlier days are unknown, and the page says what its fig
   await waitForPaint(page, 'Received', light)
   expect(await page.getByText('+4 B in').textContent()).toBe('+4 B in 1 day')
   await page.getByRole('link', { name: 'Usage' }).waitFor()
-  await page
-    .getByText('The traffic of 2 machines is missing: b is unreachable, c needs an upgrade.')
-    .waitFor()
+  await page.getByText('The traffic of 2 machines is missing: b is unreachable, c is unreachable.').waitFor()
   await page.getByText('The figures of Dec 31, 2026 are incomplete').waitFor()
   await page.getByText('Shaded days have no figures. Counted machines: a.').waitFor()
   await keepPicture(page, 'first-day')

@@ -1,4 +1,5 @@
 // A server that is not a store, or a faulty one: real HTTP, wrong behaviour.
+import { storeStats } from '@backpack/test-cluster/store-stats'
 import { listenOnFreePort } from '@backpack/test-cluster/listen-on-free-port'
 import { freePort } from '@backpack/test-cluster/servers/free-port'
 import { createServer as createHttpServer, type IncomingMessage, type RequestListener } from 'node:http'
@@ -7,11 +8,11 @@ import { crc32 } from 'node:zlib'
 /** Responds with `handler`, and like a store to `/-/live` and `/-/stats`; returns its address. */
 export async function falseNode(
   handler: RequestListener,
-  { stats = '{"usedBytes":0}' }: { readonly stats?: string } = {},
+  { stats = {} }: { readonly stats?: object } = {},
 ): Promise<string> {
   const server = createHttpServer((request, response) => {
     if (request.url === '/-/live') response.end('{"live":true}')
-    else if (request.url === '/-/stats') response.end(stats)
+    else if (request.url === '/-/stats') response.end(JSON.stringify(storeStats(stats)))
     else void handler(request, response)
   })
   return `http://127.0.0.1:${await listenOnFreePort(server)}`

@@ -1,6 +1,8 @@
 // Shards, a model and fixed measurements for placement tests.
+import { storeStats } from '@backpack/test-cluster/store-stats'
 import type { ClusterSnapshot, Shard } from '@backpack/cluster-model'
-import type { Measurements, NodeMeasurement } from '../../src/core/nodes/measurements.js'
+import type { Measurements, NodeFigures, NodeMeasurement } from '../../src/core/nodes/measurements.js'
+import { figuresOf } from '../../src/core/nodes/node-figures.js'
 import { noFreeSpaceLimits } from '../../src/core/limits.js'
 
 export const gigabyte = 2 ** 30
@@ -38,9 +40,14 @@ export function snapshotOf(shards: readonly Shard[]): ClusterSnapshot {
   }
 }
 
+/** Those of an empty store, except for `changes`. */
+export function someFigures(changes: Partial<NodeFigures>): NodeFigures {
+  return { ...figuresOf(storeStats(), Date.now())!, clockAheadMs: 0, clockMs: 0, ...changes }
+}
+
 export const healthyNode: NodeMeasurement = {
   up: true,
-  figures: { usedBytes: 0, availableBytes: 100 * gigabyte, blobs: 0 },
+  figures: someFigures({ availableBytes: 100 * gigabyte }),
   write: undefined,
 }
 

@@ -65,7 +65,7 @@ export interface EncodedBatch {
   readonly memory: Buffer
 }
 
-/** The version is in a field that earlier releases require to be empty, so they reject the record and do not ignore its condition. */
+/** The expected version is in a field that is empty in other records. */
 export function withExpected<Record extends BatchRecord>(record: Record, expected: string): Record {
   return { ...record, status: conditionalStatus, namespace: expected }
 }

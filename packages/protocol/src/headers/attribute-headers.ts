@@ -12,7 +12,7 @@ export const attributeHeaders = {
 
 /**
  * The ACL of a private object in a bucket with `keptPublic`. It is the same in all buckets, so it also counts after the ACLs were off.
- * It is arbitrary like their ids, because up to 1.4.0 an application could store any value under this name.
+ * It is arbitrary like their ids, because an old object may have any value of its application under this name.
  */
 export const privateAcl = '7d41c9e2b0f6a853'
 

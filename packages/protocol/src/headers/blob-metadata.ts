@@ -9,7 +9,7 @@ import { parseHttpDate, trimHeaderValue } from './header-values.js'
 export const expireAfterHeader = 'X-Backpack-Expire-After'
 /** An HTTP date, in a PUT and in every response about a blob that expires. */
 export const expiresAtHeader = 'X-Backpack-Expires-At'
-/** In a store's responses: the checksum of the metadata. Missing if there is none, and in the responses of 1.0.0. */
+/** In a store's responses: the checksum of the metadata. Missing if there is none. */
 export const metadataHeader = 'X-Backpack-Details'
 
 export interface BlobMetadata {

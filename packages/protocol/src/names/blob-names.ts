@@ -13,7 +13,7 @@ const unchanged = /^[\w./-]*$/
 const letters = { photo: 'b', upload: 'u', part: 'p' } as const
 const namespacePattern = /^-\/[bup]\/([a-z0-9][a-z0-9.-]{1,61}[a-z0-9])\/(?!$)/
 const bucketPattern = /^(?!.*(?:\.\.|\.-|-\.))(?!\d+(?:\.\d+){3}$)[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]$/
-/** A namespace has at most 63 characters, which stores of every version with buckets accept. */
+/** A namespace has at most 63 characters. */
 const namespaceStemMax = 49
 /** No bucket name has two dots in a row, so this never equals a namespace that is the bare name of its bucket. */
 const generatedPattern = /^([a-z0-9][a-z0-9.-]{2,48})\.\.[0-9a-f]{12}$/

@@ -16,8 +16,6 @@ export interface PackedPage {
   readonly entries: readonly string[]
   /** The deleted and expired names in the range of the page, outside of its folders. Absent unless requested, and if they are too many. */
   readonly hidden?: readonly (readonly [name: string, version: string])[] | undefined
-  /** See packPending(). */
-  readonly pending?: readonly (readonly [index: number, size: string])[] | undefined
 }
 
 /** Where the fields of an entry begin. All but the attributes are hex digits. */
@@ -31,34 +29,6 @@ export const pendingAttributes = '!'
 
 export function isPendingEntry(entry: string): boolean {
   return entry.length === entryOffsets.attributes + 1 && entry.endsWith(pendingAttributes)
-}
-
-/**
- * Gives pending entries unknown attributes and a size of 0, and moves their sizes to `pending`. Coordinators up to 1.5.0 look up an empty
- * needle in every bucket, but unknown attributes only in a bucket with MD5 ETags.
- */
-export function packPending(page: PackedPage): PackedPage {
-  if (!page.entries.some(isPendingEntry)) return page
-  const pending: [number, string][] = []
-  const entries = page.entries.map((entry, at) => {
-    if (!isPendingEntry(entry)) return entry
-    pending.push([at, entry.slice(entryOffsets.size, entryOffsets.expiry)])
-    return fieldsWithSize(entry, '00000000') + unknownAttributes
-  })
-  return { ...page, entries, pending }
-}
-
-/** The inverse of packPending(). */
-export function unpackPending({ pending, ...page }: PackedPage): PackedPage {
-  if (pending === undefined) return page
-  const entries = [...page.entries]
-  for (const [at, size] of pending)
-    entries[at] = fieldsWithSize(entries[at] as string, size) + pendingAttributes
-  return { ...page, entries }
-}
-
-function fieldsWithSize(entry: string, size: string): string {
-  return entry.slice(0, entryOffsets.size) + size + entry.slice(entryOffsets.expiry, entryOffsets.attributes)
 }
 
 export function versionInEntry(entry: string): string {

@@ -64,7 +64,7 @@ export type BucketFigures = readonly [objects: number, bytes: number, partBytes:
 
 /** See docs/design/formats/leases.md. */
 export const leaseTarget = '/-/lease'
-/** The term of a read lease. Daemons of all versions must agree on it. */
+/** The term of a read lease. All daemons must agree on it. */
 export const readLeaseMs = 100
 
 /** A name belongs to the group with the number of its CRC-32 modulo this. */
@@ -75,17 +75,16 @@ export interface LeaseGrant {
   readonly cursor: number
   /** The CRC-32 of each name that was written since `after`. Undefined if the store cannot tell. */
   readonly changed?: readonly number[] | undefined
-  /** The lowest 48 bits of the version of each write in `changed`. Undefined up to 1.4.0. */
+  /** The lowest 48 bits of the version of each write in `changed`. */
   readonly versions?: readonly number[] | undefined
   /** In place of `changed`: the groups in which a name was written since `after`. Undefined if the store was restarted since. */
   readonly groups?: readonly number[] | undefined
   /** With `changed`, the sum of each name's group; otherwise those of all groups. Undefined while the store has none. */
   readonly sums?: readonly number[] | undefined
-  /** Without `after`, while the store computes its sums: a number that grows with its progress. Undefined up to 1.5.0. */
+  /** Without `after`, while the store computes its sums: a number that grows with its progress. */
   readonly scanSteps?: number | undefined
   /** The highest model version that the store has seen. */
   readonly model?: number | undefined
-  /** Undefined up to 1.3.0. */
   readonly disk?: DiskReport | undefined
 }
 

@@ -28,7 +28,7 @@ export interface DaemonRequest {
   readonly version: string | undefined
   /** Content-Type; undefined when it is not sent. */
   readonly contentType: string | undefined
-  /** See metadataToSign(). Undefined if the request has no metadata, like those of 1.0.0. */
+  /** See metadataToSign(). Undefined if the request has no metadata. */
   readonly metadata?: string | undefined
   /** X-Backpack-Fence; undefined when it is not sent. */
   readonly fence?: string | undefined

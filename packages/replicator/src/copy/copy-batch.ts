@@ -74,7 +74,7 @@ class BatchCopy {
         waiting.push(wantedFor(tasks[next++] as Task))
       await this.#writes.untilRoom()
       if (slices.isOver) await slices.next()
-      const nodes = await this.#usableNodes()
+      const nodes = this.#usableNodes()
       if (nodes === undefined) return
       if (tasks[0]?.op === 'delete') this.#writes.add(this.#storeTombstones(nodes.target, waiting.splice(0)))
       else waiting = await this.#copySome(nodes, waiting)
@@ -82,16 +82,15 @@ class BatchCopy {
   }
 
   /** Undefined if the work must end, for example because a node is unreachable or has left the shard. */
-  async #usableNodes(): Promise<{ source: StoreNode; target: StoreNode } | undefined> {
-    const { model, breakers, batches } = this.#context
+  #usableNodes(): { source: StoreNode; target: StoreNode } | undefined {
+    const { model, breakers } = this.#context
     const task = this.#tasks[0] as Task
     const place = placeTask(task, model.snapshot)
     if (this.#signal.aborted || this.#failures >= failuresMax || 'gone' in place) return undefined
     const { target, shard } = place
     const source = shard.nodes.find(({ id }) => id === task.from[0] && id !== target.id)
     if (source === undefined || breakers.has(source.id) || breakers.has(target.id)) return undefined
-    const supported = await Promise.all([source, target].map((node) => batches.knows(node)))
-    return supported.includes(false) ? undefined : { source, target }
+    return { source, target }
   }
 
   async #storeTombstones(target: StoreNode, wanted: readonly Wanted[]): Promise<void> {

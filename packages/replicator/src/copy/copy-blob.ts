@@ -16,7 +16,7 @@ import { deleteBlob } from './delete-blob.js'
 import { isAsGood, probeReplicas, newestOf, versionIn } from './probe-replicas.js'
 import { failedAtAll, type Miss, sourceFailure, targetFailure } from './node-failures.js'
 import type { TaskPlace } from './place-task.js'
-import { done, type TaskResult, failed } from './task-result.js'
+import { done, type TaskResult } from './task-result.js'
 import { queryTombstoneTime } from '../tombstone-time.js'
 
 const clockAheadMsMax = 5_000
@@ -32,13 +32,6 @@ interface CopyRequest {
   /** The checksum of the metadata that a copy of this version must have. */
   readonly metadataChecksum?: string | undefined
   readonly onRead: (() => void) | undefined
-}
-
-interface UpgradeCheck {
-  readonly path: string
-  readonly source: ServerNode
-  readonly target: ServerNode
-  readonly signal: AbortSignal
 }
 
 /**
@@ -111,8 +104,6 @@ async function copyFrom(
   request: CopyRequest,
 ): Promise<{ result: TaskResult } | { miss: Miss }> {
   const { task, target, signal, there, atLeast, metadataChecksum = '' } = request
-  const waits = await waitForUpgrade(context, { path: task.path, source, target, signal })
-  if (waits !== undefined) return { result: waits }
   let got: GetResult
   try {
     got = await context.nodes.get(source, task.path, signal)
@@ -251,30 +242,4 @@ async function isSettled(
     if (codeOf(error) === undefined) throw error
     return false
   }
-}
-
-/**
- * A 1.0.0 store would lose a photo's headers or expiry. Such tasks wait until it is upgraded; all others proceed.
- * Undefined if the copy can be tried. Sends no request as long as no store has refused a photo for this reason.
- */
-async function waitForUpgrade(
-  { nodes }: Pick<CopyContext, 'nodes'>,
-  { path, source, target, signal }: UpgradeCheck,
-): Promise<TaskResult | undefined> {
-  if (!nodes.dropsMetadata(target)) return undefined
-  let head: HeadResult
-  try {
-    head = await nodes.head(source, path, signal)
-    if (head.outcome !== 'found' || head.blob.detailsChecksum === undefined) return undefined
-    if (await nodes.supportsMetadata(target)) return undefined
-  } catch (error) {
-    signal.throwIfAborted()
-    // The copy itself will meet the same error.
-    if (codeOf(error) !== undefined) return undefined
-    throw error
-  }
-  return failed(
-    `${target.id} is older than 1.1.0, and cannot store headers: upgrade it`,
-    Number.POSITIVE_INFINITY,
-  )
 }

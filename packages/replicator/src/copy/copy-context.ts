@@ -8,7 +8,7 @@ import type { CurrentModel } from '../current-model.js'
 export interface CopyContext {
   readonly model: CurrentModel
   readonly nodes: NodeClient
-  readonly batches: Pick<PhotoBatches, 'knows' | 'fetch' | 'store' | 'storeTombstones'>
+  readonly batches: Pick<PhotoBatches, 'fetch' | 'store' | 'storeTombstones'>
   /** Whether a body for this node needs a MAC. */
   readonly needsMac: (node: StoreNode) => boolean
   readonly breakers: CircuitBreakers

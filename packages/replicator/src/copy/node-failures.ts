@@ -4,7 +4,6 @@ import { codeOf, detailOf, messageOf } from '@backpack/protocol'
 import type { ReplicatorLimits } from '../limits.js'
 import type { CopyContext } from './copy-context.js'
 import { failed, type TaskResult } from './task-result.js'
-import { needsUpgrade } from '@backpack/store-client'
 
 /**
  * The target accepts no blob at all: its disk is full, it has a different cluster secret, or it has the disk of another shard. A proxy
@@ -70,15 +69,11 @@ export function failedAtAll(limits: ReplicatorLimits, op: Task['op'], misses: re
 
 /** Rethrows errors that are not from a node. */
 export async function targetFailure(
-  { breakers, limits, log }: CopyContext,
+  { breakers, limits }: CopyContext,
   target: ServerNode,
   error: unknown,
 ): Promise<TaskResult> {
   const reason = messageOf(error)
-  if (needsUpgrade(error)) {
-    log.warn({ node: target.id, reason }, 'tasks wait until a store is upgraded')
-    return failed(reason, Number.POSITIVE_INFINITY)
-  }
   switch (codeOf(error)) {
     case 'NODE_AWAY':
       await breakers.noteFailure(target, 'write', reason)

@@ -52,7 +52,7 @@ export async function probeReplicas(
     !hasCopy(there, { version: wanted, metadataChecksum: wanted === newest ? metadataChecksum : undefined })
   )
     return probed
-  // Version 1.0.0 may have copied the blob without its metadata.
+  // An old copy may lack the metadata of its version.
   const isBare = there?.outcome === 'found' && there.blob.detailsChecksum === undefined
   const atSource = isBare && source !== undefined ? await probe(source) : undefined
   if (atSource === undefined || isAsGood(there, atSource))

@@ -1,13 +1,12 @@
 // Records the versions that one node has lost on the other nodes of its shard. Digests omit them, so a comparison alone would leave
 // a sibling with an older version, and call it current. See docs/design/protocol.md#lost-versions.
 import type { ServerNode } from '@backpack/cluster-model'
-import { ClusterError, codeOf, type Loss, messageOf, pathOfName } from '@backpack/protocol'
+import { codeOf, type Loss, messageOf, pathOfName } from '@backpack/protocol'
 import { lossPages, type NodeClient, recordLoss } from '@backpack/store-client'
 import { noteProgress } from '@backpack/system'
 import pMap from 'p-map'
-import { versionIn } from './probe-replicas.js'
 
-export type LossClient = Pick<NodeClient, 'getJson' | 'post' | 'delete' | 'head'>
+export type LossClient = Pick<NodeClient, 'getJson' | 'post' | 'delete'>
 
 interface SpreadOptions {
   readonly sources: readonly ServerNode[]
@@ -17,7 +16,7 @@ interface SpreadOptions {
 }
 
 export interface SpreadLosses {
-  /** How many photos each node cannot serve, by its id. A store up to 1.5.0 has no entry. */
+  /** How many photos each node cannot serve, by its id. */
   readonly counts: ReadonlyMap<string, number>
   /** Why a node has not listed or recorded every loss, by its id. */
   readonly failures: ReadonlyMap<string, string>
@@ -46,7 +45,7 @@ export async function spreadLosses(
       for (const target of targets) {
         if (loss.tombstone)
           await tryNode(target, () => nodes.delete(target, pathOfName(loss.name), loss.version, signal))
-        else if (target !== source) await tryNode(target, () => record(nodes, target, loss, signal))
+        else if (target !== source) await tryNode(target, () => recordLoss(nodes, target, loss, signal))
       }
     }
     await tryNode(source, async () => {
@@ -61,10 +60,4 @@ export async function spreadLosses(
     })
   }
   return { counts, failures }
-}
-
-async function record(nodes: LossClient, node: ServerNode, loss: Loss, signal: AbortSignal): Promise<void> {
-  if ((await recordLoss(nodes, node, loss, signal)) !== 'unsupported') return
-  if ((versionIn(await nodes.head(node, pathOfName(loss.name), signal)) ?? '') >= loss.version) return
-  throw new ClusterError('NODE_REFUSED', 'A store of 1.5.0 or earlier cannot record a lost photo: upgrade it')
 }

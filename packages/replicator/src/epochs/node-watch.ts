@@ -2,28 +2,22 @@
 // without frequent requests.
 import type { Jobs, PeriodicJob } from '@backpack/system'
 import { lineageReportSchema, type ServerNode } from '@backpack/cluster-model'
-import { detailOf, type LineageReport, lineageTarget } from '@backpack/protocol'
+import { type LineageReport, lineageTarget } from '@backpack/protocol'
 import type { NodeClient } from '@backpack/store-client'
 
 const holdMs = 4_000
 /** After a failure. The first reads of a starting store wait for its replicator. */
 const retryMs = 250
-/** A 1.0.0 store has no epoch history. */
-const pollOldStoreMs = 60_000
 
-/** 'silent': the store is unreachable. 'unknown': it runs 1.0.0. */
-export type PollResult = LineageReport | 'silent' | 'unknown'
+/** 'silent': the store is unreachable. */
+export type PollResult = LineageReport | 'silent'
 
 export function isReport(polled: PollResult | undefined): polled is LineageReport {
   return typeof polled === 'object'
 }
 
-export function isReachable(polled: PollResult | undefined): boolean {
-  return polled !== undefined && polled !== 'silent'
-}
-
 export function isBack(before: PollResult | undefined, now: PollResult): boolean {
-  return isReport(before) && isReport(now) ? before.run !== now.run : before === 'silent' && isReachable(now)
+  return isReport(now) && (isReport(before) ? before.run !== now.run : before === 'silent')
 }
 
 export interface NodeWatchContext {
@@ -40,7 +34,7 @@ export function watchNode(context: NodeWatchContext): PeriodicJob {
   const job = context.jobs.start({
     name: `epoch-watch:${context.node.id}`,
     failure: 'the epoch history of a node is not checked',
-    waitMs: () => (polled === 'unknown' ? pollOldStoreMs : retryMs),
+    waitMs: () => retryMs,
     run: async (signal) => {
       polled = await queryNodeState(context, { waitMs: isReport(polled) ? holdMs : 0, signal })
       if (signal.aborted) return
@@ -53,7 +47,7 @@ export function watchNode(context: NodeWatchContext): PeriodicJob {
   return job
 }
 
-/** The store responds after `waitMs`. Never rejects: if there is no response, `onUnreachable` is called with the error. */
+/** The store responds after `waitMs`. Never rejects: if there is no report, `onUnreachable` is called with the error. */
 export async function queryNodeState(
   { nodes, node }: Pick<NodeWatchContext, 'nodes' | 'node'>,
   {
@@ -64,9 +58,8 @@ export async function queryNodeState(
 ): Promise<PollResult> {
   try {
     const response = await nodes.getJson(node, `${lineageTarget}?wait=${waitMs}`, signal)
-    return lineageReportSchema.safeParse(response).data ?? 'unknown'
+    return lineageReportSchema.parse(response)
   } catch (error) {
-    if (detailOf(error, 'status') === 404) return 'unknown'
     onUnreachable?.(error)
     return 'silent'
   }

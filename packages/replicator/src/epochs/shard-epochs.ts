@@ -26,7 +26,7 @@ import type { DaemonLog, Jobs, PeriodicJob } from '@backpack/system'
 import { sendHistoryGap } from '@backpack/store-client'
 import { healDamage, type HealerContext } from './heal-damage.js'
 import type { EpochRecords } from './epoch-records.js'
-import { isReachable, queryNodeState, isBack, isReport, type PollResult, watchNode } from './node-watch.js'
+import { queryNodeState, isBack, isReport, type PollResult, watchNode } from './node-watch.js'
 
 /** The last change of a healthy node is recorded only this often, because each write stays in ZooKeeper's log permanently. */
 const recordEveryMs = 10 * 60_000
@@ -107,7 +107,7 @@ export class ShardEpochs {
   /** The nodes that are reachable and must be compared. None if there is no other node to compare them with. */
   inNeed(): ServerNode[] {
     const all = [...this.#known.values()]
-    if (all.filter(({ polled }) => isReachable(polled)).length < 2) return []
+    if (all.filter(({ polled }) => isReport(polled)).length < 2) return []
     return all.flatMap(({ node, polled, record, hasMoreDamage }) => {
       const isMisplaced = record?.problem === 'misplaced'
       const isInNeed = hasMoreDamage || record?.problem !== undefined
@@ -138,13 +138,13 @@ export class ShardEpochs {
   }
 
   isAnyReachable(): boolean {
-    return [...this.#known.values()].some(({ polled }) => isReachable(polled))
+    return [...this.#known.values()].some(({ polled }) => isReport(polled))
   }
 
   /** Whether there are several nodes, and all of them are reachable. */
   canAllBeCompared(): boolean {
     const all = [...this.#known.values()]
-    return all.length > 1 && all.every(({ polled }) => isReachable(polled))
+    return all.length > 1 && all.every(({ polled }) => isReport(polled))
   }
 
   /**

@@ -224,8 +224,7 @@ export class RepairLoop {
     for (const [id] of gone) this.#shards.delete(id)
     for (const id of shards.keys()) {
       if (this.#shards.has(id)) continue
-      // 1.0.0 leaders ignore requests.
-      const who = Buffer.from(JSON.stringify({ ...thisProcess, takesRequests: true }))
+      const who = Buffer.from(JSON.stringify(thisProcess))
       const leaveToOthersMs = () =>
         this.#balancer.leaveToOthersMs([...this.#shards.values()].filter((each) => each.held()).length)
       const onTakenOver = () => this.#checkSoon()

@@ -38,7 +38,6 @@ export interface RepairRunnerOptions {
   readonly copyTask: CopyTask
   /** Default: everything is copied one by one. */
   readonly copyBatch?: CopyBatch
-  readonly supportsMetadata?: (node: ServerNode) => Promise<boolean>
   /** Called before each repair. Returns the shard as it is now. Default: nothing has to be prepared. */
   readonly prepare?: (shard: Shard, signal: AbortSignal) => Promise<Shard>
   /** Nodes may drop a tombstone when they all have known it for this long. */
@@ -212,7 +211,7 @@ export class RepairRunner {
     const { misplaced, unreachable } = await leadership.epochs.findMisplaced(all, leadership.signal)
     const shard = { ...whole, nodes: all.filter(({ id }) => !misplaced.has(id)) }
     const targets = new Set(onlyTo === undefined ? whole.nodes.map(({ id }) => id) : [onlyTo])
-    const { nodes, copyTask, copyBatch, supportsMetadata, keepTombstonesMs, limits = {} } = this.#options
+    const { nodes, copyTask, copyBatch, keepTombstonesMs, limits = {} } = this.#options
     const { signal } = leadership
     const queried = await queryTombstones(shard.nodes, { nodes, keepTombstonesMs, signal })
     const obstacle = obstacleOf(leaving, misplaced) ?? queried.obstacle
@@ -232,7 +231,6 @@ export class RepairRunner {
       beforeMs,
       copyTask,
       copyBatch,
-      supportsMetadata,
       tombstones,
       damage,
       unverified,

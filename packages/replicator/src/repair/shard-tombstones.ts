@@ -9,8 +9,6 @@ import { queryTombstoneTime, type TombstoneTime } from '../tombstone-time.js'
 export interface ShardTombstones {
   /** Some nodes may have dropped tombstones with versions before this time, in ms since 1970. 0: none has. */
   readonly droppedBeforeMs: number
-  /** Whether every node can omit them from its digest. Those that run 1.0.0 cannot. */
-  readonly canBeLeftOut: boolean
   /** Nodes that may have photos that were deleted so long ago that others have dropped the tombstone. */
   readonly outdated: ReadonlySet<string>
   /** The slowest clock of the nodes. A clock that runs ahead must not shorten the retention period. */
@@ -38,7 +36,6 @@ export async function queryTombstones(
     try {
       const time = await queryTombstoneTime(nodes, node, signal)
       times.set(node.id, time)
-      if (!time.isKnown) obstacles.push(`store ${node.id} is older than 1.1.0`)
       if (time.standalone)
         obstacles.push(`store ${node.id} was started as standalone, but its shard has other nodes`)
     } catch (error) {
@@ -53,7 +50,6 @@ export async function queryTombstones(
   const isOutdated = ({ safeBeforeMs }: TombstoneTime) => safeBeforeMs + keepTombstonesMs < droppedBeforeMs
   return {
     droppedBeforeMs,
-    canBeLeftOut: known.every(({ isKnown }) => isKnown),
     outdated: new Set([...times].flatMap(([id, time]) => (isOutdated(time) ? [id] : []))),
     clockMs: Math.min(Date.now(), ...known.map(({ passedMs }) => passedMs)),
     obstacle: obstacles[0],

@@ -2,7 +2,7 @@
 import type { ServerNode, Task, Shard } from '@backpack/cluster-model'
 import { messageOf, msOfVersion, nameOfPath } from '@backpack/protocol'
 import { ThreadSlices } from '@backpack/system'
-import { compareNames, type Listing } from './compare/compare-names.js'
+import { compareNames } from './compare/compare-names.js'
 import { bucketAfter, type BucketNumber, versionMsEnd } from './compare/digest-lines.js'
 import { type DifferencePage, findDifferences } from './compare/find-differences.js'
 import { mayHaveFrom } from './compare/list-needles.js'
@@ -21,8 +21,6 @@ export const repairLimits = {
   sliceNamesMax: 80_000,
   /** The size of the lines of such a page. */
   pageBytesMax: 256 * 1024,
-  /** The same with a store up to 1.5.0, which must repeat its listing if a page takes long to copy. */
-  sliceBytesMax: 8 * 1024 * 1024,
   /** How many needles of the groups that differ are remembered at once, in ten bytes each. More are compared in several parts. */
   fingerprintsMax: 40_000_000,
   /** How many copies run at once. */
@@ -43,10 +41,8 @@ export interface SyncOptions {
   readonly beforeMs: number
   readonly copyTask: CopyTask
   readonly copyBatch?: CopyBatch | undefined
-  /** False for a 1.0.0 node, which gets no blob with headers or an expiry. Default: all nodes store them. */
-  readonly supportsMetadata?: ((node: ServerNode) => Promise<boolean>) | undefined
   /** Default: no node has dropped any. */
-  readonly tombstones?: Pick<ShardTombstones, 'droppedBeforeMs' | 'canBeLeftOut' | 'outdated'> | undefined
+  readonly tombstones?: Pick<ShardTombstones, 'droppedBeforeMs' | 'outdated'> | undefined
   /** Default: no node has any. */
   readonly damage?: ShardTombstones['damage']
   /** The unverified nodes, and how to delete a photo there. Default: there are none. */
@@ -141,12 +137,12 @@ class ReplicaSync {
     if (selected === undefined) return !this.#stopped()
     const counts = [...selected.counts.values()]
     progress?.planned([{ names: Math.max(...counts) - Math.min(...counts) }])
-    const { sliceNamesMax, sliceBytesMax, pageBytesMax, fingerprintsMax } = this.#limits
+    const { sliceNamesMax, pageBytesMax, fingerprintsMax } = this.#limits
     const search = {
       ...shard,
       query,
       pageNamesMax: sliceNamesMax,
-      pageBytesMax: selected.haveCursors ? pageBytesMax : sliceBytesMax,
+      pageBytesMax,
       fingerprintsMax,
       isStopped: () => this.#stopped(),
     }
@@ -160,14 +156,14 @@ class ReplicaSync {
 
   /** Some nodes may have dropped old tombstones, so all nodes omit them. But a new or outdated node gets those that are left. */
   #tombstonesFromMs(): number | undefined {
-    const { droppedBeforeMs = 0, canBeLeftOut = false, outdated } = this.#options.tombstones ?? {}
-    return droppedBeforeMs > 0 && canBeLeftOut && outdated?.size === 0 ? droppedBeforeMs : undefined
+    const { droppedBeforeMs = 0, outdated } = this.#options.tombstones ?? {}
+    return droppedBeforeMs > 0 && outdated?.size === 0 ? droppedBeforeMs : undefined
   }
 
   async #repairPage(page: DifferencePage): Promise<void> {
     const { shard, progress, targets, dryRun, tombstones } = this.#options
     const { listings } = page
-    const found = compareNames(shard.id, listings, await this.#droppersIn(listings))
+    const found = compareNames(shard.id, listings)
     const tasks: Task[] = []
     const slices = new ThreadSlices()
     for (const task of this.#withoutRevived(found, page)) {
@@ -249,17 +245,6 @@ class ReplicaSync {
     }
   }
 
-  /** Queries the nodes only if any blob has metadata. An unreachable node counts as one that stores metadata. */
-  async #droppersIn(listings: ReadonlyMap<string, Listing>): Promise<ReadonlySet<string>> {
-    const { supportsMetadata } = this.#options
-    const droppers = new Set<string>()
-    if (supportsMetadata === undefined || ![...listings.values()].some(hasMetadata)) return droppers
-    for (const node of this.#reachable()) {
-      if (!(await supportsMetadata(node).catch(() => true))) droppers.add(node.id)
-    }
-    return droppers
-  }
-
   #reachable(): ServerNode[] {
     return this.#options.shard.nodes.filter(({ id }) => !this.#unreachable.has(id))
   }
@@ -267,9 +252,4 @@ class ReplicaSync {
   #leaveOut({ id }: ServerNode, error: unknown): void {
     this.#unreachable.set(id, messageOf(error))
   }
-}
-
-function hasMetadata(listing: Listing): boolean {
-  for (const { details } of listing.values()) if (details !== undefined) return true
-  return false
 }

@@ -19,7 +19,6 @@ export async function checkRequiredMark(
   const { setup } = snapshot
   const confirms = async (url: string) => {
     const request = { url, path: '/-/cluster', signWith: snapshot, timeoutMs, signal }
-    // Releases up to 1.5.0 do not list their marks.
     const response = await requestJson(responseSchema, request).catch(() => undefined)
     // Among separate daemons, a coordinator may leave the images to another one.
     if (response === undefined || (setup === 'daemons' && response.marks.length === 0)) return false

@@ -17,7 +17,7 @@ export const trashAdvice =
 
 const versionSchema = z.string().regex(versionPattern)
 
-/** A later release may add fields. */
+/** Further fields are passed on. */
 export const listedSchema = z.looseObject({
   versions: z.array(
     z.looseObject({
@@ -124,11 +124,6 @@ function refused(url: string, photo: string, { status, text }: { status: number;
   const { error, code } = errorResponseSchema.safeParse(parseJson(text)).data ?? {
     error: `HTTP ${status}`,
     code: '',
-  }
-  if (code === 'NOT_FOUND') {
-    return new CliError(`The coordinator at ${url} is older than 1.1.0, and cannot restore photos.`, {
-      advice: 'Upgrade it, or name another one: backpack-cluster undelete --coordinator http://host:port',
-    })
   }
   if (code === 'VERSION_GONE')
     return new CliError(`${error} (${code})`, { advice: parseBucketAddress(photo) && trashAdvice })

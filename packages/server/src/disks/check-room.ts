@@ -51,7 +51,7 @@ async function bytesToCopy({ nodes, currentBytes }: Shard): Promise<number> {
   const figures = (await reportsOf(nodes)).map((report) => report.figures)
   const isSilent = figures.length < nodes.length
   const sizes = figures.map(({ usedBytes, deletedSpace }) => {
-    const deletedBytes = (deletedSpace?.retainedBytes ?? 0) + (deletedSpace?.garbageBytes ?? 0)
+    const deletedBytes = deletedSpace.retainedBytes + deletedSpace.garbageBytes
     return Math.max(usedBytes, isSilent ? currentBytes : 0) - deletedBytes
   })
   return sizes.length === 0 ? currentBytes : Math.max(...sizes)

@@ -6,7 +6,7 @@ import {
   type ServerNode,
   treePaths,
 } from '@backpack/cluster-model'
-import { detailOf, messageOf, type Secret } from '@backpack/protocol'
+import { messageOf, type Secret } from '@backpack/protocol'
 import { type DaemonLog, type Jobs, type PeriodicJob, within } from '@backpack/system'
 import { compareVersions, type ModelCopy, ModelCopyClient, modelCopyFile } from '@backpack/store-client'
 import { resolve } from 'node:path'
@@ -212,13 +212,9 @@ export class ModelCopier {
   ): Promise<void> {
     if (storeUuid === undefined) throw new Error('It has not proved that it knows the cluster secret')
     const node = { id, url, storeUuid }
-    const held = await this.#client.version(node).catch((error: unknown) => {
-      throw detailOf(error, 'status') === 404
-        ? new Error('It runs a version before 1.2.0. Upgrade it')
-        : error
-    })
+    const held = await this.#client.version(node)
     const order = held === undefined ? 'older' : compareVersions(held, copy)
-    // A replica that ran 1.3.0 has dropped the options from its copy.
+    // An old copy on a replica may lack the options, although its version is the same.
     if (order === 'same' && (localDirectory !== undefined || copy.startOptions === undefined)) return
     if (order === 'older' || order === 'same') return this.#client.send(node, copy)
     if (order === 'foreign')

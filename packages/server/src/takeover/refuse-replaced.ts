@@ -1,6 +1,6 @@
 // Keeps a server that was replaced by a takeover away from the stores of its successor.
 import { type ClusterTree, readCluster, type ServerNode } from '@backpack/cluster-model'
-import { ClusterError, detailOf, messageOf, type Secret } from '@backpack/protocol'
+import { ClusterError, messageOf, type Secret } from '@backpack/protocol'
 import { type Jobs, manualPage, type PeriodicJob, replacePrivateFile } from '@backpack/system'
 import {
   compareVersions,
@@ -123,8 +123,6 @@ export async function refuseForeignReplica(
   if (clusterSecret === undefined) return
   await using client = new ModelCopyClient(clusterSecret)
   const held = await client.version(node).catch((error: unknown) => {
-    // Stores before 1.2.0 have no such route.
-    if (detailOf(error, 'status') === 404) return undefined
     refuseStart(
       `The new replica ${node.url} cannot be checked: ${messageOf(error)}`,
       'Correct that, and start again.',

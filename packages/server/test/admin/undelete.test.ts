@@ -80,7 +80,7 @@ test('restores a photo of a bucket, for users who may write to it', async () => 
   expect((await run('other/a')).stderr).toContain('There is no bucket other.')
 })
 
-test('reports when no coordinator responds, or only one that runs 1.0.0', async () => {
+test('reports when no coordinator responds, or it refuses', async () => {
   const { run } = await embeddedCluster()
   expect(await run('1:a')).toMatchObject({
     code: 1,
@@ -92,16 +92,16 @@ test('reports when no coordinator responds, or only one that runs 1.0.0', async 
     stderr: expect.stringContaining('No coordinator responds') as string,
   })
   const requested: string[] = []
-  const earlier = createServer(({ method, url }, response) => {
+  const other = createServer(({ method, url }, response) => {
     requested.push(`${method} ${url}`)
     const isLive = url === '/-/live'
     response.writeHead(isLive ? 200 : 404).end(isLive ? '{}' : '{"error":"Nothing","code":"NOT_FOUND"}')
   })
-  const url = `http://127.0.0.1:${await listenOnFreePort(earlier)}`
+  const url = `http://127.0.0.1:${await listenOnFreePort(other)}`
   const refused = await run(`1:${name}`, '--coordinator', url)
   expect(refused).toMatchObject({
     code: 1,
-    stderr: expect.stringContaining('older than 1.1.0') as string,
+    stderr: expect.stringContaining('rejected the request: Nothing (NOT_FOUND)') as string,
   })
   expect(requested).toEqual(['GET /-/live', 'POST /-/undelete/1%3Apets/../a%20cat%3F.jpg'])
 })

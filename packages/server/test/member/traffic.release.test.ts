@@ -9,12 +9,12 @@ const servers = sharedServers({ redis: 2 })
 
 test('the traffic survives a migration, and a cluster names the machines that are missing from it', async () => {
   const one = await new TestServer({ args: ['--reserve-bytes=0'] }).start()
-  const expectTraffic = (requests: number, ...reasons: string[]) =>
+  const expectTraffic = (requests: number, missing = 0) =>
     expect
       .poll(async () => (await (await fetch(`${one.url}/-/ui/traffic`)).json()) as TrafficReport)
       .toMatchObject({
         buckets: [{ name: 'photos', requests, storedBytes: 4 }],
-        machines: { counted: { length: 2 - reasons.length }, missing: reasons.map((reason) => ({ reason })) },
+        machines: { counted: { length: 2 - missing }, missing: { length: missing } },
       })
   await one.write('cat', 'meow')
   await (await one.migrate(servers)).start()
@@ -22,7 +22,7 @@ test('the traffic survives a migration, and a cluster names the machines that ar
   for (const machine of [one, two, two]) await machine.read('cat')
   await expectTraffic(4)
   await two.stop()
-  await expectTraffic(2, 'unreachable')
+  await expectTraffic(2, 1)
   await two.start()
   await expectTraffic(4)
 })

@@ -13,7 +13,6 @@ import {
   versionPattern,
   withExpected,
 } from '@backpack/protocol'
-import type { BatchSupport } from '../operations/store-features.js'
 import type { StoreNode, PutNodeOptions } from '../node-client.js'
 
 /** For larger photos, the overhead of a separate request is negligible. */
@@ -29,6 +28,8 @@ const inFlightMax = 2
 const oneInFlightFromStores = 4
 /** One more request is sent after this time if none has completed: a connection may be dead. */
 const stallTimeoutMs = 250
+/** A proxy in front of a store may refuse every batch. After a refusal, photos are sent separately for this long. */
+const refusedMs = 5_000
 /** A batch of this size keeps neither side busy for long. */
 const bytesMax = 2 * 1024 * 1024
 
@@ -46,16 +47,11 @@ export interface BatchedRequest<Result> {
   readonly signal: AbortSignal | undefined
 }
 
-/** Undefined: the store does not support batches. Otherwise a result or an error for each record. Throws NODE_AWAY. */
+/** Undefined: the batch was refused. Otherwise a result or an error for each record. Throws NODE_AWAY. */
 export type SendBatch<Result> = (
   node: StoreNode,
   records: readonly FencedRecord[],
 ) => Promise<readonly (Result | Error)[] | undefined>
-
-type SupportCheck = Pick<BatchSupport, 'has' | 'refused'>
-
-/** For requests about buckets: every store that supports them accepts batches. */
-export const everyStore: SupportCheck = { has: () => true, refused: () => undefined }
 
 interface Waiting<Result> {
   readonly photo: BatchedRequest<Result>
@@ -77,6 +73,13 @@ export interface Linger {
 /** Waits only for the requests of the same iteration of the event loop. */
 export const sameTurn: Linger = { requestsMin: 1, waitMs: 0 }
 
+export interface BatchingOptions {
+  /** Default: a request to an idle store is sent at once. */
+  readonly linger?: Linger
+  /** Whether a store that has refused a batch gets none for a while. */
+  readonly pausesAfterRefusal?: boolean
+}
+
 /** The requests that are queued or in flight for one store. */
 interface StoreQueue<Result> {
   node: StoreNode
@@ -87,14 +90,16 @@ interface StoreQueue<Result> {
 }
 
 export class BatchedRequests<Result> {
-  readonly #batchSupport: SupportCheck
   readonly #send: SendBatch<Result>
   readonly #linger: Linger | undefined
+  readonly #pauseMs: number
+  /** By address, on the clock of performance.now(). */
+  readonly #pausedUntilMs = new Map<string, number>()
   /** By address, as long as a request is queued or in flight. */
   readonly #queues = new Map<string, StoreQueue<Result>>()
 
-  constructor(batchSupport: SupportCheck, send: SendBatch<Result>, linger?: Linger) {
-    this.#batchSupport = batchSupport
+  constructor(send: SendBatch<Result>, { linger, pausesAfterRefusal = false }: BatchingOptions) {
+    this.#pauseMs = pausesAfterRefusal ? refusedMs : 0
     this.#send = send
     this.#linger = linger
   }
@@ -102,13 +107,18 @@ export class BatchedRequests<Result> {
   request(node: StoreNode, photo: BatchedRequest<Result>): Promise<Result> {
     const queue = this.#queueOf(node)
     const isIdle = this.#linger === undefined && queue.inFlight === 0 && queue.waiting.length === 0
-    if (isIdle || photo.signal?.aborted === true || !this.#batchSupport.has(node)) {
+    if (isIdle || photo.signal?.aborted === true || this.#isPaused(node)) {
       return this.#trackInFlight(queue, photo.alone)
     }
     const record = photo.recordOf()
     if (record === undefined) return photo.alone()
     queue.node = node
     return this.#enqueue(queue, photo, record)
+  }
+
+  #isPaused({ url }: StoreNode): boolean {
+    const untilMs = this.#pausedUntilMs.get(url)
+    return untilMs !== undefined && performance.now() < untilMs
   }
 
   #enqueue(queue: StoreQueue<Result>, photo: BatchedRequest<Result>, record: BatchRecord): Promise<Result> {
@@ -188,7 +198,7 @@ export class BatchedRequests<Result> {
         photos.map(({ record }) => record),
       )
       if (results === undefined) {
-        this.#batchSupport.refused(node)
+        this.#pausedUntilMs.set(node.url, performance.now() + this.#pauseMs)
         // The other requests were aborted, so nobody waits for them.
         const wanted = photos.filter(({ photo }) => photo.signal?.aborted !== true)
         for (const { photo, resolve } of wanted) resolve(photo.alone())

@@ -12,7 +12,7 @@ import {
   type ReceivedRecord,
   withVariantStatus,
 } from '@backpack/protocol'
-import { BatchedRequests, everyStore, type FencedRecord, sameTurn } from './batched-requests.js'
+import { BatchedRequests, type FencedRecord, sameTurn } from './batched-requests.js'
 import { errorIn } from '../node-responses.js'
 import type { HeadResult, NodeClient, PeekResult, StoreNode } from '../node-client.js'
 import { damaged, requestBatched } from './send-batch.js'
@@ -41,10 +41,9 @@ export interface NameLookupsContext {
 
 export class NameLookups {
   readonly #context: NameLookupsContext
-  readonly #inMemory = new BatchedRequests(everyStore, (node, records) => this.#send(node, records), sameTurn)
-  readonly #onDisk = new BatchedRequests(everyStore, (node, records) => this.#send(node, records), {
-    ...sameTurn,
-    isUnlimited: true,
+  readonly #inMemory = new BatchedRequests((node, records) => this.#send(node, records), { linger: sameTurn })
+  readonly #onDisk = new BatchedRequests((node, records) => this.#send(node, records), {
+    linger: { ...sameTurn, isUnlimited: true },
   })
 
   constructor(context: NameLookupsContext) {
@@ -57,19 +56,19 @@ export class NameLookups {
 
   lacks(node: StoreNode, name: string): boolean {
     const { fences, directStores } = this.#context
-    return directStoreOf(directStores, node)?.lacks(name, fences.ofLookup(node, name)) === true
+    return directStoreOf(directStores, node)?.lacks(name, fences.ofLookup(name)) === true
   }
 
   peek(node: StoreNode, name: string, variantKey = ''): Promise<PeekResult> {
     if (this.lacks(node, name)) return knownMissing
-    const fence = this.#context.fences.ofLookup(node, name)
+    const fence = this.#context.fences.ofLookup(name)
     const record = { name, contentType: variantKey, checksum: 0, fence, status: onDiskStatus }
     const alone = () => this.#lookUpAlone(node, record)
     return this.#inMemory.request(node, { recordOf: () => record, alone, signal: undefined })
   }
 
   async lookUpOnDisk(node: StoreNode, name: string, variantKey = ''): Promise<HeadResult> {
-    const fence = this.#context.fences.ofLookup(node, name)
+    const fence = this.#context.fences.ofLookup(name)
     const record = { name, contentType: variantKey, checksum: 0, fence, status: 0 }
     const alone = () => this.#lookUpAlone(node, record)
     const result = await this.#onDisk.request(node, { recordOf: () => record, alone, signal: undefined })

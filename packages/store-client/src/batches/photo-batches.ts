@@ -15,7 +15,6 @@ import {
   scanReadTarget,
   statusesIn,
 } from '@backpack/protocol'
-import type { BatchSupport } from '../operations/store-features.js'
 import type { ScanBatch, ScannedPhoto, StoreNode } from '../node-client.js'
 import { nodeUnreachable } from '../node-responses.js'
 import { batchBuffers, type WholeResponse } from '../dispatch/handlers.js'
@@ -39,23 +38,13 @@ export class PhotoBatches {
   readonly #requests: StoreRequests
   /** For requests without a fast path, which would cost a connection of the others its fast path. */
   readonly #routed: StoreRequests
-  readonly #batchSupport: BatchSupport
 
-  constructor(
-    { requests, routed }: { requests: StoreRequests; routed: StoreRequests },
-    batchSupport: BatchSupport,
-  ) {
+  constructor({ requests, routed }: { requests: StoreRequests; routed: StoreRequests }) {
     this.#requests = requests
     this.#routed = routed
-    this.#batchSupport = batchSupport
   }
 
-  /** Whether the store supports such requests. False if it does not respond. */
-  knows(node: StoreNode): Promise<boolean> {
-    return this.#batchSupport.find(node)
-  }
-
-  /** Fetches some of up to 1,000 photos. Undefined if the store does not support this. Throws NODE_AWAY and NODE_REFUSED. */
+  /** Fetches some of up to 1,000 photos. Undefined if the batch is refused. Throws NODE_AWAY and NODE_REFUSED. */
   async fetch(
     node: StoreNode,
     wanted: readonly WantedPhoto[],

@@ -24,7 +24,7 @@ const nothing = Buffer.alloc(0)
 
 /**
  * The records have their checksums. Returns a result for each of them, or the error that put() would throw. Returns undefined if
- * the store does not accept batches, or not this one. Throws NODE_AWAY, also if the response is damaged: then the photos may be
+ * the batch is refused. Throws NODE_AWAY, also if the response is damaged: then the photos may be
  * stored, as after a broken connection.
  */
 export async function sendBatch(

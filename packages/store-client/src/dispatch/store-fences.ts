@@ -1,10 +1,9 @@
-// Makes the fences of requests: docs/design/formats/fences.md. It learns from a store's statistics whether the store checks them, and
-// how its clock relates to the monotonic clock of this process.
+// Makes the fences of requests: docs/design/formats/fences.md. It learns from a store's statistics how the
+// store's clock relates to the monotonic clock of this process.
 import {
   ClusterError,
   codeOf,
   detailOf,
-  type Feature,
   type Fence,
   fenceClockPattern,
   modelHeader,
@@ -13,15 +12,14 @@ import {
 } from '@backpack/protocol'
 import * as z from 'zod'
 import type { StoreNode, WriteFence } from '../node-client.js'
-import { showNode } from '../node-responses.js'
+import { notAStore, showNode } from '../node-responses.js'
 import type { ResponseHead } from '../transports/transport.js'
 
 const statsSchema = z.object({
-  features: z.array(z.string()).catch([]),
   fences: z.object({
     clock: z.string().regex(fenceClockPattern),
     nowMs: z.int().min(0),
-    model: z.int().min(0).default(0),
+    model: z.int().min(0),
   }),
 })
 const inBucket = /^\/-\/(?:undelete\/-\/)?[bup]\//
@@ -41,7 +39,6 @@ interface StoreClock {
   readonly clock: string
   /** The store's time minus performance.now(). A slow response makes it too low, so deadlines are early rather than late. */
   readonly offsetMs: number
-  readonly features: ReadonlySet<string>
 }
 
 interface FencedWrite<Result> {
@@ -49,14 +46,13 @@ interface FencedWrite<Result> {
   readonly fence: WriteFence
   /** Must end in noteStats(). */
   readonly queryStats: () => Promise<unknown>
-  /** `fence` is undefined for a store that checks none. */
-  readonly send: (fence: Fence | undefined, mayBatch: boolean) => Promise<Result>
+  readonly send: (fence: Fence, mayBatch: boolean) => Promise<Result>
 }
 
 export class StoreFences {
   readonly #options: StoreFencesOptions
-  /** By address. Undefined for a store that checks no fences. */
-  readonly #clocks = new Map<string, StoreClock | undefined>()
+  /** By address. */
+  readonly #clocks = new Map<string, StoreClock>()
 
   constructor(options: StoreFencesOptions = {}) {
     this.#options = options
@@ -64,36 +60,28 @@ export class StoreFences {
 
   /** Call it as soon as a store's statistics have arrived. */
   noteStats({ url }: StoreNode, stats: unknown): void {
-    const { fences, features = [] } = statsSchema.safeParse(stats).data ?? {}
-    this.#clocks.set(
-      url,
-      fences && {
-        clock: fences.clock,
-        offsetMs: fences.nowMs - performance.now(),
-        features: new Set(features),
-      },
-    )
-    if (fences !== undefined && fences.model > (this.#options.model?.() ?? fences.model))
-      this.#noteNewer(fences.model)
+    const fences = statsSchema.safeParse(stats).data?.fences
+    if (fences === undefined) return void this.#clocks.delete(url)
+    this.#clocks.set(url, { clock: fences.clock, offsetMs: fences.nowMs - performance.now() })
+    if (fences.model > (this.#options.model?.() ?? fences.model)) this.#noteNewer(fences.model)
   }
 
   /** Only requests about buckets depend on the model. */
-  ofRead(node: StoreNode, path: string): Fence | undefined {
-    return inBucket.test(path) || aboutBuckets.test(path) ? this.#withModel(node) : undefined
+  ofRead(path: string): Fence | undefined {
+    return inBucket.test(path) || aboutBuckets.test(path) ? this.#withModel() : undefined
   }
 
   /** Like ofRead(), for a stored name. */
-  ofLookup(node: StoreNode, name: string): Fence | undefined {
-    return name.startsWith('-/') ? this.#withModel(node) : undefined
+  ofLookup(name: string): Fence | undefined {
+    return name.startsWith('-/') ? this.#withModel() : undefined
   }
 
-  #withModel({ url }: StoreNode): Fence | undefined {
-    if (this.#clocks.get(url) === undefined) return undefined
+  #withModel(): Fence | undefined {
     const model = this.#options.model?.()
     return model === undefined ? undefined : { model }
   }
 
-  /** Sends a write with its fence. Throws DEADLINE_EXCEEDED, and what `queryStats` and `send` throw. */
+  /** Sends a write with its fence. Throws DEADLINE_EXCEEDED, NODE_REFUSED if the node reports no clock, and what `queryStats` and `send` throw. */
   async write<Result>(
     node: StoreNode,
     { path, fence, queryStats, send }: FencedWrite<Result>,
@@ -102,29 +90,21 @@ export class StoreFences {
     const { expected } = fence
     let needsClock = !this.#clocks.has(node.url)
     for (let sends = 1; ; sends++) {
-      if (needsClock) await queryStats().catch((error) => this.#noteRefusal(node, error))
+      if (needsClock) await queryStats()
       const { deadlineMs } = fence
       if (deadlineMs !== undefined && performance.now() >= deadlineMs) throw deadlineExceeded()
       const known = this.#clocks.get(node.url)
+      if (known === undefined) throw notAStore(node, 200, 'no clock for fences')
       try {
-        if (known === undefined) return await send(undefined, true)
         const deadline = { clock: known.clock, atMs: timeAt(known, deadlineMs) }
-        const fitsBatch =
-          expected === undefined || known.features.has('conditional-batches' satisfies Feature)
-        return await send({ model, deadline, expected }, sends === 1 && fitsBatch)
+        return await send({ model, deadline, expected }, sends === 1)
       } catch (error) {
         const code = codeOf(error) === 'NODE_REFUSED' ? detailOf(error, 'code') : undefined
-        // A store that was downgraded does not include the fence in the text that it verifies.
-        const isStale = code === 'DEADLINE_EXCEEDED' || code === 'SIGNATURE_INVALID'
-        if (known === undefined || sends === sendsMax || !(isStale || code === 'MODEL_OUTDATED')) throw error
+        const isStale = code === 'DEADLINE_EXCEEDED'
+        if (sends === sendsMax || !(isStale || code === 'MODEL_OUTDATED')) throw error
         needsClock = isStale
       }
     }
-  }
-
-  /** False until the store's statistics have arrived. */
-  takesTrailingMetadata({ url }: StoreNode): boolean {
-    return this.#clocks.get(url)?.features.has('trailing-metadata' satisfies Feature) === true
   }
 
   /** The deadline that follows a body. Call it when the body has ended. */
@@ -145,11 +125,6 @@ export class StoreFences {
 
   #noteNewer(model: number): void {
     if (model <= plausibleModelMax) this.#options.onNewerModel?.(model)
-  }
-
-  #noteRefusal(node: StoreNode, error: unknown): void {
-    if (codeOf(error) !== 'NODE_REFUSED') throw error
-    this.noteStats(node, undefined)
   }
 }
 

@@ -10,18 +10,18 @@ import { UndiciTransport } from '../transports/undici-transport.js'
 import { PeerProof } from '../transports/peer-proof.js'
 import * as z from 'zod'
 
-/** A store may be upgraded or get a new disk at any time. */
+/** A store may get a new disk at any time. */
 const cacheMs = 1_000
 const statsRequest = { method: 'GET', path: '/-/stats', headers: {} } as const
 const statsBytesMax = 16 * 1024 * 1024
 /** No store has this UUID. Servers that check no signatures accept such a request, and every other one refuses it. */
 const nilUuid = '00000000-0000-0000-0000-000000000000'
 
-/** Every release reports `usedBytes`. It tells a store without a UUID from another server that responds with JSON. */
+/** `usedBytes` tells a store without a UUID from another server that responds with JSON. */
 const statsSchema = z.object({ usedBytes: z.number(), uuid: z.string().regex(storeUuidPattern).optional() })
 
 export interface StoreIdentity {
-  /** Undefined only for a store that has none, such as one that runs 1.0.0. */
+  /** Undefined only for a store whose disk was too full to save one. */
   readonly storeUuid?: string | undefined
 }
 
@@ -58,7 +58,7 @@ export class StoreIdentities {
     return this.#transport.close()
   }
 
-  /** The statistics need no signature in any release. */
+  /** The statistics need no signature. */
   async #request(node: StoreNode): Promise<StoreIdentity> {
     const response = await new Promise<WholeResponse>((resolve, reject) => {
       const handler = new WholeHandler({ resolve, reject }, statsBytesMax)
@@ -94,7 +94,7 @@ function uuidIn(stats: string): string | undefined {
 
 /**
  * Identifies the store that responds at an address. Only a daemon with the cluster secret can prove its identity.
- * `getJson` queries the store. Returns undefined if it has no UUID, as in 1.0.0, or no cluster secret or another one. Throws
+ * `getJson` queries the store. Returns undefined if it has no UUID, no cluster secret or another one. Throws
  * NODE_AWAY.
  */
 export async function identifyStore(

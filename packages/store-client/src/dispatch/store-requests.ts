@@ -108,7 +108,7 @@ export class StoreRequests {
       }
       signal?.throwIfAborted()
       const isRead = request.method === 'GET' || request.method === 'HEAD'
-      const fence = isRead ? this.#fences?.ofRead(node, path) : request.fence
+      const fence = isRead ? this.#fences?.ofRead(path) : request.fence
       if (fence !== undefined) exchange.fences = this.#fences
       if (this.#direct[0]?.reaches(node) === true) {
         const fenced = fence === undefined ? request : withFence(request, fence)

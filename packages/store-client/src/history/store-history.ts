@@ -1,14 +1,8 @@
 // The requests for the history of a store. See docs/design/formats/history.md.
-import { ClusterError, detailOf, versionPattern } from '@backpack/protocol'
+import { detailOf, versionPattern } from '@backpack/protocol'
 import { parseJson } from '@backpack/system'
 import * as z from 'zod'
-import {
-  batchedBytesMax,
-  BatchedRequests,
-  everyStore,
-  type FencedRecord,
-  sameTurn,
-} from '../batches/batched-requests.js'
+import { batchedBytesMax, BatchedRequests, type FencedRecord, sameTurn } from '../batches/batched-requests.js'
 import { requestBatched } from '../batches/send-batch.js'
 import { WholeBody } from '../dispatch/handlers.js'
 import type { StoreFences } from '../dispatch/store-fences.js'
@@ -22,7 +16,7 @@ import type {
   WantedBytes,
 } from '../history-messages.js'
 import type { NodeResponse, StoreNode } from '../node-client.js'
-import { errorResponseOf, notAStore, readBytes, showNode } from '../node-responses.js'
+import { errorResponseOf, notAStore, readBytes } from '../node-responses.js'
 
 export const historyTargets = {
   page: '/-/history',
@@ -69,15 +63,13 @@ const lineFeed = 0x0a
 
 type VersionBytes = AsyncIterable<Buffer> | Iterable<Buffer> | undefined
 
-/** Every call throws NODE_AWAY, NODE_REFUSED (also for a store of 1.2.0 or earlier), MODEL_OUTDATED and the signal's reason. */
+/** Every call throws NODE_AWAY, NODE_REFUSED, MODEL_OUTDATED and the signal's reason. */
 export class StoreHistoryClient {
   readonly #requests: StoreRequests
   readonly #fences: StoreFences
-  readonly #batched = new BatchedRequests(
-    everyStore,
-    (node, records) => this.#readBatch(node, records),
-    sameTurn,
-  )
+  readonly #batched = new BatchedRequests((node, records) => this.#readBatch(node, records), {
+    linger: sameTurn,
+  })
 
   constructor(requests: StoreRequests, fences: StoreFences) {
     this.#requests = requests
@@ -90,13 +82,8 @@ export class StoreHistoryClient {
     const parameters = { prefix, after, since, bytes, newest, count: countsOlder === true ? 1 : undefined }
     const { limit, sample, latest, untilMs: until, beforeMs: before, isTrashOnly } = query
     const selection = { limit, sample, latest, until, before, trash: isTrashOnly === true ? 1 : undefined }
-    const post = (more = {}) =>
-      this.#post(node, targetOf(historyTargets.page, { ...parameters, ...more }), signal)
-    // A store of 1.5.0 or earlier refuses the selection.
-    const { body } = await post(selection).catch((error: unknown) => {
-      if (detailOf(error, 'code') !== 'INVALID_OPTIONS') throw error
-      return post()
-    })
+    const target = targetOf(historyTargets.page, { ...parameters, ...selection })
+    const { body } = await this.#post(node, target, signal)
     const lines = await readBytes(body, responseBytesMax)
     const endAt = lines.lastIndexOf(lineFeed, -2) + 1
     return {
@@ -113,7 +100,7 @@ export class StoreHistoryClient {
     const { name, version, hint, start, sizeBytes = Number.POSITIVE_INFINITY } = wanted
     const alone = () => this.#readAlone(node, wanted, signal)
     if (hint === undefined || start > 0 || sizeBytes > batchedBytesMax) return alone()
-    const fence = this.#fences.ofRead(node, historyTargets.read)
+    const fence = this.#fences.ofRead(historyTargets.read)
     const record = {
       name,
       version: BigInt(`0x${version}`),
@@ -164,7 +151,7 @@ export class StoreHistoryClient {
     signal: AbortSignal | undefined,
     mayRepeat?: 'freely',
   ): Promise<NodeResponse> {
-    const fence = this.#fences.ofRead(node, path)
+    const fence = this.#fences.ofRead(path)
     const headers = { 'Content-Length': '0' }
     const response = await this.#requests.request(node, {
       method: 'POST',
@@ -175,10 +162,7 @@ export class StoreHistoryClient {
       mayRepeat,
     })
     if (response.status === 200) return response
-    const error = await errorResponseOf(node, response)
-    if (detailOf(error, 'code') !== 'NAME_RESERVED') throw error
-    const message = `Store ${showNode(node)} runs 1.2.0 or earlier, which cannot report its history: upgrade it`
-    throw new ClusterError('NODE_REFUSED', message, { nodeId: node.id, status: 501, code: undefined })
+    throw await errorResponseOf(node, response)
   }
 }
 

@@ -1,5 +1,5 @@
 // Reads the bounds of a store's history, and tells a store about versions that it lacks. See docs/design/formats/history-bounds.md.
-import { detailOf, historyGapTarget, type HistoryReport } from '@backpack/protocol'
+import { historyGapTarget, type HistoryReport } from '@backpack/protocol'
 import * as z from 'zod'
 import type { NodeClient, StoreNode } from '../node-client.js'
 
@@ -19,7 +19,7 @@ export const historyReportSchema: z.ZodType<HistoryReport> = z.object({
 export type HistoryGap =
   'wiped' | { readonly holders: readonly string[]; readonly fromMs?: number; readonly untilMs?: number }
 
-/** When it resolves, the gap is durable. A store of 1.2.0 or earlier reports no history, so its refusal is ignored. Throws like post(). */
+/** When it resolves, the gap is durable. Throws like post(). */
 export async function sendHistoryGap(
   nodes: Pick<NodeClient, 'post'>,
   node: StoreNode,
@@ -33,13 +33,9 @@ export async function sendHistoryGap(
     if (gap.fromMs !== undefined) query.set('from', String(gap.fromMs))
     if (gap.untilMs !== undefined) query.set('until', String(gap.untilMs))
   }
-  try {
-    await nodes.post(
-      node,
-      query.size === 0 ? historyGapTarget : `${historyGapTarget}?${query.toString()}`,
-      signal,
-    )
-  } catch (error) {
-    if (detailOf(error, 'code') !== 'NAME_RESERVED') throw error
-  }
+  await nodes.post(
+    node,
+    query.size === 0 ? historyGapTarget : `${historyGapTarget}?${query.toString()}`,
+    signal,
+  )
 }

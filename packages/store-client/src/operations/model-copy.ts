@@ -33,13 +33,13 @@ const modelCopySchema = z.object({
   retiredSecrets: z.array(z.string()),
   /** The UUIDs of the stores that are not known to have all photos of their shard. */
   incompleteStores: z.array(z.string()),
-  /** Since when stores have missed writes, in ms since 1970, by UUID. Releases up to 1.4.0 ignore it, and their stores drop it. */
+  /** Since when stores have missed writes, in ms since 1970, by UUID. */
   outdatedStores: z.record(z.string(), z.number()).optional(),
-  /** The UUIDs of the stores that may have writes that a promoted sibling lacks. Releases up to 1.5.0 ignore it, and their stores drop it. */
+  /** The UUIDs of the stores that may have writes that a promoted sibling lacks. */
   unmergedStores: z.array(z.string()).optional(),
   /** The text of the znodes by path. Null once the model has moved to ZooKeeper. */
   nodes: z.record(z.string(), z.string()).nullable(),
-  /** The record of the server's options. Releases up to 1.3.0 ignore it, and their stores drop it. */
+  /** The record of the server's options. */
   startOptions: z.string().optional(),
 })
 

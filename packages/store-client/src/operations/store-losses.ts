@@ -25,50 +25,40 @@ interface LossQuery {
   readonly signal?: AbortSignal | undefined
 }
 
-/** Returns undefined for a store of 1.5.0 or earlier. Throws like getJson(). */
+/** Throws like getJson(). */
 export async function listLosses(
   nodes: Pick<NodeClient, 'getJson'>,
   node: StoreNode,
   { after, limit, signal }: LossQuery = {},
-): Promise<LossPage | undefined> {
+): Promise<LossPage> {
   const query = new URLSearchParams()
   if (after !== undefined) query.set('after', after)
   if (limit !== undefined) query.set('limit', String(limit))
   const target = query.size === 0 ? lossesTarget : `${lossesTarget}?${query.toString()}`
-  try {
-    const { data } = pageSchema.safeParse(await nodes.getJson(node, target, signal))
-    if (data === undefined) throw notAStore(node, 200, 'no list of losses')
-    return data
-  } catch (error) {
-    if (detailOf(error, 'code') === 'NOT_FOUND') return undefined
-    throw error
-  }
+  const { data } = pageSchema.safeParse(await nodes.getJson(node, target, signal))
+  if (data === undefined) throw notAStore(node, 200, 'no list of losses')
+  return data
 }
 
 /**
- * After 'recorded', the store durably refuses to serve anything older. 'present': it has that version or a newer one. 'unsupported': it
- * runs 1.5.0 or earlier. Throws like post().
+ * After 'recorded', the store durably refuses to serve anything older. 'present': it has that version or a newer one.
+ * Throws like post().
  */
 export async function recordLoss(
   nodes: Pick<NodeClient, 'post'>,
   node: StoreNode,
   { name, version, expirySeconds = 0 }: Pick<Loss, 'name' | 'version'> & Partial<Loss>,
   signal?: AbortSignal,
-): Promise<'recorded' | 'present' | 'unsupported'> {
+): Promise<'recorded' | 'present'> {
   const query = new URLSearchParams({ name, version, expiry: String(expirySeconds) })
-  try {
-    const { data } = recordedSchema.safeParse(
-      await nodes.post(node, `${lossesTarget}?${query.toString()}`, signal),
-    )
-    if (data === undefined) throw notAStore(node, 200, 'no result')
-    return data.isRecorded ? 'recorded' : 'present'
-  } catch (error) {
-    if (detailOf(error, 'code') === 'NAME_RESERVED') return 'unsupported'
-    throw error
-  }
+  const { data } = recordedSchema.safeParse(
+    await nodes.post(node, `${lossesTarget}?${query.toString()}`, signal),
+  )
+  if (data === undefined) throw notAStore(node, 200, 'no result')
+  return data.isRecorded ? 'recorded' : 'present'
 }
 
-/** Yields at least one page, except for a store of 1.5.0 or earlier. Throws like getJson(). */
+/** Yields at least one page. Throws like getJson(). */
 export async function* lossPages(
   nodes: Pick<NodeClient, 'getJson'>,
   node: StoreNode,
@@ -77,8 +67,8 @@ export async function* lossPages(
   let after: string | undefined
   do {
     const page = await listLosses(nodes, node, { after, signal })
-    if (page !== undefined) yield page.losses
-    after = page?.next
+    yield page.losses
+    after = page.next
   } while (after !== undefined)
 }
 

@@ -19,10 +19,9 @@ import type { StoredVariant, StoreNode, VariantAddress } from '../node-client.js
 import { SentBody } from '../dispatch/sent-body.js'
 import type { StoreRequests } from '../dispatch/store-requests.js'
 
-/** Error codes that only mean that the variant is not stored. Version 1.0.0 responds with NAME_RESERVED. */
+/** Error codes that only mean that the variant is not stored. */
 const notStoredCodes: ReadonlySet<unknown> = new Set([
   'NOT_FOUND',
-  'NAME_RESERVED',
   'NAME_INVALID',
   'NAME_TOO_LONG',
   'BLOB_TOO_LARGE',

@@ -1,8 +1,7 @@
 // The requests to a store about deleted photos, and what its responses mean.
 import { parseJson } from '@backpack/system'
-import { type ClusterError, detailOf, versionPattern } from '@backpack/protocol'
+import { versionPattern } from '@backpack/protocol'
 import * as z from 'zod'
-import { ofEarlierRelease } from './store-features.js'
 import {
   notAStore,
   parseErrorResponse,
@@ -11,9 +10,6 @@ import {
   errorIn,
 } from '../node-responses.js'
 import type { NodeResponse, NodeVersions, StoreNode, UndeleteNodeResult } from '../node-client.js'
-
-/** The error codes of stores that do not support the request. */
-const unknownCodes: ReadonlySet<unknown> = new Set(['NAME_RESERVED', 'NOT_FOUND'])
 
 const versionSchema = z.string().regex(versionPattern)
 
@@ -46,7 +42,7 @@ export function undeletePath(path: string): string {
 /** Throws NODE_REFUSED and NODE_AWAY. */
 export async function versionsIn(node: StoreNode, response: NodeResponse): Promise<NodeVersions> {
   const { status, text } = await readDeferredJson(response)
-  if (status !== 200) throw errorOf(node, status, text)
+  if (status !== 200) throw errorIn(node, status, text)
   return parsed(versionsSchema, node, text)
 }
 
@@ -57,14 +53,7 @@ export async function undeletedIn(node: StoreNode, response: NodeResponse): Prom
   const { code, version } = parseErrorResponse(text)
   if (status === 409) return { outcome: 'older', version: presentVersion(response.headers) ?? version }
   if (code === 'VERSION_GONE') return { outcome: 'missing' }
-  throw errorOf(node, status, text)
-}
-
-function errorOf(node: StoreNode, status: number, text: string): ClusterError {
-  const error = errorIn(node, status, text)
-  return unknownCodes.has(detailOf(error, 'code'))
-    ? ofEarlierRelease(node, 'cannot restore deleted photos')
-    : error
+  throw errorIn(node, status, text)
 }
 
 function parsed<Schema extends z.ZodType>(schema: Schema, node: StoreNode, text: string): z.output<Schema> {

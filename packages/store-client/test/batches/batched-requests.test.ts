@@ -1,16 +1,16 @@
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import { expect, test } from 'vitest'
-import { BatchedRequests, everyStore } from '../../src/batches/batched-requests.js'
+import { BatchedRequests } from '../../src/batches/batched-requests.js'
 
 /** Stores that respond only when they are told to. */
 function waitingStores() {
   const sent: string[] = []
   const { promise: responded, respond } = withRespond()
-  const batched = new BatchedRequests<string>(everyStore, async ({ id }, records) => {
+  const batched = new BatchedRequests<string>(async ({ id }, records) => {
     sent.push(`${id}: ${records.map(({ name }) => name).join(' ')}`)
     await responded
     return records.map(({ name }) => String(name))
-  })
+  }, {})
   const request = (id: string, name: string, signal?: AbortSignal) =>
     batched.request(
       { id, url: id },

@@ -57,7 +57,6 @@ function putConcurrently(client: HttpNodeClient, node: Node, photos: readonly Ph
   return { all: () => Promise.all([first, ...others]), others }
 }
 
-/** The client detects that the node accepts batches. */
 async function untilBatches(client: HttpNodeClient, node: Node, answering: Pick<Node, 'url'> = node) {
   const some = () => [photo(`/begin-${names++}`), photo(`/begin-${names++}`), photo(`/begin-${names++}`)]
   await until(async () => {
@@ -83,7 +82,6 @@ describe.each([{ secret: undefined }, { secret: secretText }])('with the secret 
   test('batched photos are stored just like photos sent singly', async () => {
     const { node, client, target } = await start()
     await untilBatches(client, target)
-    expect(await client.supportsMetadata(target)).toBe(true)
     const before = await responded(node, 'PUT')
     const photos = [
       photo('/a%20b/%C3%BC?x=1'),
@@ -206,8 +204,7 @@ test('behind a proxy that rejects large bodies, photos are sent one by one', asy
   const node = await httpNode((request, response) => {
     seen.push(request.method)
     request.resume().on('end', () => {
-      if (request.method === 'GET') response.end('{"takesBatches":true}')
-      else if (request.method === 'POST') response.writeHead(413).end('<html>')
+      if (request.method === 'POST') response.writeHead(413).end('<html>')
       else response.writeHead(201, { ETag: `"${version}-8a106afe"`, 'X-Backpack-Version': version }).end()
     })
   })
@@ -217,6 +214,8 @@ test('behind a proxy that rejects large bodies, photos are sent one by one', asy
     expect(stored.map(({ outcome }) => outcome)).toEqual(['stored', 'stored', 'stored', 'stored'])
     return seen.includes('POST')
   }, 'a batch was tried')
+  await putConcurrently(client, node, [photo('/d'), photo('/e')]).all()
+  expect(seen.filter((method) => method === 'POST')).toHaveLength(1)
 })
 
 test('a caller that aborts does not wait, and the others get their responses', async () => {

@@ -59,7 +59,6 @@ describe.each([
   test('writes that are held past their deadline are rejected: alone, batched, streamed, deletes and restores', async () => {
     const { store, node, link, clientWith } = await setUp()
     const client = await clientWith(undefined)
-    await client.batches.knows(node)
     await put(client, node, { fence: inTime() })
     await put(client, node, { fence: inTime(), isArriving: true, version: second })
     expect(await store.read(name)).toEqual(meow)
@@ -99,7 +98,6 @@ describe.each([
     const { node, clientWith } = await setUp()
     const reported = new Set<number>()
     const stale = await clientWith(7, (model) => reported.add(model))
-    await stale.batches.knows(node)
     await put(stale, node, { fence: inTime() })
     const current = await clientWith(8)
     await current.lookUp(node, name)
@@ -149,7 +147,6 @@ describe.each([
     const client = await clientWith(1)
     const paths = Array.from({ length: 10 }, (_, at) => `${path}${at}`)
     for (const each of paths) await put(client, node, { version: second }, each)
-    await client.batches.knows(node)
     const requests = vi.spyOn(StoreRequests.prototype, 'requestWhole')
     onTestFinished(() => requests.mockRestore())
     const writes = paths.map((each, at) =>

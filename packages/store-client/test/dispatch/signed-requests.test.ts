@@ -154,7 +154,7 @@ describe('a store whose UUID is not in the model', () => {
     expect(store.validAt).toEqual(['this store'])
   })
 
-  test('gets bound signatures after its upgrade', async () => {
+  test('gets bound signatures once it has a UUID', async () => {
     const { store, remove } = await storeWith(old)
     await remove()
     store.stats = current

@@ -1,5 +1,4 @@
 // How early and late responses about deleted photos are interpreted. Against node:http; the coordinator's tests use real stores.
-import { needsUpgrade } from '../../src/operations/store-features.js'
 import { describe, expect, test } from 'vitest'
 import { httpNode } from '../listening-node.js'
 import { openClient } from '../open-client.js'
@@ -47,18 +46,6 @@ describe('an undelete', () => {
       }
     },
   )
-})
-
-test('a 1.0.0 store needs an upgrade', async () => {
-  const node = await httpNode(({ method }, response) => {
-    const [status, code] = method === 'GET' ? [404, 'NOT_FOUND'] : [400, 'NAME_RESERVED']
-    response.writeHead(status).end(JSON.stringify({ error: 'no', code }))
-  })
-  const client = openClient()
-  const requested = [client.deletedVersions(node, path), client.undelete(node, path, { version, newVersion })]
-  for (const reply of await Promise.allSettled(requested)) {
-    expect(reply.status === 'rejected' && needsUpgrade(reply.reason)).toBe(true)
-  }
 })
 
 test('a response that does not come from a store is rejected', async () => {

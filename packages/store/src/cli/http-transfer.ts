@@ -7,10 +7,8 @@ import { pipeline } from 'node:stream/promises'
 import {
   type BlobAddress,
   type Daemon,
-  droppedText,
   errorBodyBytesMax,
   errorResponseText,
-  hasDropped,
   headersOf,
   noMetadata,
   type PhotoMetadata,
@@ -83,7 +81,6 @@ export async function putBlob(
   const { status } = result
   if (status !== 200 && status !== 201 && status !== 204) throw responseError(status, text)
   checkSum(result, sum.value)
-  if (hasDropped(metadata, response.headers)) throw new CliError(droppedText)
   return result
 }
 

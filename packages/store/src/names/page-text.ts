@@ -4,7 +4,7 @@ import {
   msOfVersion,
   numberInEntry,
   type PackedHead,
-  packPending,
+  isPendingEntry,
   versionInEntry,
 } from '@backpack/protocol'
 import { attributesField } from './listed-attributes.js'
@@ -17,10 +17,9 @@ export type PageFormat =
 export function textOfPage({ page, unchangedMs }: NamePage, prefix: string, format: PageFormat): string {
   if (format.kind === 'lines')
     return page.entries.map((entry, at) => lineOf(prefix + (page.names[at] as string), entry)).join('')
-  const packed = packPending(page)
   // Without the sum, the siblings send their pages too, which may have the attributes.
-  const sum = packed.pending === undefined ? format.sum : undefined
-  return `${headLine({ sum, unchangedMs })}${JSON.stringify(packed)}\n`
+  const sum = page.entries.some(isPendingEntry) ? undefined : format.sum
+  return `${headLine({ sum, unchangedMs })}${JSON.stringify(page)}\n`
 }
 
 export function headLine(head: PackedHead): string {

@@ -1,10 +1,6 @@
-// Headers and expiry times that the commands set on photos and display.
-import { listenOnFreePort } from '@backpack/test-cluster/listen-on-free-port'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import fs from 'node:fs'
-import { createServer } from 'node:http'
 import { join } from 'node:path'
-import { crc32 } from 'node:zlib'
 import { expect, test } from 'vitest'
 import { runDaemon } from '../helpers/daemon.js'
 import { openStore } from '../helpers/open-store.js'
@@ -104,30 +100,6 @@ test.each([
     headers: { 'cache-control': 'max-age=31536000' },
     expiresAtMs: expect.any(Number) as number,
   })
-})
-
-test('a 1.0.0 store that silently drops headers is detected', async () => {
-  let puts = 0
-  const server = createServer((request, response) => {
-    if (request.method !== 'PUT') response.writeHead(404).end()
-    else {
-      puts++
-      const etag = `"0123456789abcdef-${crc32('photo').toString(16).padStart(8, '0')}"`
-      request.resume().on('end', () => response.writeHead(201, { ETag: etag }).end())
-    }
-  })
-  const url = `http://127.0.0.1:${await listenOnFreePort(server)}`
-  const root = temporaryDirectory()
-  fs.writeFileSync(join(root, 'a.jpg'), 'photo')
-  for (const command of [
-    ['upload', join(root, 'a.jpg')],
-    ['import', root],
-  ]) {
-    expect((await backpack([...command, '--url', url])).code).toBe(0)
-    const { code, stderr } = await backpack([...command, '--url', url, ...yearly])
-    expect([code, stderr]).toEqual([1, expect.stringContaining('This store runs a version before 1.1.0')])
-  }
-  expect(puts).toBe(4)
 })
 
 test('info and list show the metadata of a photo', async () => {

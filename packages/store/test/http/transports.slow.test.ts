@@ -181,7 +181,6 @@ describe.each(['socket', 'direct'])('over the %s transport', (transport) => {
   test('stores concurrent uploads, lists them, and copies them in batches', async () => {
     const { node, client, put, read } = await start()
     const names = Array.from({ length: 12 }, (_, at) => `n${at + 10}`)
-    await client.batches.knows(node)
     await Promise.all(names.map((name) => put(`/${name}`, Buffer.from(name))))
     const lines = String(await buffer(await client.getStream(node, '/-/names?prefix=n1')))
     expect(lines.match(/n1\d/g)).toEqual(names.slice(0, 10))

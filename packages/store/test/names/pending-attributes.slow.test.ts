@@ -1,5 +1,5 @@
 // A build leaves the attributes of old photos pending, and a job reads them later.
-import { entryOffsets, type PackedPage, unpackPending } from '@backpack/protocol'
+import { entryOffsets, type PackedPage } from '@backpack/protocol'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { ClassicLevel } from 'classic-level'
 import { join } from 'node:path'
@@ -86,9 +86,7 @@ test('a photo that is replaced, deleted or moved meanwhile gets the right entry'
     .trim()
     .split('\n')
     .map((line) => JSON.parse(line) as PackedPage)
-  // Earlier coordinators look an empty needle up.
-  expect(page!.entries[0]!.slice(entryOffsets.size)).toBe('0000000000000000?')
-  expect(unpackPending(page!).entries[0]!.slice(entryOffsets.size)).toBe('0000138800000000!')
+  expect(page!.entries[0]!.slice(entryOffsets.size)).toBe('0000138800000000!')
   expect(head).not.toHaveProperty('sum')
   for (const number of numbers.slice(0, 100)) await store.delete(nameOf(number))
   await store.compact({ garbageRatioMin: 0.2 })

@@ -2,7 +2,6 @@
 import { Secret } from '@backpack/protocol'
 import { listenOnFreePort } from '@backpack/test-cluster/listen-on-free-port'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
-import { until } from '@backpack/test-cluster/until'
 import { utimesSync, writeFileSync } from 'node:fs'
 import { createServer, request, type ServerResponse } from 'node:http'
 import { join } from 'node:path'
@@ -27,11 +26,9 @@ function makePhotos(photos = count): string {
   return root
 }
 
-/** Resolves when the target knows that the store accepts batches. */
-async function openTarget(url: string, secret?: Secret): Promise<HttpTarget> {
+function openTarget(url: string, secret?: Secret): HttpTarget {
   const target = new HttpTarget(new URL(url), { connectionsMax: copyConcurrency, secret })
   onTestFinished(() => target.close())
-  await until(() => target.smallInFlightMax > 0, 'the store says that it takes batches')
   return target
 }
 
@@ -49,7 +46,7 @@ describe.each([undefined, 'the secret of this cluster'])('with the cluster secre
 
   test('small photos are batched, with all their metadata', async () => {
     const daemon = await runDaemon(access)
-    const target = await openTarget(daemon.url, secret)
+    const target = openTarget(daemon.url, secret)
     const root = makePhotos()
     const source = new DirectorySource(root)
     const expiresAtMs = 4_000_000_000_000
@@ -76,7 +73,7 @@ describe.each([undefined, 'the secret of this cluster'])('with the cluster secre
     const { store, url } = await runDaemon(access)
     await store.put('ü 7.png', Buffer.from('x'))
     await store.delete('ü 7.png')
-    const { summary } = await runToEnd(new DirectorySource(makePhotos()), await openTarget(url, secret))
+    const { summary } = await runToEnd(new DirectorySource(makePhotos()), openTarget(url, secret))
     expect(summary.counts).toMatchObject({ imported: count, failed: 0 })
     expect((await store.head('ü 7.png'))?.modifiedAtMs).toBeGreaterThan(taken.getTime())
   })
@@ -84,7 +81,7 @@ describe.each([undefined, 'the secret of this cluster'])('with the cluster secre
 
 test('each refused photo reports a reason, and the others are stored', async () => {
   const { url } = await runDaemon({ storeOptions: { blobBytesMax: 5 } })
-  const { summary, results } = await runToEnd(new DirectorySource(makePhotos()), await openTarget(url))
+  const { summary, results } = await runToEnd(new DirectorySource(makePhotos()), openTarget(url))
   expect(summary.counts).toMatchObject({ imported: 100, failed: count - 100 })
   expect(results.find(({ name }) => name === 'ü 100.png')?.reason).toBe(
     'A blob may have at most 5 bytes, this one has 6 (BLOB_TOO_LARGE) [HTTP 413]',
@@ -120,7 +117,7 @@ test.each([405, 413, 502, 503])(
       batches++
       response.writeHead(status).end('<html>')
     })
-    const { summary } = await runToEnd(new DirectorySource(makePhotos(few)), await openTarget(url))
+    const { summary } = await runToEnd(new DirectorySource(makePhotos(few)), openTarget(url))
     expect(summary.counts).toMatchObject({ imported: few, failed: 0 })
     expect(batches).toBeGreaterThan(0)
   },
@@ -130,6 +127,6 @@ test('an import can be stopped while a store does not respond', async () => {
   const stop = new AbortController()
   const url = await runProxy(await runDaemon(), () => stop.abort())
   const source = new DirectorySource(makePhotos())
-  const { summary } = await runToEnd(source, await openTarget(url), { signal: stop.signal })
+  const { summary } = await runToEnd(source, openTarget(url), { signal: stop.signal })
   expect(summary).toMatchObject({ interrupted: true, counts: { failed: 0 } })
 })

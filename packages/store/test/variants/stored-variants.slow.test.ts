@@ -134,23 +134,6 @@ test.each([{ sizesBytesMax: 0 }, { reserveBytes: 2 ** 50 }])('nothing is stored 
   expect(existsSync(join(path, 'sizes'))).toBe(false)
 })
 
-test('a store that does not know these targets stores nothing', async () => {
-  const { node, photo } = await start()
-  const address = await photo('cat.jpg')
-  const sizes = clientWith(secret)
-  // Version 1.0.0 responds as this one does for any other reserved target.
-  const spy = vi.spyOn(StoreRequests.prototype, 'dispatch')
-  onTestFinished(() => spy.mockRestore())
-  const misdirect = () =>
-    spy.mockImplementationOnce(function (this: StoreRequests, to, request, handler) {
-      return this.dispatch(to, { ...request, path: request.path.replace('sizes', 'unknown') }, handler)
-    })
-  misdirect()
-  expect(await sizes.put(node, address, sizeOf(3_000_000))).toBe(false)
-  misdirect()
-  expect(await sizes.get(node, address)).toBeUndefined()
-})
-
 test('a variant does not pass to another photo that a replica sends with the same version', async () => {
   const { node, sizes, store } = await start()
   const [loser, winner] = [Buffer.from('b'), Buffer.from('a')] as const

@@ -72,8 +72,8 @@ export function addressOf(text: string, what: string): URL {
 }
 
 /**
- * Refuses a path such as `user@nas:photos` or `s3:backups`, which other programs take for a remote address. If it exists, as after a run of
- * a release up to 1.3.0, this only warns.
+ * Refuses a path such as `user@nas:photos` or `s3:backups`, which other programs take for a remote address. If it exists, this
+ * only warns.
  */
 export function checkLocalPath(path: string): void {
   const isOfWindows = /^(?:[a-z]:|\\\\)/i.test(path)

@@ -23,7 +23,6 @@ import { sleep } from '@backpack/system'
 import { Readable } from 'node:stream'
 
 const identityBytesMax = 4096
-const statsBytesMax = 1024 * 1024
 const connectMs = 10_000
 /** A transfer that makes no progress for this long is aborted. */
 const silenceMsMax = 60_000
@@ -113,15 +112,8 @@ export class Daemon implements AsyncDisposable {
     return this.#secret !== undefined || sizeBytes === 0 ? versionOfTime(Date.now()) : undefined
   }
 
-  /** The statistics of a store. Undefined if something else responds. Throws like ask(). */
-  async stats(): Promise<unknown> {
-    const { status, body } = await this.request({ method: 'GET', target: '/-/stats' })
-    const text = await readText(body, statsBytesMax)
-    return status === 200 ? (JSON.parse(text) as unknown) : undefined
-  }
-
   /**
-   * Sends a batch to a store that supports batches. Returns the result for each record, or undefined if the store rejects this batch.
+   * Sends a batch to a store. Returns the result for each record, or undefined if the store rejects this batch.
    */
   async requestBatched(
     target: string,
@@ -140,7 +132,7 @@ export class Daemon implements AsyncDisposable {
   }
 
   /**
-   * Undefined for a coordinator and for a 1.0.0 store. If the daemon is unreachable, the request itself reports that.
+   * Undefined for a coordinator. If the daemon is unreachable, the request itself reports that.
    */
   async #identify(): Promise<string | undefined> {
     if (this.#secret === undefined) return undefined

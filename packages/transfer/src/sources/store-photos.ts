@@ -85,7 +85,7 @@ export class StorePhotos implements PhotoService {
       throw new CliError(`${this.#url.origin} does not list names as a store does [HTTP ${status}].`, {
         advice: [
           'A bucket of another cluster is read through its S3 listener: s3://<bucket> --s3-endpoint <address>',
-          'For a store older than 1.1.0 or without a name index: `backpack export` it, and import the files.',
+          'For a store without a name index: `backpack export` it, and import the files.',
         ].join('\n'),
         cause,
       })

@@ -17,21 +17,20 @@ import {
   metadataOfResponse,
   type NodeResponse,
   readText,
-  BatchSupport,
   BatchedRequests,
   recordOf,
   type StoreNode,
 } from '@backpack/store-client'
 import { blobAddress } from '../client/blob-address.js'
 import { Daemon, type DaemonRequest, errorBodyBytesMax, systemErrorOf } from '../client/daemon.js'
-import { droppedText, hasDropped, headersOf } from '../photo-metadata.js'
+import { headersOf } from '../photo-metadata.js'
 import { checksumIn } from '../sources/photo-service.js'
-import { statusError, TransferError, uselessTarget } from '../transfer-error.js'
+import { statusError, TransferError } from '../transfer-error.js'
 import type { BlobTarget, StoredBlob, TargetBlob, TargetPut } from './target.js'
 
 /** Large enough for the next batch to fill while one or two are in flight. */
 const smallInFlightMax = 128
-const batching = { requestsMin: 32, waitMs: 20 }
+const batching = { linger: { requestsMin: 32, waitMs: 20 }, pausesAfterRefusal: true }
 
 type Found = TargetBlob | undefined
 type BatchedRequest<Result> = Parameters<BatchedRequests<Result>['request']>[1]
@@ -63,7 +62,7 @@ export class HttpTarget implements BlobTarget {
   }
 
   get smallInFlightMax(): number {
-    return this.#batches?.areSupported === true ? smallInFlightMax : 0
+    return this.#batches === undefined ? 0 : smallInFlightMax
   }
 
   head(name: string): Promise<TargetBlob | undefined> {
@@ -104,7 +103,6 @@ export class HttpTarget implements BlobTarget {
     const response = await this.#send(name, { method: 'PUT', headers, body, checksum, signal })
     const text = await readText(response.body, errorBodyBytesMax)
     if (response.status !== 201 && response.status !== 204) throw statusError(response.status, text)
-    if (hasDropped(put, response.headers)) throw uselessTarget(droppedText)
     return checksumOf(response)
   }
 
@@ -143,17 +141,15 @@ function checksumOf({ headers }: NodeResponse): number {
 
 /**
  * Sends small photos in batches, and looks up many names at once. Whatever fails in a batch is retried as an individual request. That
- * request decides what is reported, so the report is the same as for a store that does not support batches.
+ * request decides what is reported, so the report is the same as without batches.
  */
 class Batches {
   readonly #node: StoreNode
-  readonly #batchSupport: BatchSupport
   readonly #heads: BatchedRequests<Found>
   readonly #puts: BatchedRequests<number>
 
   constructor(node: StoreNode, daemon: Daemon) {
     this.#node = node
-    this.#batchSupport = new BatchSupport(() => daemon.stats())
     const batcherFor = <Result>(
       target: string,
       resultOf: (results: ReceivedRecord, sent?: BatchRecord) => Result | Error,
@@ -162,15 +158,10 @@ class Batches {
         const results = await daemon.requestBatched(target, records)
         return results?.map((each, place) => resultOf(each, records[place]))
       }
-      return new BatchedRequests<Result>(this.#batchSupport, send, batching)
+      return new BatchedRequests<Result>(send, batching)
     }
     this.#heads = batcherFor<Found>(batchHeadTarget, foundIn)
     this.#puts = batcherFor(batchTarget, storedChecksum)
-  }
-
-  /** Whether the store is known to support batches. */
-  get areSupported(): boolean {
-    return this.#batchSupport.has(this.#node)
   }
 
   /** `alone` sends an individual request for this name. */

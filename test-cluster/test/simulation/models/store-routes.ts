@@ -1,4 +1,5 @@
 // The HTTP API of a simulated store, as far as coordinators and replicators use it for small objects without an expiry.
+import { storeStats } from '../../../src/helpers/store-stats.js'
 import {
   type BatchRecord,
   encodeBatch,
@@ -220,20 +221,15 @@ function lineageOf({ files, run, openedWithChangeMs }: StoreModel): StoreRespons
 
 function statsOf({ files, disk, fences }: StoreModel): object {
   const needles = [...files.needles.values()]
-  return {
+  return storeStats({
     uuid: files.uuid,
     usedBytes: 100 * needles.length,
     availableBytes: 2 ** 40,
     keyMap: { names: needles.length, tombstones: needles.filter(({ data }) => data === undefined).length },
     highestVersionMs: Math.max(0, ...needles.map(({ version }) => Number(version >> 16n))),
     tombstonesSafeBeforeMs: files.tombstonesSafeBeforeMs,
-    ready: true,
-    clockMs: Date.now(),
-    passedMs: Date.now(),
     diskLoad: disk.report(),
     fences: fences.report(),
-    keepsDetails: true,
-    takesBatches: true,
     features: supportedFeatures,
-  }
+  })
 }

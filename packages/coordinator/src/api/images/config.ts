@@ -136,7 +136,7 @@ export async function readImageConfig({ configFile, ...rest }: ImageOptions): Pr
     throw configError(problems.map(locate), { file: problems.some(isInFile) ? configFile : undefined })
   const limits = withDefaultLimits(definedOf(options.limits ?? {}))
   const { unresizable = 'refuse', describe = presets.length > 0, widths = token && [] } = options
-  // Version 1.1.0 starts with such widths, so they are not errors.
+  // Such a width does no harm, so it does not prevent a start.
   const message = `has no effect, because variants are at most ${sideMax} pixels wide; lower or remove it`
   const tooWide = (widths ?? []).flatMap((width, index) =>
     width > sideMax ? [{ path: ['widths', index], message }] : [],

@@ -242,12 +242,12 @@ export function freeSpace(usual: string): Remedy {
 
 /** Whether the average volume would be below the recommended threshold. */
 function isTrashSparse({ deletedSpace, usedBytes }: NodeFigures): boolean {
-  const deletedBytes = (deletedSpace?.retainedBytes ?? 0) + (deletedSpace?.garbageBytes ?? 0)
+  const deletedBytes = deletedSpace.retainedBytes + deletedSpace.garbageBytes
   return 100 * deletedBytes < recommendedGarbagePercent * usedBytes
 }
 
 function allowCompaction({ deletedSpace }: NodeFigures, { storeCommand, storeDirectory }: Situation): string {
-  switch (deletedSpace?.obstacle) {
+  switch (deletedSpace.obstacle) {
     case 'disabled':
       return `Restart \`${storeCommand}\` without \`--compact-garbage 0\`.`
     case 'held':

@@ -53,7 +53,7 @@ export interface DiskSetting {
 
 export function alarmsOfDisk(about: About, figures: NodeFigures, setting: DiskSetting): RaisedAlarm[] {
   const alarms = alarmsOfSpace(about, figures, setting)
-  const untilMs = figures.deletedSpace?.yieldedUntilMs
+  const untilMs = figures.deletedSpace.yieldedUntilMs
   if (untilMs === undefined) return alarms
   const message = `${setting.name} has dropped objects that were deleted or overwritten until ${formatTime(untilMs)}, because its disk was nearly full`
   return [...alarms, raise('TRASH_SHORTENED', message, about)]
@@ -76,23 +76,22 @@ function alarmsOfSpace(about: About, figures: NodeFigures, setting: DiskSetting)
   const disk = isServer ? setting.name : `The disk of node ${about.node}`
   const message = [`${disk} is ${state}`, ...describeDeletedSpace(figures)]
   // The older disks of a server that has grown are full. That matters only if their trash is about to yield.
-  if (hasRoomElsewhere && !(figures.deletedSpace?.yields === true && hasTrash(figures))) return []
+  if (hasRoomElsewhere && !(figures.deletedSpace.yields === true && hasTrash(figures))) return []
   return [
     raise(isCritical && !hasRoomElsewhere ? 'DISK_FULL' : 'DISK_NEARLY_FULL', message.join('. '), about),
   ]
 }
 
 export function hasTrash({ deletedSpace, usedBytes }: NodeFigures): boolean {
-  return (deletedSpace?.retainedBytes ?? 0) > mentionedRatio * usedBytes
+  return deletedSpace.retainedBytes > mentionedRatio * usedBytes
 }
 
 export function hasGarbage({ deletedSpace, usedBytes }: NodeFigures): boolean {
-  return (deletedSpace?.garbageBytes ?? 0) > mentionedRatio * usedBytes
+  return deletedSpace.garbageBytes > mentionedRatio * usedBytes
 }
 
 function describeDeletedSpace(figures: NodeFigures): string[] {
   const { deletedSpace } = figures
-  if (deletedSpace === undefined) return []
   const { retainedBytes, garbageBytes, yields, obstacle } = deletedSpace
   const sentences: string[] = []
   if (hasTrash(figures)) {
@@ -105,7 +104,7 @@ function describeDeletedSpace(figures: NodeFigures): string[] {
   return sentences
 }
 
-function describeObstacle({ obstacle, lackingBytes = 0 }: NonNullable<NodeFigures['deletedSpace']>): string {
+function describeObstacle({ obstacle, lackingBytes = 0 }: NodeFigures['deletedSpace']): string {
   switch (obstacle) {
     case 'disabled':
       return 'but automatic compaction is off'

@@ -11,7 +11,6 @@ import {
   warnOfSharedHosts,
 } from '@backpack/cluster-model'
 import { countOf, formatBytes, formatCount, formatTime } from '@backpack/system'
-import { describeVersion } from '../../package-version.js'
 import { type Alarm, raise, type RaisedAlarm, sortAlarms } from './alarm.js'
 import { alarmsOfAccess } from './access-alarms.js'
 import { alarmsOfTarget } from './backup-alarms.js'
@@ -318,13 +317,10 @@ function alarmsOfMachines({ model: { servers, shards } }: ClusterFacts): RaisedA
 /** Each kind of daemon has versions of its own. */
 function alarmsOfVersions({ model: { servers, daemons }, node }: ClusterFacts): RaisedAlarm[] {
   const versions = new Map(kinds.map((kind) => [kind, new Set<string>()]))
-  for (const { kind, packageVersion } of daemons) versions.get(kind)?.add(describeVersion(packageVersion))
+  for (const { kind, packageVersion } of daemons) versions.get(kind)?.add(packageVersion)
   for (const id of servers.keys()) {
     const { figures } = node(id)
-    if (figures === undefined) continue
-    // A 1.0.0 store reports no version, so among stores 0.0.0 can only be 1.1.0.
-    const { packageVersion = '1.0.0' } = figures
-    versions.get('store')?.add(packageVersion === '0.0.0' ? '1.1.0' : packageVersion)
+    if (figures !== undefined) versions.get('store')?.add(figures.packageVersion)
   }
   const mixed = [...versions].flatMap(([kind, found]) => {
     return found.size < 2 ? [] : [`${kind}s: ${[...found].toSorted().join(', ')}`]

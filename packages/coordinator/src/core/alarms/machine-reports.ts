@@ -50,7 +50,7 @@ export class MachineReports {
     return ownId === undefined ? [] : machinesOf(snapshot).filter(({ id }) => id !== ownId)
   }
 
-  /** Undefined if the machine is unreachable, or runs 1.4.0. */
+  /** Undefined if the machine is unreachable, or still starting. */
   of({ id, nodes }: Machine): MachineReport | undefined {
     const { health, limits } = this.#context
     const last = this.#last.get(id)

@@ -50,11 +50,10 @@ function alarmsOfFigures(
   figures: NodeFigures,
   facts: ClusterFacts,
 ): RaisedAlarm[] {
-  const { isReady, sealedVolumes = 0, damagedBlobs = 0, clockAheadMs = 0 } = figures
+  const { isReady, sealedVolumes, damagedBlobs, clockAheadMs } = figures
   const alarms: RaisedAlarm[] = []
-  if (isReady === false)
-    alarms.push(raise('NODE_NOT_READY', `${name} responds, but does not serve photos`, about))
-  const slowForMs = figures.diskLoad?.slowForMs ?? 0
+  if (!isReady) alarms.push(raise('NODE_NOT_READY', `${name} responds, but does not serve photos`, about))
+  const slowForMs = figures.diskLoad.slowForMs ?? 0
   if (slowForMs >= slowDiskMsMin)
     alarms.push(raise('DISK_SLOW', `${name} is very slow to read or write, or hangs`, about))
   if (sealedVolumes > 0) {

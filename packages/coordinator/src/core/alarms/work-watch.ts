@@ -89,7 +89,6 @@ export class WorkWatch {
     const { startedAtMs, progress, readBytes, periodMs, totalBytes } = scrub
     const name = nameOfStore(facts.model, 'node', node)
     const work = { kind: 'scrub', node, title: `Scrubbing ${name}`, progress } as const
-    if (periodMs === undefined || totalBytes === undefined) return { work }
     const ageMs = Math.max(0, (facts.node(node).figures?.clockMs ?? facts.atMs) - startedAtMs)
     const leftMs = periodMs - ageMs
     const endingIn = (remainingMs: number) => ({ ...work, endsAtMs: Math.round(facts.atMs + remainingMs) })

@@ -78,12 +78,7 @@ async function queryDamaged(scope: BucketWriteScope): Promise<ReadonlySet<string
       for (const name of listed) add(name)
       if (count <= listed.length) continue
       if (count > reportedMax) return undefined
-      let isListed = false
-      for await (const losses of lossPages(nodes, node)) {
-        isListed = true
-        for (const { name } of losses) add(name)
-      }
-      if (!isListed) return undefined
+      for await (const losses of lossPages(nodes, node)) for (const { name } of losses) add(name)
     } catch (error) {
       if (codeOf(error) === undefined) throw error
       return undefined

@@ -9,15 +9,7 @@
 //
 // A node also sends its report without a lease (refresh). That describes only the moment of the response, and delays no writer.
 import type { ClusterWatch, ServerNode, Shard, Task } from '@backpack/cluster-model'
-import {
-  codeOf,
-  crc32,
-  detailOf,
-  leaseGroupCount,
-  leaseTarget,
-  namespaceInPath,
-  readLeaseMs,
-} from '@backpack/protocol'
+import { codeOf, crc32, leaseGroupCount, leaseTarget, namespaceInPath, readLeaseMs } from '@backpack/protocol'
 import type { NodeClient } from '@backpack/store-client'
 import { Sequence, sleep } from '@backpack/system'
 import { LRUCache } from 'lru-cache'
@@ -79,7 +71,7 @@ const renewAfterMs = 0.7 * readLeaseMs
 const sameReadMs = 1
 /** With fewer lookups in one term, renewals cost more than the queries that they save. */
 const frequentLookupsMin = 12
-/** A store before 1.2.0 grants no leases, but may be upgraded at any time. */
+/** How long a store that has refused a lease is not asked again. */
 const refusedMs = 5_000
 /** A read does not wait longer for a report. Without one, it reads the node. */
 const refreshMsMax = 1_000
@@ -98,7 +90,7 @@ const grantSchema = z.object({
         .max(leaseGroupCount - 1),
     )
     .optional(),
-  disk: diskReportSchema.optional(),
+  disk: diskReportSchema,
   sums: z.array(z.number()).optional(),
   model: z.int().default(0),
 })
@@ -364,9 +356,8 @@ export class ReadLeases {
     try {
       const { remainingMs } = remainderSchema.parse(await this.#context.nodes.getJson(node, leaseTarget))
       if (remainingMs > 0) await sleep(Math.min(remainingMs, readLeaseMs))
-    } catch (error) {
-      // A store that does not know the route has granted no leases.
-      if (detailOf(error, 'status') !== 404) return
+    } catch {
+      return
     }
     clearTimeout(wholeTerm)
     resolve()

@@ -170,7 +170,7 @@ export class MassDeletionJob {
     for (const { id } of shards.flatMap(({ nodes }) => nodes)) {
       const figures = this.#context.nodeStats.of(id)
       if (figures === undefined) continue
-      const { usedBytes, replacedNeedles = usedBytes, names = usedBytes } = figures
+      const { usedBytes, replacedNeedles, names = usedBytes } = figures
       counters.set(id, replacedNeedles + (origin === undefined ? 0 : names))
     }
     return counters

@@ -19,10 +19,12 @@ export interface VariantFigures {
   readonly limitedBy: 'size' | 'memory' | 'disk'
   readonly usedRatio: number
   readonly evictionAgeMs?: number | undefined
-  /** @internal Undefined up to 1.6.0. */
-  readonly room?:
-    | { readonly sizeBytes: number; readonly diskBytes: number; readonly count?: number | undefined }
-    | undefined
+  /** @internal */
+  readonly room: {
+    readonly sizeBytes: number
+    readonly diskBytes: number
+    readonly count?: number | undefined
+  }
 }
 
 export interface NodeFigures {
@@ -30,66 +32,59 @@ export interface NodeFigures {
   readonly usedBytes: number
   /** How much the node's disk can take until its reserve is reached. Undefined if the node does not report it. */
   readonly availableBytes: number | undefined
-  /** The number of its file system on its machine. Undefined up to 1.2.0. `disk` says more. */
-  readonly device?: number | undefined
-  /** Undefined up to 1.2.0. Of a 1.3.0 store, only the file system is known. */
+  /** Undefined if the node cannot reach its directory. */
   readonly disk?: DiskIdentity | undefined
-  /** What deleted photos occupy, and why compaction does not reclaim it. Undefined up to 1.2.0. */
-  readonly deletedSpace?:
-    | {
-        readonly retainedBytes: number
-        readonly garbageBytes: number
-        readonly obstacle?: string | undefined
-        readonly lackingBytes?: number | undefined
-        readonly yields?: boolean | undefined
-        readonly yieldedUntilMs?: number | undefined
-      }
-    | undefined
-  /** The periods that the node applies, and the revision of the setting that it has. Undefined up to 1.2.0. */
-  readonly retention?:
-    | (EffectiveRetention & {
-        readonly revision: number
-        readonly isAwaited: boolean
-        readonly hasRoomElsewhere?: boolean | undefined
-      })
-    | undefined
+  /** What deleted photos occupy, and why compaction does not reclaim it. */
+  readonly deletedSpace: {
+    readonly retainedBytes: number
+    readonly garbageBytes: number
+    readonly obstacle?: string | undefined
+    readonly lackingBytes?: number | undefined
+    readonly yields?: boolean | undefined
+    readonly yieldedUntilMs?: number | undefined
+  }
+  /** The periods that the node applies, and the revision of the setting that it has. */
+  readonly retention: EffectiveRetention & {
+    readonly revision: number
+    readonly isAwaited: boolean
+    readonly hasRoomElsewhere?: boolean | undefined
+  }
   /** The number of live blobs, including uploads since the node was polled. Undefined if the node cannot tell. */
   readonly blobs: number | undefined
   /** The live blobs and the tombstones. Undefined if the node cannot tell. */
   readonly names?: number | undefined
-  /** How many blobs and tombstones were replaced since the node has started. Undefined up to 1.3.0. */
-  readonly replacedNeedles?: number | undefined
-  /** Undefined for a 1.0.0 store. */
+  /** How many blobs and tombstones were replaced since the node has started. */
+  readonly replacedNeedles: number
+  /** Undefined if its disk was too full to save one. */
   readonly storeUuid?: string | undefined
-  /** How far this process' clock is ahead of the node's; below 0 if it is behind. Undefined for a 1.0.0 store. */
-  readonly clockAheadMs?: number | undefined
-  /** What the node's clock showed, in ms since 1970. Undefined for a 1.0.0 store. */
-  readonly clockMs?: number | undefined
+  /** How far this process' clock is ahead of the node's; below 0 if it is behind. */
+  readonly clockAheadMs: number
+  /** What the node's clock showed, in ms since 1970. */
+  readonly clockMs: number
   /** @internal The node may have dropped the tombstones from before this time. */
-  readonly tombstonesSafeBeforeMs?: number | undefined
-  /** The time in the highest version that the node has. Undefined before 1.2.0. */
-  readonly highestVersionMs?: number | undefined
-  /** Whether the node asks for the cluster's time. Undefined before 1.2.0. */
-  readonly needsClusterTime?: boolean | undefined
-  /** The model version of the bucket digests that it has. Undefined before 1.2.0. */
-  readonly digestsModel?: number | undefined
-  /** Whether it serves photos. Undefined for a 1.0.0 store. */
-  readonly isReady?: boolean | undefined
-  /** Whether its name index is disabled or stuck. Undefined up to 1.2.0. */
-  readonly refusesListings?: boolean | undefined
-  /** Undefined up to 1.3.0. */
-  readonly diskLoad?: DiskReport | undefined
+  readonly tombstonesSafeBeforeMs: number
+  /** The time in the highest version that the node has. */
+  readonly highestVersionMs: number
+  /** Whether the node asks for the cluster's time. */
+  readonly needsClusterTime: boolean
+  /** The model version of the bucket digests that it has. */
+  readonly digestsModel: number
+  /** Whether it serves photos. */
+  readonly isReady: boolean
+  /** Whether its name index is disabled or stuck. */
+  readonly refusesListings: boolean
+  readonly diskLoad: DiskReport
   /** Volumes that were sealed after a disk failure. */
-  readonly sealedVolumes?: number | undefined
+  readonly sealedVolumes: number
   /** Photos that are known to be damaged. */
-  readonly damagedBlobs?: number | undefined
+  readonly damagedBlobs: number
   /** @internal The stored names of up to 100 of them. Strangers must not see them. */
   readonly damagedNames?: readonly string[] | undefined
-  /** @internal The incomplete writes that the node has recently discarded at a start. Undefined up to 1.5.0. */
+  /** @internal The incomplete writes that the node has recently discarded at a start. */
   readonly rolledBack?:
     | { readonly count: number; readonly writes: readonly { readonly name: string }[] }
     | undefined
-  /** @internal Undefined up to 1.6.0. */
+  /** @internal */
   readonly variants?: VariantFigures | undefined
   /** Undefined unless the node erases. */
   readonly isErasureFailing?: boolean | undefined
@@ -97,18 +92,17 @@ export interface NodeFigures {
   readonly failingJobs?: readonly ReportedJob[] | undefined
   /** @internal */
   readonly indexBuilds?: readonly IndexBuild[] | undefined
-  /** @internal The present pass. Undefined if the node does not scrub. The last two fields are undefined up to 1.5.0. */
+  /** @internal The present pass. Undefined if the node does not scrub. */
   readonly scrub?:
     | {
         readonly startedAtMs: number
         readonly progress: number
         readonly readBytes: number
-        readonly periodMs?: number | undefined
-        readonly totalBytes?: number | undefined
+        readonly periodMs: number
+        readonly totalBytes: number
       }
     | undefined
-  /** Undefined for a 1.0.0 store. */
-  readonly packageVersion?: string | undefined
+  readonly packageVersion: string
   /** Who can use the node without a signature. Undefined if it has a cluster secret. */
   readonly openTo?: 'machine' | 'network' | undefined
 }

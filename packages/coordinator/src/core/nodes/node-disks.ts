@@ -37,16 +37,14 @@ export class NodeDisks {
     this.#isUp = isUp
   }
 
-  /** Stores up to 1.3.0 send no report. */
-  note(nodeId: string, report: DiskReport | undefined): void {
-    if (report === undefined) return void this.#known.delete(nodeId)
+  note(nodeId: string, report: DiskReport): void {
     const atMs = performance.now()
     const slowSinceMs =
       report.slowForMs === undefined ? undefined : (this.#known.get(nodeId)?.slowSinceMs ?? atMs)
     this.#known.set(nodeId, { report, atMs, slowSinceMs })
   }
 
-  /** Whether the node sends reports at all. */
+  /** Whether the node has ever sent a report. */
   has(nodeId: string): boolean {
     return this.#known.has(nodeId)
   }

@@ -2,7 +2,7 @@
 import { storeUuidPattern } from '@backpack/protocol'
 import { aheadOf } from '../clock/cluster-clock.js'
 import type { IndexBuild, NodeFigures } from './measurements.js'
-import { type DaemonLog, diskIdentitySchema, identityOfDevice, jobStatusSchema } from '@backpack/system'
+import { type DaemonLog, diskIdentitySchema, jobStatusSchema } from '@backpack/system'
 import { openToSchema } from '@backpack/store-client'
 import * as z from 'zod'
 import { diskReportSchema } from './node-disks.js'
@@ -21,57 +21,44 @@ const indexSchema = z
   .optional()
   .catch(undefined)
 const statsSchema = z.object({
-  uuid: z.string().regex(storeUuidPattern).optional().catch(undefined),
+  uuid: z.string().regex(storeUuidPattern).optional(),
   usedBytes: count.min(0),
   availableBytes: count.min(0).nullish(),
-  device: z.int().optional().catch(undefined),
   disk: diskIdentitySchema.optional().catch(undefined),
-  deletedSpace: z
-    .object({
-      retainedBytes: count,
-      garbageBytes: count,
-      obstacle: z.string().optional(),
-      lackingBytes: count.optional(),
-      yields: z.boolean().optional(),
-      yieldedUntilMs: z
-        .int()
-        .min(0)
-        .max(2 ** 48)
-        .optional(),
-    })
-    .optional()
-    .catch(undefined),
-  retention: z
-    .object({
-      keepDeletedMs: count.optional(),
-      yields: z.boolean(),
-      guaranteedMs: count,
-      eraseAfterMs: count.optional(),
-      revision: count,
-      isAwaited: z.boolean(),
-      hasRoomElsewhere: z.boolean().optional(),
-    })
-    .optional()
-    .catch(undefined),
-  clockMs: count.min(0).optional().catch(undefined),
-  highestVersionMs: count.min(0).optional().catch(undefined),
-  tombstonesSafeBeforeMs: count.optional().catch(undefined),
-  replacedNeedles: count.min(0).optional().catch(undefined),
-  needsClusterTime: z.boolean().optional().catch(undefined),
-  fences: z.object({ digestsModel: count }).optional().catch(undefined),
+  deletedSpace: z.object({
+    retainedBytes: count,
+    garbageBytes: count,
+    obstacle: z.string().optional(),
+    lackingBytes: count.optional(),
+    yields: z.boolean().optional(),
+    yieldedUntilMs: z
+      .int()
+      .min(0)
+      .max(2 ** 48)
+      .optional(),
+  }),
+  retention: z.object({
+    keepDeletedMs: count.optional(),
+    yields: z.boolean(),
+    guaranteedMs: count,
+    eraseAfterMs: count.optional(),
+    revision: count,
+    isAwaited: z.boolean(),
+    hasRoomElsewhere: z.boolean().optional(),
+  }),
+  clockMs: count.min(0),
+  highestVersionMs: count.min(0),
+  tombstonesSafeBeforeMs: count,
+  replacedNeedles: count.min(0),
+  needsClusterTime: z.boolean(),
+  fences: z.object({ digestsModel: count }),
   // -1 means that the store's key map does not count its names.
-  keyMap: z.object({ names: count.min(-1), tombstones: count.min(-1).optional() }).optional(),
-  ready: z.boolean().optional().catch(undefined),
-  diskLoad: diskReportSchema.optional().catch(undefined),
-  refusesListings: z.boolean().optional().catch(undefined),
-  volumes: z
-    .array(z.object({ sealed: z.boolean() }))
-    .optional()
-    .catch(undefined),
-  damagedBlobs: z
-    .object({ count: count.min(0), names: z.array(z.string()).optional() })
-    .optional()
-    .catch(undefined),
+  keyMap: z.object({ names: count.min(-1), tombstones: count.min(-1) }),
+  ready: z.boolean(),
+  diskLoad: diskReportSchema,
+  refusesListings: z.boolean(),
+  volumes: z.array(z.object({ sealed: z.boolean() })),
+  damagedBlobs: z.object({ count: count.min(0), names: z.array(z.string()).optional() }),
   rolledBack: z
     .object({ count: count.min(0), writes: z.array(z.object({ name: z.string() })).default([]) })
     .optional()
@@ -83,8 +70,8 @@ const statsSchema = z.object({
       startedAtMs: count,
       progress: fraction,
       readBytes: count,
-      periodMs: count.positive().optional(),
-      totalBytes: count.optional(),
+      periodMs: count.positive(),
+      totalBytes: count,
     })
     .optional()
     .catch(undefined),
@@ -96,13 +83,13 @@ const statsSchema = z.object({
       limitedBy: z.enum(['size', 'memory', 'disk']),
       usedRatio: fraction,
       evictionAgeMs: count.optional(),
-      room: z.object({ sizeBytes: count, diskBytes: count, count: count.optional() }).optional(),
+      room: z.object({ sizeBytes: count, diskBytes: count, count: count.optional() }),
     })
     .optional()
     .catch(undefined),
   jobs: z.array(jobStatusSchema).optional().catch(undefined),
   openTo: openToSchema,
-  packageVersion: z.string().max(64).optional().catch(undefined),
+  packageVersion: z.string().max(64),
 })
 
 /** `queriedAtMs` is when the store was queried, by this clock. Undefined if the response is not that of a store. */
@@ -110,34 +97,29 @@ export function figuresOf(stats: unknown, queriedAtMs: number): NodeFigures | un
   const parsed = statsSchema.safeParse(stats)
   if (!parsed.success) return undefined
   const { uuid: storeUuid, usedBytes, availableBytes, keyMap, clockMs, ready, packageVersion } = parsed.data
-  const blobs =
-    keyMap === undefined || keyMap.names < 0 ? undefined : keyMap.names - Math.max(0, keyMap.tombstones ?? 0)
-  const clockAheadMs =
-    clockMs === undefined ? undefined : aheadOf(clockMs, { fromMs: queriedAtMs, toMs: Date.now() })
-  const { device } = parsed.data
+  const blobs = keyMap.names < 0 ? undefined : keyMap.names - Math.max(0, keyMap.tombstones)
   return {
     usedBytes,
     availableBytes: availableBytes ?? undefined,
-    device,
-    disk: parsed.data.disk ?? (device === undefined ? undefined : identityOfDevice(device)),
+    disk: parsed.data.disk,
     deletedSpace: parsed.data.deletedSpace,
     retention: parsed.data.retention,
     blobs,
-    names: blobs === undefined ? undefined : keyMap?.names,
+    names: blobs === undefined ? undefined : keyMap.names,
     tombstonesSafeBeforeMs: parsed.data.tombstonesSafeBeforeMs,
     replacedNeedles: parsed.data.replacedNeedles,
     storeUuid,
-    clockAheadMs,
+    clockAheadMs: aheadOf(clockMs, { fromMs: queriedAtMs, toMs: Date.now() }),
     clockMs,
     highestVersionMs: parsed.data.highestVersionMs,
     needsClusterTime: parsed.data.needsClusterTime,
-    digestsModel: parsed.data.fences?.digestsModel,
+    digestsModel: parsed.data.fences.digestsModel,
     isReady: ready,
     refusesListings: parsed.data.refusesListings,
     diskLoad: parsed.data.diskLoad,
-    sealedVolumes: parsed.data.volumes?.filter(({ sealed }) => sealed).length,
-    damagedBlobs: parsed.data.damagedBlobs?.count,
-    damagedNames: parsed.data.damagedBlobs?.names,
+    sealedVolumes: parsed.data.volumes.filter(({ sealed }) => sealed).length,
+    damagedBlobs: parsed.data.damagedBlobs.count,
+    damagedNames: parsed.data.damagedBlobs.names,
     rolledBack: parsed.data.rolledBack,
     isErasureFailing: parsed.data.jobs?.find(({ name }) => name === 'erasure')?.failing,
     failingJobs: parsed.data.jobs?.filter(({ failing }) => failing),
@@ -172,7 +154,7 @@ export class ClockCheck {
 
   /** Logs once for each node that its clock differs, and once that it does not any more. */
   note(responded: ReadonlyMap<string, NodeFigures>): void {
-    for (const [server, { clockAheadMs = 0 }] of responded) {
+    for (const [server, { clockAheadMs }] of responded) {
       const differs = Math.abs(clockAheadMs) > this.#differenceMsMax
       if (differs === this.#logged.has(server)) continue
       if (differs) {

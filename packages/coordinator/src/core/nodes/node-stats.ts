@@ -203,7 +203,7 @@ function isSame(one: NodeFigures | undefined, other: NodeFigures | undefined): b
     one.usedBytes === other.usedBytes &&
     one.blobs === other.blobs &&
     one.storeUuid === other.storeUuid &&
-    other.diskLoad?.slowForMs === undefined &&
+    other.diskLoad.slowForMs === undefined &&
     other.indexBuilds === undefined &&
     Math.abs(was - is) <= was * sameRatio
   )

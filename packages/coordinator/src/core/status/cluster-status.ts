@@ -118,7 +118,7 @@ export class ClusterStatus {
     }
   }
 
-  /** The response to `GET /-/machine?traffic=QUERY`. It has no figures if this release cannot read the query. */
+  /** The response to `GET /-/machine?traffic=QUERY`. It has no figures if the query is invalid. */
   async describeTraffic(json: string): Promise<object> {
     const query = trafficQuerySchema.safeParse(parseJson(json)).data
     return { format: 1, traffic: query && (await summarizeTraffic(this.#context, query)) }

@@ -9,8 +9,7 @@ import { summarySchema, type TrafficQuery, type TrafficSummary } from '../traffi
 export type TrafficContext = Pick<CoreContext, 'watch' | 'nodes' | 'health' | 'served' | 'dailyTraffic'>
 
 const responseMsMax = 10_000
-/** 1.5.0 ignores the query, and sends its usual report. */
-const responseSchema = z.object({ format: z.literal(1), traffic: summarySchema.optional() })
+const responseSchema = z.object({ format: z.literal(1), traffic: summarySchema })
 
 /** Throws like summarizeTraffic(). */
 export async function gatherTraffic(context: TrafficContext, query: TrafficQuery) {
@@ -24,9 +23,7 @@ export async function gatherTraffic(context: TrafficContext, query: TrafficQuery
   const results = await Promise.all(asked)
   for (const { result } of results) if (typeof result === 'object') summary.addMachine(result)
   const counted = results.flatMap(({ host, result }) => (typeof result === 'string' ? [] : host))
-  const missing = results.flatMap(({ host, result }) =>
-    typeof result === 'string' ? { host, reason: result } : [],
-  )
+  const missing = results.flatMap(({ host, result }) => (typeof result === 'string' ? host : []))
   return { summary, machines: { counted, missing } }
 }
 
@@ -48,6 +45,5 @@ async function queryMachine({ nodes, health }: TrafficContext, machine: Machine,
   if (store === undefined) return 'unreachable' as const
   const target = `/-/machine?traffic=${encodeURIComponent(JSON.stringify(query))}`
   const json = await nodes.getJson(store, target, AbortSignal.timeout(responseMsMax)).catch(() => undefined)
-  const response = responseSchema.safeParse(json).data
-  return response === undefined ? ('unreachable' as const) : (response.traffic ?? ('outdated' as const))
+  return responseSchema.safeParse(json).data?.traffic ?? ('unreachable' as const)
 }

@@ -10,7 +10,7 @@
 // A conditional write never raises its version like this, because its condition was checked without v9. It fails instead.
 import type { ServerNode, Shard, Task } from '@backpack/cluster-model'
 import { blamesRequest, type BlobMetadata, ClusterError, codeOf, detailOf } from '@backpack/protocol'
-import { needsUpgrade, type ResendableBody } from '@backpack/store-client'
+import { type ResendableBody } from '@backpack/store-client'
 import { ProgressDeadline } from '@backpack/system'
 import type { WritePlan } from '../consistency/conditional-write.js'
 import { isOutdated } from '../consistency/model-version.js'
@@ -218,14 +218,11 @@ function failureOf(
   const blame = blameIn(outcomes)
   if (blame !== undefined) return blame
   const errors = errorsIn(outcomes)
-  const old = errors.find(needsUpgrade)
   const diskFull = errors.length > 0 && errors.every(isRefusalOfFullDisk)
-  let message = 'No node took the upload'
-  if (old !== undefined) message += ': upgrade the stores to 1.1.0 or later for this photo'
-  if (diskFull) message += ': their disks are full'
+  const message = `No node took the upload${diskFull ? ': their disks are full' : ''}`
   return new ClusterError('NO_NODE_TOOK_IT', message, {
     ...(diskFull && { diskFull }),
-    cause: old ?? errors.at(-1),
+    cause: errors.at(-1),
     shard: shard.id,
     versions,
   })
@@ -326,17 +323,15 @@ async function sendTo(
   // A client disconnect says nothing about the node.
   if (codeOf(error) !== 'LENGTH_MISMATCH')
     log.warn({ err: error, node: node.id }, 'an upload failed on a node')
-  const mayHaveIt = !(needsUpgrade(error) || isOutdated(error)) || detailOf(error, 'stored') === true
-  return { node, outcome: 'failed', error, mayHaveIt }
+  return { node, outcome: 'failed', error, mayHaveIt: !isOutdated(error) }
 }
 
 /**
- * A request that no node would take, or a body that cannot be read, says nothing about the node. A 1.0.0 node takes
- * other blobs.
+ * A request that no node would take, or a body that cannot be read, says nothing about the node.
  */
 function isFaultOfNode(error: unknown): boolean {
   if (codeOf(error) !== 'NODE_REFUSED') return codeOf(error) === 'NODE_AWAY'
-  return !blamesRequest(error) && !needsUpgrade(error) && detailOf(error, 'status') !== tooSlowStatus
+  return !blamesRequest(error) && detailOf(error, 'status') !== tooSlowStatus
 }
 
 /**

@@ -205,26 +205,6 @@ const cases: [string, string, string, ClusterFacts][] = [
     someFacts({ model: { ...model, daemons: [...model.daemons, daemonOf('replicator', '1.1.0')] } }),
   ],
   [
-    'VERSIONS_MIXED',
-    '',
-    'stores: 1.0.0, 1.1.0, 1.2.0',
-    someFacts({
-      nodes: {
-        1: { packageVersion: undefined },
-        2: { packageVersion: '0.0.0' },
-        3: { packageVersion: '1.2.0' },
-      },
-    }),
-  ],
-  [
-    'VERSIONS_MIXED',
-    '',
-    'replicators: 1.0.0 or 1.1.0, 1.2.0',
-    someFacts({
-      model: { ...model, daemons: [daemonOf('replicator', '0.0.0'), daemonOf('replicator', '1.2.0')] },
-    }),
-  ],
-  [
     'COPIES_TOGETHER',
     'shard 1',
     'Nodes 1 and 2 of shard 1 are both on one',

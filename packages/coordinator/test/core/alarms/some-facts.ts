@@ -2,22 +2,19 @@
 import type { DaemonEntry, QueueFigures, RepairState, ServerNode, Shard } from '@backpack/cluster-model'
 import type { ClusterFacts, NodeFacts } from '../../../src/core/alarms/cluster-facts.js'
 import type { NodeFigures } from '../../../src/core/nodes/measurements.js'
+import { someFigures } from '../../helpers/measured.js'
 
 export const atMs = Date.UTC(2026, 0, 2, 3, 4, 5)
 export const photos = 1_000
 
 const gb = 2 ** 30
 
-const healthy: NodeFigures = {
+const healthy = someFigures({
   usedBytes: 50 * gb,
   availableBytes: 50 * gb,
   blobs: photos,
-  clockAheadMs: 0,
-  isReady: true,
-  sealedVolumes: 0,
-  damagedBlobs: 0,
   packageVersion: '1.0.0',
-}
+})
 
 export function serverOf(id: string, host = `host-${id}`): ServerNode {
   return { id, host, port: 1, url: `http://${host}:1` }

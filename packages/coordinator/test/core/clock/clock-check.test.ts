@@ -13,7 +13,7 @@ test('clock skew is only the difference that the response time does not explain'
 
 test('a coordinator logs once which store has clock skew, and shows it in its metrics', async () => {
   const warnings: object[] = []
-  const hourAgo = JSON.stringify({ usedBytes: 0, clockMs: Date.now() - 3_600_000 })
+  const hourAgo = { clockMs: Date.now() - 3_600_000 }
   const behind = await falseNode((_request, response) => void response.end(), { stats: hourAgo })
   const log = { info() {}, warn: (details: object) => void warnings.push(details), error() {} }
   const { port } = await smallCluster({

@@ -1,4 +1,5 @@
 // A coordinator is paused for longer than it waits for a node. The node responds soon after the pause, and must not count as failed.
+import { storeStats } from '@backpack/test-cluster/store-stats'
 import { type CopyRecord, emptyCopyRecord, type ServerNode, type Shard } from '@backpack/cluster-model'
 import { leaseGroupCount } from '@backpack/protocol'
 import { send } from '@backpack/test-cluster/http-request'
@@ -30,7 +31,7 @@ test('an upload, a delete, a probe and a query of statistics all outlast the pau
   const remote = createServer((request, response) => {
     const line = `${request.method} ${request.url}`
     const respond = () => {
-      if (request.method === 'GET') response.end('{"usedBytes":0}')
+      if (request.method === 'GET') response.end(JSON.stringify(storeStats()))
       else if (request.method === 'PUT') response.writeHead(201, { ETag: etagOf(request, 'x') }).end()
       else response.writeHead(404).end()
     }

@@ -1,3 +1,4 @@
+import { storeStats } from '@backpack/test-cluster/store-stats'
 import { expect, test } from 'vitest'
 import { figuresOf } from '../../../src/core/nodes/node-figures.js'
 
@@ -5,9 +6,8 @@ const disk = { machine: 'one', pool: '0:40', devices: ['sda'] }
 
 test.each([
   ['its identity', { device: 46, disk }, disk],
-  ['only the device number of 1.3.0', { device: 2049 }, { pool: '8:1' }],
-  ['an invalid identity', { device: 2049, disk: { ...disk, devices: [] } }, { pool: '8:1' }],
+  ['an invalid identity', { device: 2049, disk: { ...disk, devices: [] } }, undefined],
   ['nothing', {}, undefined],
 ])('the disk of a store that reports %s', (_what, stats, expected) => {
-  expect(figuresOf({ usedBytes: 0, ...stats }, Date.now())?.disk).toEqual(expected)
+  expect(figuresOf(storeStats(stats), Date.now())?.disk).toEqual(expected)
 })

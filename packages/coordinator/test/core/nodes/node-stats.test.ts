@@ -88,31 +88,26 @@ test('idle nodes are polled rarely, until there is an upload', async () => {
 })
 
 describe('a response', () => {
-  test.each<[string, string, Partial<NodeExplanation>]>([
+  test.each<[string, object, Partial<NodeExplanation>]>([
     [
       'of a store with a Redis key map has no count of blobs',
-      '{"usedBytes":7,"availableBytes":9,"keyMap":{"names":-1,"tombstones":-1}}',
+      { usedBytes: 7, availableBytes: 9, keyMap: { names: -1, tombstones: -1 } },
       { usedBytes: 7, availableBytes: 9, blobs: null },
     ],
     [
-      'of an older store has what it has',
-      '{"usedBytes":7,"keyMap":{"names":5}}',
-      { usedBytes: 7, availableBytes: null, blobs: 5 },
-    ],
-    [
       'of a disk that was never looked at is no limit',
-      '{"usedBytes":7,"availableBytes":null}',
+      { usedBytes: 7, availableBytes: null },
       { usedBytes: 7, availableBytes: null },
     ],
-  ])('%s', async (_, json, expected) => {
-    const url = await falseNode((_request, response) => response.end(), { stats: json })
+  ])('%s', async (_, stats, expected) => {
+    const url = await falseNode((_request, response) => response.end(), { stats })
     const cluster = await smallCluster({ nodesPerShard: [1], otherNodes: { 11: url }, limits: often })
     await untilKnown(cluster, '11')
     expect(await nodeOf(cluster, '11')).toMatchObject(expected)
   })
 
   test('that is not from a store counts as no response', async () => {
-    const url = await falseNode((_request, response) => response.end(), { stats: '{"usedBytes":-1}' })
+    const url = await falseNode((_request, response) => response.end(), { stats: { usedBytes: -1 } })
     const cluster = await smallCluster({ nodesPerShard: [1, 1], otherNodes: { 11: url }, limits: often })
     await untilKnown(cluster, '21')
     expect(await nodeOf(cluster, '11')).toMatchObject({ usedBytes: null })

@@ -9,6 +9,7 @@ import { send } from '@backpack/test-cluster/http-request'
 import { Coordinator } from '../../../src/coordinator.js'
 import { Leadership } from '../../../src/core/leadership.js'
 import { ShardSizes } from '../../../src/core/nodes/shard-sizes.js'
+import { someFigures } from '../../helpers/measured.js'
 
 const often = { sizesEveryMs: 20 }
 /** The index log, whose bytes count, is not written in the middle of a test. */
@@ -81,7 +82,7 @@ test('a size that keeps changing slightly is written when it has changed by 1 %,
   })
   await until(() => leadership.isLeader, 'it leads')
   const publish = async (usedBytes: number) => {
-    const figures = { usedBytes, availableBytes: undefined, blobs: undefined }
+    const figures = someFigures({ usedBytes })
     await sizes.publish(new Map([['11', figures]]), new AbortController().signal)
     return JSON.parse((await tree.get('/shard-size-1'))!.data.toString()) as { current: number }
   }

@@ -11,7 +11,7 @@ import {
   type RatedShard,
   scoreShards,
 } from '../../../src/core/placement/score-shards.js'
-import { gigabyte, healthyNode, measured, shardOf, snapshotOf } from '../../helpers/measured.js'
+import { gigabyte, healthyNode, measured, someFigures, shardOf, snapshotOf } from '../../helpers/measured.js'
 
 const photoBytes = 16 * 1024
 
@@ -184,7 +184,7 @@ describe('a shard is excluded', () => {
   })
 
   test('not by a node that reports neither its free space nor its blob count', () => {
-    const figures = { usedBytes: 0, availableBytes: undefined, blobs: undefined }
+    const figures = someFigures({ availableBytes: undefined, blobs: undefined })
     expect(exclusion(shardOf('1', { blobsMax: 1 }), measured({ nodes: { 11: { figures } } }))).toBeUndefined()
   })
 
@@ -288,7 +288,10 @@ describe('for any cluster', () => {
         const measurements: Measurements = {
           ...measured({ freeSpaceLimits: { soft, hard }, random: () => random }),
           inFlightBytes: new Map(shards.map(({ inFlightBytes }, at) => [String(at), inFlightBytes])),
-          node: (id) => byId.get(id)!,
+          node: (id) => {
+            const { figures, ...rest } = byId.get(id)!
+            return { ...rest, figures: figures && someFigures(figures) }
+          },
         }
         const scores = scoreShards(snapshotOf(all), measurements, sizeBytes)
         const picked = drawShard(scores, () => random)

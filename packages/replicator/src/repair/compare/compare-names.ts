@@ -7,30 +7,22 @@ import type { ListedNeedle } from './digest-lines.js'
 /** A node's needles by name. */
 export type Listing = ReadonlyMap<string, ListedNeedle>
 
-/**
- * One task for each node and name that must change, in the order of the listed names. `droppers` are nodes that cannot store metadata,
- * so nothing with metadata is copied to them.
- */
+/** One task for each node and name that must change, in the order of the listed names. */
 export function* compareNames(
   shard: string,
   listings: ReadonlyMap<string, Listing>,
-  droppers: ReadonlySet<string> = new Set(),
 ): Generator<Task, void, undefined> {
   const before: Listing[] = []
   for (const listing of listings.values()) {
     for (const name of listing.keys()) {
       if (before.some((compared) => compared.has(name))) continue
-      yield* tasksFor(shard, name, { listings, droppers })
+      yield* tasksFor(shard, name, listings)
     }
     before.push(listing)
   }
 }
 
-function tasksFor(
-  shard: string,
-  name: string,
-  { listings, droppers }: { listings: ReadonlyMap<string, Listing>; droppers: ReadonlySet<string> },
-): Task[] {
+function tasksFor(shard: string, name: string, listings: ReadonlyMap<string, Listing>): Task[] {
   let winner: ListedNeedle | undefined
   for (const listing of listings.values()) {
     const needle = listing.get(name)
@@ -43,7 +35,7 @@ function tasksFor(
     const needle = listing.get(name)
     const has = needle !== undefined && compareNeedles(needle, winner) === 0
     if (has) from.push(nodeId)
-    else if (winner.details === undefined || !droppers.has(nodeId)) lacking.push(nodeId)
+    else lacking.push(nodeId)
   }
   const { version, tombstone } = winner
   const op = tombstone ? 'delete' : 'copy'

@@ -1,7 +1,6 @@
 // Lists needles of a node in the order of its volumes. The caller may pause for any time, as it does while it copies large photos. The
 // store then ends its response, and the listing continues with another request.
 import type { ServerNode } from '@backpack/cluster-model'
-import { codeOf } from '@backpack/protocol'
 import {
   bucketAfter,
   type BucketNumber,
@@ -12,7 +11,6 @@ import {
   readPlainEntry,
   versionMsEnd,
 } from './digest-lines.js'
-import { fingerprintOf, FingerprintSet } from './fingerprint-set.js'
 import { damaged, type DigestQuery, parseLine, readLines } from './query-digests.js'
 
 /** A store sends a cursor every few hundred lines. */
@@ -41,14 +39,10 @@ export async function* listNeedles(
 ): AsyncGenerator<ListedNeedle[], void, undefined> {
   const target = `/-/digest/${formatBucket(from)}?before=${query.beforeMs}&to=${formatBucket(to)}&part=${part}&parts=${parts}`
   let after = ''
-  /** Stores up to 1.5.0 have no cursors. They list from the beginning again, and these needles are skipped. */
-  let listed: FingerprintSet | undefined
-  const isWanted = (needle: ListedNeedle) => has(needle) && listed?.add(fingerprintOf(needle)) !== false
-  const position = () => listed?.size ?? after
   let fruitlessRequests = 0
   while (true) {
-    const startedAt = position()
-    const parameters = listed === undefined ? [target, filter ?? [], `after=${after}`].flat() : [target]
+    const startedAt = after
+    const parameters = [target, filter ?? [], `after=${after}`].flat()
     const needles: ListedNeedle[] = []
     try {
       for await (const lines of readLines(query, node, parameters.join('&'))) {
@@ -58,18 +52,16 @@ export async function* listNeedles(
             needles.push(readPlainEntry(line) ?? parseLine(entryLineSchema, line, node))
           else {
             after = cursor
-            yield needles.splice(0).filter(isWanted)
+            yield needles.splice(0).filter(has)
           }
         }
-        if (listed !== undefined) yield needles.splice(0).filter(isWanted)
         if (needles.length > linesWithoutCursorMax) throw damaged(node, 'a listing without cursors')
       }
-      yield needles.filter(isWanted)
+      yield needles.filter(has)
       return
     } catch (error) {
       query.signal.throwIfAborted()
-      if (codeOf(error) === 'NODE_REFUSED' && position() === '') listed = new FingerprintSet()
-      else if (position() !== startedAt) fruitlessRequests = 0
+      if (after !== startedAt) fruitlessRequests = 0
       else if (++fruitlessRequests === fruitlessRequestsMax) throw error
     }
   }

@@ -61,8 +61,8 @@ export async function lookUpNeedles(
   }
   if (equal.length === 0) return found
   // Either such a needle has just arrived, or the node has omitted it because its data is damaged. Its header does not show which.
-  const { isKnown, damaged } = await queryTombstoneTime(nodes, node, signal)
-  if (!isKnown || damaged.count > 0) for (const name of equal) found.set(name, 'unreadable')
+  const { damaged } = await queryTombstoneTime(nodes, node, signal)
+  if (damaged.count > 0) for (const name of equal) found.set(name, 'unreadable')
   return found
 }
 

@@ -1,4 +1,4 @@
-// Reads digests from a node, line by line. The request is retried if the node is busy with another digest.
+// Reads digests from a node, line by line. The request is retried if the node is busy.
 import { parseJson, sleep } from '@backpack/system'
 import type { ServerNode } from '@backpack/cluster-model'
 import { linesIn, type NodeClient } from '@backpack/store-client'
@@ -14,8 +14,6 @@ import {
 } from './digest-lines.js'
 
 const attemptsMax = 4
-/** Stores up to 1.5.0 refuse a request during another scan, and do not show its progress. Later ones let the request wait. */
-const busyAttemptsMax = 1_200
 const retryMs = 1_000
 /** The caller handles these lines without a pause. */
 const linesAtOnce = 64
@@ -24,9 +22,9 @@ export interface DigestQuery {
   readonly nodes: Pick<NodeClient, 'getStream'>
   /** Only versions before this time count, in ms since 1970. */
   readonly beforeMs: number
-  /** Digests omit older tombstones. Undefined: none are omitted, as in 1.0.0. */
+  /** Digests omit older tombstones. Undefined: none are omitted. */
   readonly tombstonesFromMs?: number | undefined
-  /** Requests with the same ID share a scan. Stores up to 1.5.0 reject this and `by`. */
+  /** Requests with the same ID share a scan. */
   readonly id?: string | undefined
   /** Asks for the sums of the name groups, which are numbered like buckets. */
   readonly by?: 'name' | undefined
@@ -46,7 +44,7 @@ export async function readDigest(
     for (const line of lines) take(parseLine(bucketLineSchema, line, node))
 }
 
-/** Throws as readDigest(), and NODE_REFUSED if the store runs 1.0.0. */
+/** Throws as readDigest(). */
 export async function readTotal(query: DigestQuery, node: ServerNode): Promise<DigestTotal> {
   for await (const [line] of readLines(query, node, `${digestTarget(query)}&total=1`))
     if (line !== undefined) return parseLine(totalLineSchema, line, node)
@@ -64,8 +62,7 @@ async function open({ nodes, signal }: DigestQuery, node: ServerNode, target: st
       return await nodes.getStream(node, target, signal)
     } catch (error) {
       const busy = codeOf(error) === 'NODE_AWAY' && detailOf(error, 'status') === 503
-      const isScanning = detailOf(error, 'code') === 'STORE_BUSY'
-      if (!busy || attempt >= (isScanning ? busyAttemptsMax : attemptsMax)) throw error
+      if (!busy || attempt >= attemptsMax) throw error
       await sleep(retryMs, { signal })
     }
   }

@@ -1,7 +1,7 @@
 // Finds the groups of needles in which the nodes may differ, with one scan of each node. Name groups narrow down a few differences
 // wherever they are, also among photos that share one version. Groups by hour narrow down many differences from a short period.
 import type { ServerNode } from '@backpack/cluster-model'
-import { codeOf, msOfVersion } from '@backpack/protocol'
+import { msOfVersion } from '@backpack/protocol'
 import { anySignal, sleep, ThreadSlices } from '@backpack/system'
 import { randomUUID } from 'node:crypto'
 import { isDeepStrictEqual } from 'node:util'
@@ -33,8 +33,6 @@ export interface SelectedGroups extends Selection {
   readonly counts: ReadonlyMap<string, number>
   /** The IDs of the nodes that had no needle at all. */
   readonly empty: ReadonlySet<string>
-  /** Whether all nodes can continue a listing. */
-  readonly haveCursors: boolean
 }
 
 export interface GroupComparison {
@@ -74,7 +72,7 @@ class GroupSelector {
   readonly #query: DigestQuery
   readonly #nodes: ComparedNodes
   readonly #from: BucketNumber
-  /** By node ID: the ID under which it keeps its sums. Stores up to 1.5.0 have none. */
+  /** By node ID: the ID under which it keeps its sums. */
   readonly #ids = new Map<string, string>()
   readonly #empty = new Set<string>()
 
@@ -91,8 +89,7 @@ class GroupSelector {
     const bucketCount = Math.max(0, ...totals.map((total) => total?.buckets ?? 0))
     if (totals.every((total) => total !== undefined && isDeepStrictEqual(total, totals[0])))
       return { compared: isWhole && totals.length > 1 ? bucketCount : 0, differing: 0 }
-    const areAllNew = reachable().every(({ id }) => this.#ids.has(id))
-    const names = areAllNew && isWhole ? await this.#compare('name') : undefined
+    const names = isWhole ? await this.#compare('name') : undefined
     // The digest by buckets is worth its lines only if the listings would have more.
     const buckets = mostIn(names) > bucketCount ? await this.#compare(undefined) : undefined
     if (reachable().length < 2) return { compared: 0, differing: 0 }
@@ -104,30 +101,24 @@ class GroupSelector {
       ...selectionOf({ names, buckets }, this.#query),
       counts: new Map(reachable().map(({ id }) => [id, countOf(id)])),
       empty: this.#empty,
-      haveCursors: areAllNew,
     }
     return { compared, differing: groups.size, selected }
   }
 
-  /** Undefined for a 1.0.0 store, and for a node that is left out. */
+  /** Undefined for a node that is left out. */
   async #readTotal(node: ServerNode): Promise<DigestTotal | undefined> {
-    for (const id of [randomUUID(), undefined]) {
-      try {
-        const total = await readTotal({ ...this.#query, id }, node)
-        if (total.buckets === 0 && this.#query.tombstonesFromMs === undefined) this.#empty.add(node.id)
-        if (id !== undefined) {
-          this.#ids.set(node.id, id)
-          // If that fails, the node only has to scan again.
-          this.#keepSums(node, id).catch(() => undefined)
-        }
-        return total
-      } catch (error) {
-        if (codeOf(error) !== 'NODE_AWAY') continue
-        this.#nodes.leaveOut(node, error)
-        break
-      }
+    const id = randomUUID()
+    try {
+      const total = await readTotal({ ...this.#query, id }, node)
+      if (total.buckets === 0 && this.#query.tombstonesFromMs === undefined) this.#empty.add(node.id)
+      this.#ids.set(node.id, id)
+      // If that fails, the node only has to scan again.
+      this.#keepSums(node, id).catch(() => undefined)
+      return total
+    } catch (error) {
+      this.#nodes.leaveOut(node, error)
+      return undefined
     }
-    return undefined
   }
 
   /** A sibling's scan may take much longer. */

@@ -1,4 +1,4 @@
-// Remembers that all nodes of a shard were unreachable. Coordinators record a missed change in the tree, but not those of 1.1.0, or
+// Remembers that all nodes of a shard were unreachable. Coordinators record a missed change in the tree, but not
 // one that exits while ZooKeeper is unreachable. So such a shard is repaired when it returns, with or without a record.
 
 /** Covers the time until the absence was noticed, and clocks that are behind. */

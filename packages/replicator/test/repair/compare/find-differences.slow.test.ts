@@ -1,5 +1,3 @@
-// What a comparison costs, and what it concludes while clients write or listings break. The stores are real.
-import { ClusterError } from '@backpack/protocol'
 import { printedRandom } from '@backpack/test-cluster/seeded-random'
 import type { StoreNode } from '@backpack/test-cluster/store-node'
 import { subscribe, unsubscribe } from 'node:diagnostics_channel'
@@ -23,18 +21,12 @@ async function fill(nodes: readonly StoreNode[], count: number, versionOf: (at: 
 
 type Relay = (request: { nodeId: string; target: string; read: () => Promise<string> }) => Promise<string>
 
-/** `relay` stands between the replicator and the digests. The nodes in `older` reject the parameters that 1.5.0 does not know. */
-function setUp(
-  nodes: readonly StoreNode[],
-  relay: Relay = ({ read }) => read(),
-  older: readonly string[] = [],
-) {
+/** `relay` stands between the replicator and the digests. */
+function setUp(nodes: readonly StoreNode[], relay: Relay = ({ read }) => read()) {
   const client = openClient()
   const getStream = client.getStream.bind(client)
   client.getStream = async (node, target, signal) => {
     if (!target.startsWith('/-/digest')) return getStream(node, target, signal)
-    if (older.includes(node.id) && /&(id|by|after|names|buckets)=/.test(target))
-      throw new ClusterError('NODE_REFUSED', 'Invalid request', { status: 400 })
     const read = async () => text(await getStream(node, target, signal))
     return Readable.from([Buffer.from(await relay({ nodeId: node.id, target, read }))])
   }
@@ -86,33 +78,24 @@ test.each([
   },
 )
 
-test.each([
-  ['this release', []],
-  ['1.5.0', ['1', '2']],
-])(
-  'a half-finished refill from %s continues in volume order across broken listings, and reads no header',
-  async (_, older) => {
-    const nodes = await startNodes(2)
-    await fill(nodes.slice(0, 1), 600, () => moved)
-    await fill(nodes.slice(1), 200, () => moved)
-    let listings = 0
-    const { repair, client } = setUp(
-      nodes,
-      async ({ nodeId, target, read }) =>
-        (await read()).slice(0, isListing(target) && nodeId === '1' ? 30_001 * ++listings : undefined),
-      older,
-    )
-    client.head = () => Promise.reject(new Error('A header was read'))
-    const paths: string[] = []
-    const copyTask: SyncOptions['copyTask'] = async ({ path }) => {
-      paths.push(path)
-      return 'done'
-    }
-    expect(await repair({ copyTask, limits: { sliceNamesMax: 50 } })).toMatchObject({ complete: true })
-    expect(paths).toEqual(range(400).map((at) => `/n${200 + at}`))
-    expect(listings).toBe(2)
-  },
-)
+test('a half-finished refill continues in volume order across broken listings, and reads no header', async () => {
+  const nodes = await startNodes(2)
+  await fill(nodes.slice(0, 1), 600, () => moved)
+  await fill(nodes.slice(1), 200, () => moved)
+  let listings = 0
+  const { repair, client } = setUp(nodes, async ({ nodeId, target, read }) =>
+    (await read()).slice(0, isListing(target) && nodeId === '1' ? 30_001 * ++listings : undefined),
+  )
+  client.head = () => Promise.reject(new Error('A header was read'))
+  const paths: string[] = []
+  const copyTask: SyncOptions['copyTask'] = async ({ path }) => {
+    paths.push(path)
+    return 'done'
+  }
+  expect(await repair({ copyTask, limits: { sliceNamesMax: 50 } })).toMatchObject({ complete: true })
+  expect(paths).toEqual(range(400).map((at) => `/n${200 + at}`))
+  expect(listings).toBe(2)
+})
 
 test('a listing does not continue in a store that was wiped meanwhile', async () => {
   const nodes = await startNodes(2)
@@ -146,7 +129,7 @@ test.each([
     }
     // Clients write between any two scans.
     let turn = Promise.resolve('')
-    const { repair, tasks } = setUp(nodes, ({ read }) => (turn = turn.then(write).then(read)), ['2'])
+    const { repair, tasks } = setUp(nodes, ({ read }) => (turn = turn.then(write).then(read)))
     const equal = await repair({ beforeMs: beforeMs() })
     expect(equal.differing).toBeGreaterThan(0)
     expect([differenceIn(equal), tasks]).toEqual([undefined, []])
@@ -157,36 +140,38 @@ test.each([
   },
 )
 
-test.each([
-  { older: [], fingerprintsMax: 1_000 },
-  { older: ['2'], fingerprintsMax: 25 },
-])('three nodes in random states get each newest needle once: %j', async ({ older, fingerprintsMax }) => {
-  const random = printedRandom('states of three nodes')
-  const nodes = await startNodes(3)
-  let lacking = 0
-  for (const at of range(40)) {
-    const states = nodes.map(() => random.between(0, 4))
-    lacking += states.filter((state) => state < Math.max(...states)).length
-    for (const [node, state] of states.entries()) {
-      const options = { version: moved + (BigInt(state * at * 600_000 + state) << 16n) }
-      const { store } = nodes[node]!
-      if (state > 0)
-        await (state % 2 === at % 2 ? store.put(`ü"${at}`, photo, options) : store.delete(`ü"${at}`, options))
+test.each([{ fingerprintsMax: 1_000 }, { fingerprintsMax: 25 }])(
+  'three nodes in random states get each newest needle once: %j',
+  async ({ fingerprintsMax }) => {
+    const random = printedRandom('states of three nodes')
+    const nodes = await startNodes(3)
+    let lacking = 0
+    for (const at of range(40)) {
+      const states = nodes.map(() => random.between(0, 4))
+      lacking += states.filter((state) => state < Math.max(...states)).length
+      for (const [node, state] of states.entries()) {
+        const options = { version: moved + (BigInt(state * at * 600_000 + state) << 16n) }
+        const { store } = nodes[node]!
+        if (state > 0)
+          await (state % 2 === at % 2
+            ? store.put(`ü"${at}`, photo, options)
+            : store.delete(`ü"${at}`, options))
+      }
     }
-  }
-  const { repair, tasks } = setUp(nodes, undefined, older)
-  for (const dryRun of [true, false])
-    expect(await repair({ dryRun, limits: { fingerprintsMax } })).toMatchObject({ lacking, complete: true })
-  expect(tasks).toHaveLength(lacking)
-  for (const { store } of nodes) expect(await contentsOf(store)).toEqual(await contentsOf(nodes[0]!.store))
-})
+    const { repair, tasks } = setUp(nodes)
+    for (const dryRun of [true, false])
+      expect(await repair({ dryRun, limits: { fingerprintsMax } })).toMatchObject({ lacking, complete: true })
+    expect(tasks).toHaveLength(lacking)
+    for (const { store } of nodes) expect(await contentsOf(store)).toEqual(await contentsOf(nodes[0]!.store))
+  },
+)
 
 test('a tombstone that the digests omit deletes its photo, which is copied nowhere', async () => {
   const nodes = await startNodes(3)
   await fill(nodes.slice(0, 1), 1, () => moved)
   await nodes[1]!.store.delete('n0', { version: hoursAgo(100) })
   const { repair, tasks } = setUp(nodes)
-  await repair({ tombstones: { droppedBeforeMs: Date.now(), canBeLeftOut: true, outdated: new Set() } })
+  await repair({ tombstones: { droppedBeforeMs: Date.now(), outdated: new Set() } })
   expect(tasks).toMatchObject([{ op: 'delete', to: '1' }])
 })
 
@@ -228,7 +213,7 @@ test.each([
   await expect(sibling.store.get('damaged')).rejects.toMatchObject({ code: 'BLOB_DAMAGED' })
   const forget = vi.fn<SyncOptions['copyTask']>(async () => 'done')
   await setUp(nodes).repair({
-    tombstones: { droppedBeforeMs: Date.now(), canBeLeftOut: true, outdated: new Set(['2']) },
+    tombstones: { droppedBeforeMs: Date.now(), outdated: new Set(['2']) },
     unverified: { nodeIds: new Set(['2']), forget },
   })
   expect(forget.mock.calls.map(([{ path }]) => path)).toEqual(['/deleted'])

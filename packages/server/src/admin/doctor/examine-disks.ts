@@ -33,7 +33,7 @@ export async function examineDisks(
   const stopped: { id: string; path: string }[] = []
   for (const store of stores) {
     // The checks would wait for it, and its alarm is among the findings.
-    if (reports.get(store.id)?.figures.diskLoad?.slowForMs !== undefined) continue
+    if (reports.get(store.id)?.figures.diskLoad.slowForMs !== undefined) continue
     const path = resolve(directory, store.directory)
     const absence = await whyAbsent(path, store)
     if (absence !== undefined) {

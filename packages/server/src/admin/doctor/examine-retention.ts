@@ -33,9 +33,8 @@ export function examineRetention(status: RetentionStatus, model: NamedStores, pr
 
 /** Undefined if the store does at least what the setting asks for. */
 function remedyFor({ state, applied }: StoreRetentionStatus, setting: RetentionStatus): string | undefined {
-  if (state === 'unsupported') return 'Upgrade it'
   if (state === 'behind')
-    return 'Coordinators deliver it within seconds. Check that an upgraded one is running, and look at its log'
+    return 'Coordinators deliver it within seconds. Check that one is running, and look at its log'
   return (applied?.keepDeletedMs ?? 0) < (setting.keepDeletedMs ?? 0)
     ? 'Start it without --erase-after, or with a longer period'
     : undefined

@@ -134,8 +134,8 @@ function serverLines({ listen, serverNames }: NginxOptions): string[] {
 }
 
 /**
- * Prevents uploaded pages from running scripts where the response has no such policy itself: it comes from an older store, or a
- * cache has stored it from one. A cache revalidates such a copy by its ETag, and may keep it for years. Pure.
+ * Prevents uploaded pages from running scripts where the response has no such policy itself: a cache has
+ * stored it without one. A cache revalidates such a copy by its ETag, and may keep it for years. Pure.
  */
 function pagePolicy(): string[] {
   return [

@@ -11,7 +11,6 @@ const pollMs = 250
 const leaderSchema = z.looseObject({
   hostname: z.string().default('an unknown machine'),
   pid: z.number().default(0),
-  takesRequests: z.boolean().default(false),
 })
 
 export type ShardLeader = z.output<typeof leaderSchema>
@@ -27,14 +26,7 @@ export async function readLeader(tree: ClusterTree, shardId: string): Promise<Sh
 export async function requireLeader(tree: ClusterTree, shardId: string, signal: AbortSignal): Promise<void> {
   let replicators = 0
   const isLed = async () => {
-    const leader = await readLeader(tree, shardId)
-    if (leader?.takesRequests === true) return true
-    if (leader !== undefined) {
-      throw new CliError(
-        `Shard ${shardId} is repaired by a replicator older than 1.1.0, on ${leader.hostname}, which does not accept repair requests.`,
-        { advice: 'Upgrade it. Until then, it repairs the shard on its own schedule, every few hours.' },
-      )
-    }
+    if ((await readLeader(tree, shardId)) !== undefined) return true
     const daemons = (await tree.children(treePaths.daemons)) ?? []
     replicators = daemons.filter((name) => name.startsWith('replicator-')).length
     if (replicators > 0) return false

@@ -16,7 +16,7 @@ import {
   writeNode,
 } from '@backpack/cluster-model'
 import { CliError, parseArguments, printJson, printLine, printNote, showName } from '@backpack/command-line'
-import { detailOf, messageOf } from '@backpack/protocol'
+import { messageOf } from '@backpack/protocol'
 import { dirname, resolve } from 'node:path'
 import * as z from 'zod'
 import { whyAbsent } from '../../disks/inspect-disk.js'
@@ -54,9 +54,7 @@ export async function runAlarmTest(given: unknown, signal: AbortSignal): Promise
     }
     const result = await requestJson(resultSchema, request).catch((error: unknown) => {
       signal.throwIfAborted()
-      // Releases up to 1.3.0 lack the route.
-      if (detailOf(error, 'status') !== 404)
-        problem = `${daemon} at ${url} did not take the request: ${messageOf(error)}`
+      problem = `${daemon} at ${url} did not take the request: ${messageOf(error)}`
     })
     if (result?.outcome === 'failed')
       throw new CliError(`The test alert was not delivered. ${showName(result.reason ?? '')}.`, {

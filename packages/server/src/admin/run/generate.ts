@@ -25,7 +25,7 @@ import {
   startGeneration,
 } from '@backpack/coordinator/core'
 import { variantArgument } from '@backpack/coordinator/internal'
-import { codeOf, detailOf, messageOf } from '@backpack/protocol'
+import { codeOf, messageOf } from '@backpack/protocol'
 import { formatCount, sleep } from '@backpack/system'
 import * as z from 'zod'
 import { clusterShape } from '../cluster-options.js'
@@ -121,14 +121,14 @@ async function requestPlan(
   for (const url of requireCoordinators(snapshot, undefined)) {
     const response = await requestJson(responseSchema, { ...request, url }).catch((error: unknown) => {
       signal.throwIfAborted()
-      problem = `${url}: ${detailOf(error, 'status') === 404 ? 'it runs 1.6.0 or earlier' : messageOf(error)}`
+      problem = `${url}: ${messageOf(error)}`
     })
     if (response === undefined) continue
     if ('refusal' in response) throw new CliError(showName(`${response.refusal}.`))
     return response.plan
   }
   throw new CliError(`The server made no plan (${problem}).`, {
-    advice: 'Check that it is running, and has this version.',
+    advice: 'Check that it is running.',
   })
 }
 

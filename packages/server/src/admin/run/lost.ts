@@ -82,7 +82,7 @@ function requireChecked(model: ClusterSnapshot, { unchecked }: LostReport): void
   throw new CliError(
     `Not checked: ${stores}. There may be intact copies or further losses, so nothing was changed.`,
     {
-      advice: 'Bring those stores back, or replace them. If they run 1.5.0 or earlier, upgrade them.',
+      advice: 'Bring those stores back, or replace them.',
     },
   )
 }

@@ -124,7 +124,7 @@ async function queryRetention(
   return collectRetention({ ...snapshot, retention }, figuresIn(stats))
 }
 
-/** Returns warnings. A stopped server is opened, because 1.2.0 refuses its stores until they have received a cleared setting. */
+/** Returns warnings. A stopped server is opened, so that its stores have the setting even if one is used alone next. */
 async function awaitStores(
   server: Server,
   retention: Retention | undefined,

@@ -41,7 +41,7 @@ const epochHistorySchema = z.object({
 })
 
 /**
- * 'silent': nothing responds. 'unknown': something other than a store of this release responds. 'refusing': it needs another secret.
+ * 'silent': nothing responds. 'unknown': something other than a store responds. 'refusing': it needs another secret.
  */
 type StoreResponse = z.output<typeof epochHistorySchema> | 'silent' | 'unknown' | 'refusing'
 
@@ -153,8 +153,7 @@ async function replace(
   const warnings: string[] = []
   if (newResponse === 'silent')
     warnings.push(`No store responds at ${url} yet: start it there with an empty directory`)
-  if (newResponse === 'unknown')
-    warnings.push(`The server at ${url} is not a store of version 1.1.0 or later`)
+  if (newResponse === 'unknown') warnings.push(`The server at ${url} is not a store`)
   if (typeof newResponse === 'object' && !newResponse.isEmpty) {
     if (newResponse.node !== undefined && newResponse.node !== id) {
       throw new CliError(`The store at ${url} has the photos of server ${newResponse.node}.`, {

@@ -62,9 +62,7 @@ export async function runTrashEmpty(given: unknown, signal: AbortSignal): Promis
   const obstacles = nodes.flatMap((node) => obstacleOf(node, model, yes) ?? [])
   const warnings = [...result.warnings, ...obstacles, ...(mayLeaveParts ? [partsWarning] : [])]
   for (const { node } of unplanned)
-    warnings.push(
-      `The cost does not include ${nameOfStore(model, 'node', node)}, which is unreachable or runs 1.5.0 or earlier`,
-    )
+    warnings.push(`The cost does not include ${nameOfStore(model, 'node', node)}, which is unreachable`)
   if (json) {
     const figures = { trashBytes, freedBytes, skippedBytes, ...costs, nodes, warnings }
     printJson({ bucket: name, namespace, dryRun: !yes, emptiedAtMs: emptiedAtMs ?? null, ...figures })
@@ -105,8 +103,6 @@ function obstacleOf(
   switch (obstacle) {
     case 'unreachable':
       return `${subject} does not respond. It frees the space of an emptied trash when it is back`
-    case 'outdated':
-      return `${subject} runs version 1.2.0 or earlier, and cannot empty its trash until it is upgraded`
     case 'held':
       return `A backup holds ${name}, which frees the space of an emptied trash afterwards`
     case 'rewind':

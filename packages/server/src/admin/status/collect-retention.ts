@@ -12,15 +12,15 @@ export interface ShownPeriods {
 }
 
 export interface RetentionStatus extends ShownPeriods {
-  /** What deleted and overwritten objects occupy in one copy of each shard. Null if a shard has no store that reports it. */
+  /** What deleted and overwritten objects occupy in one copy of each shard. Null if no store of a shard responds. */
   readonly trashBytes: number | null
   readonly stores: readonly StoreRetentionStatus[]
 }
 
 export interface StoreRetentionStatus {
   readonly id: string
-  /** `behind`: it has another revision of the setting. `unsupported`: it runs 1.2.0 or earlier. */
-  readonly state: 'current' | 'behind' | 'unsupported' | 'unreachable'
+  /** `behind`: it has another revision of the setting. */
+  readonly state: 'current' | 'behind' | 'unreachable'
   /** The periods that it applies, including its own options. */
   readonly applied?: ShownPeriods | undefined
 }
@@ -32,7 +32,7 @@ export function collectRetention(
 ): RetentionStatus {
   const stores = [...servers.keys()].map((id): StoreRetentionStatus => {
     const held = figures.get(id)?.retention
-    if (held === undefined) return { id, state: figures.has(id) ? 'unsupported' : 'unreachable' }
+    if (held === undefined) return { id, state: 'unreachable' }
     const state = held.revision === (retention?.revision ?? 0) ? 'current' : 'behind'
     return { id, state, applied: showPeriods(held) }
   })
@@ -67,8 +67,6 @@ export function describeDeviation(
 ): string | undefined {
   const name = nameOfStore(model, 'Server', id)
   if (state === 'behind') return `${name} has not received the current setting`
-  if (state === 'unsupported' && (setting.keepDeletedMs ?? setting.eraseAfterMs) !== null)
-    return `${name} runs 1.2.0 or earlier, and ignores the setting`
   if (applied === undefined || describePeriods(applied) === describePeriods(setting)) return undefined
   return `${name} has options of its own: ${describePeriods(applied)}`
 }

@@ -35,8 +35,8 @@ const conditionSchema = z.object({
   rolledBack: z
     .array(z.object({ node: z.string(), count: z.number(), names: z.array(z.string()) }))
     .optional(),
-  variantRequests: z.object({ hits: z.number(), misses: z.number() }).default({ hits: 0, misses: 0 }),
-  imageProblems: z.array(z.object({ kind: z.string(), message: z.string(), remedy: z.string() })).default([]),
+  variantRequests: z.object({ hits: z.number(), misses: z.number() }),
+  imageProblems: z.array(z.object({ kind: z.string(), message: z.string(), remedy: z.string() })),
   work: z.array(shownWorkSchema).optional(),
   events: z.array(backlogSchema).optional(),
   alarms: z.array(shownAlarmSchema),
@@ -58,7 +58,6 @@ export interface ShownCondition {
   /** These two are of all coordinators together. */
   readonly variantRequests?: z.output<typeof conditionSchema>['variantRequests']
   readonly imageProblems?: z.output<typeof conditionSchema>['imageProblems']
-  /** Only from a coordinator after 1.5.0. */
   readonly work?: readonly ShownWork[] | undefined
   /** One entry for each bucket that sends events. */
   readonly events?: readonly ShownBacklog[] | undefined
@@ -72,7 +71,7 @@ export interface ShownCondition {
   readonly repairs: ReadonlyMap<string, ShownRepair>
 }
 
-/** The first response, with the alarms that the other coordinators have about themselves. Undefined if no coordinator responds, or all run 1.0.0. */
+/** The first response, with the alarms that the other coordinators have about themselves. Undefined if no coordinator responds. */
 export async function queryCondition(
   snapshot: ClusterSnapshot,
   signal: AbortSignal,

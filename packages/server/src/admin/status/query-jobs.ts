@@ -1,4 +1,4 @@
-// Queries every daemon for its background jobs. One that does not respond, or is older than 1.2.0, has none.
+// Queries every daemon for its background jobs. One that does not respond has none.
 import type { ClusterSnapshot } from '@backpack/cluster-model'
 import { jobStatusSchema, type ReportedJob } from '@backpack/system'
 import * as z from 'zod'

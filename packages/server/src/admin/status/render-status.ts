@@ -1,7 +1,6 @@
 // Turns the collected status into the lines of `status`. Pure functions.
 import { type DaemonEntry, type NamedStores } from '@backpack/cluster-model'
 import { formatTable, showName } from '@backpack/command-line'
-import { describeVersion } from '@backpack/coordinator/internal'
 import { describeOrigin } from '@backpack/coordinator/core'
 import {
   countOf,
@@ -297,7 +296,7 @@ function renderLocal(servers: readonly ServerStatus[]): string[] {
 function renderDaemons(daemons: readonly DaemonEntry[], atMs: number): string[] {
   const rows = daemons.map(({ kind, hostname, pid, url, startedAtMs, packageVersion }) => {
     const age = describeAge(Math.max(0, atMs - startedAtMs))
-    return [kind, hostname, String(pid), url ?? '', age, describeVersion(packageVersion)]
+    return [kind, hostname, String(pid), url ?? '', age, packageVersion]
   })
   return formatTable(['daemon', 'host', '>pid', 'address', '>up for', 'version'], rows)
 }

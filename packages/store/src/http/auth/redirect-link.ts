@@ -28,7 +28,7 @@ export function parseLink(target: string): RedirectLink | undefined {
 export type LinkState = 'good' | 'wrong' | 'expired'
 
 /**
- * The keys that a signature may be made with. 1.0.0 gateways sign with the token itself.
+ * The keys that a signature may be made with. A gateway that does not know the store's UUID signs with the token itself.
  */
 export function linkKeys(token: Secret, storeUuid: string | undefined): readonly Secret[] {
   const own = storeUuid === undefined ? [] : token.all.map((each) => derivedKey(each, 'link', storeUuid))

@@ -43,11 +43,7 @@ export function registerOwnRoutes(
     const { damagedBlobs, rolledBack, ...stats } = await store.stats()
     const { withoutNames = false } = request.getDecorator<Permit>('permit')
     const damaged = withoutNames ? { count: damagedBlobs.count } : damagedBlobs
-    // Daemons send a photo with headers or an expiry only to a store that advertises this. Version 1.0.0 would drop them, and does
-    // not support batches.
     const capabilities = {
-      keepsDetails: true,
-      takesBatches: true,
       features: supportedFeatures,
       packageVersion: version,
     }
@@ -60,7 +56,6 @@ export function registerOwnRoutes(
       rolledBack: withoutNames ? { count: rolledBack?.count } : rolledBack,
       recovery: isShort ? undefined : store.recovery,
       ready: isReady(),
-      // `disk`, and `device` for coordinators up to 1.3.0.
       ...(await store.diskIdentity()),
       clockMs: Date.now(),
       diskLoad: store.disk.report(),

@@ -30,9 +30,9 @@ export interface ScrubStats {
   /** When the pass before this one ended. Undefined if there was none. */
   readonly lastEndedAtMs: number | undefined
   /** How long a pass should take. */
-  readonly periodMs?: number
+  readonly periodMs: number
   /** The size of all volumes. */
-  readonly totalBytes?: number
+  readonly totalBytes: number
 }
 
 export class Scrubber {

@@ -127,7 +127,7 @@ function linkOf(order: RedirectOrder): string {
   return `${urlOf(address)}${pathOfName(name)}?expires=${expires}&signature=${signText(keyOf(order), text)}`
 }
 
-/** The token itself is for a store that has no UUID, such as one that runs 1.0.0. */
+/** The token itself is for a store whose UUID is not recorded yet. */
 function keyOf({ node, token }: RedirectOrder): Secret {
   return node.storeUuid === undefined ? token : derivedKey(token, 'link', node.storeUuid)
 }

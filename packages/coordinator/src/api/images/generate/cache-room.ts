@@ -37,10 +37,10 @@ export function findShortage(
     .map(({ id }) => {
       const name = nameOfStore(core.snapshot(), 'node', id)
       const figures = core.status.nodeFigures(id)?.variants
-      if (figures?.room !== undefined) return { ...figures, name, room: figures.room }
+      if (figures !== undefined) return { ...figures, name }
       throw new ClusterError(
         'NODES_AWAY',
-        `The room in the variant cache of ${name} is unknown: it does not respond, or runs 1.6.0 or earlier`,
+        `The room in the variant cache of ${name} is unknown: it does not respond`,
       )
     })
   // A copy without a cache does not matter while another one has a cache.

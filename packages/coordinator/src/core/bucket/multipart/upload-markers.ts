@@ -1,5 +1,5 @@
 // Markers are small needles in the folder of an upload that record what became of it. They are the evidence on which parts are removed.
-// Each is also a valid part list without parts, so coordinators of 1.1.0 take it for no part. See docs/design/formats/buckets.md.
+// Each is also a valid part list without parts. See docs/design/formats/buckets.md.
 import { codeOf } from '@backpack/protocol'
 import * as z from 'zod'
 import { type BucketWriteScope, folderOfUpload } from '../objects/bucket-scope.js'

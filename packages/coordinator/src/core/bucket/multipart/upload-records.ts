@@ -61,7 +61,7 @@ export async function beginUpload(
   const nowMs = scope.context.clock.nowMs()
   const upload = { name, uploadId: formatVersion(versionOfTime(nowMs)) + randomBytes(8).toString('hex') }
   const { contentType } = options
-  // The bucket may get ACLs before the completion. Version 1.5.0 would store `publicAcl` in the object, and ignores this field.
+  // The bucket may get ACLs before the completion.
   const wantsPublic = options.attributes?.acl === publicAcl
   const attributes = wantsPublic ? withStoredAcl(bucketOf(scope), options.attributes) : options.attributes
   const metadata = metadataOfPhoto(options)

@@ -181,7 +181,7 @@ function verifierOf(
   { prefix, attributes = false, isRevealed }: NameQuery,
   { hidden, unreported }: MergedPage,
 ): (line: MergedLine) => VerifiedLine | Promise<VerifiedLine | undefined> {
-  // Other buckets may be on stores of 1.1.0, where a lookup of every name would slow all listings down.
+  // Other buckets show the ETags of the stores, which every entry has.
   const needsAttributes = bucketOf(scope).etags === 'md5' && !prefix.startsWith(prefixOf(scope, 'upload'))
   const find = async (line: MergedLine): Promise<VerifiedLine | undefined> => {
     const { name, entry } = line
@@ -222,7 +222,7 @@ function verifierOf(
   }
 }
 
-/** Whether the attributes are pending, or could not be read. The entries of stores of 1.1.0 have no details checksum. */
+/** Whether the attributes are pending, or could not be read. A loss marker has no details checksum, and nothing to read. */
 function isUnread(entry: string): boolean {
   return isPendingEntry(entry) || (isUnknownEntry(entry) && numberInEntry(entry, entryOffsets.details) !== 0)
 }

@@ -6,7 +6,6 @@ import {
   isPendingEntry,
   type PackedPage,
   unknownAttributes,
-  unpackPending,
   versionInEntry,
 } from '@backpack/protocol'
 import { bucketOf } from '../../consistency/current-bucket.js'
@@ -74,7 +73,7 @@ function mergePages(
   const compare = distinct.some(({ text }) => surrogate.test(text)) ? compareCodePoints : compareCodeUnits
   const pages = distinct.map((each) => ({
     ...each,
-    page: unpackPending(JSON.parse(each.text) as PackedPage),
+    page: JSON.parse(each.text) as PackedPage,
   }))
   const [next] = pages.flatMap(({ shard, page }) => page.names[limits(shard) - 1] ?? []).sort(compare)
   const hidden = new Map<string, string>()
@@ -142,7 +141,7 @@ function newerOf(one: MergedLine, other: MergedLine): MergedLine {
   }
 }
 
-/** Whether the node cannot tell the attributes that listings show. Stores of 1.1.0 do not list them. */
+/** Whether the node could not read the attributes that listings show. */
 export function isUnknownEntry(entry: string): boolean {
   return entry.length === entryOffsets.attributes + 1 && entry.endsWith(unknownAttributes)
 }

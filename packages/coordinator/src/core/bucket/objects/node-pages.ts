@@ -1,14 +1,6 @@
 // Requests a page of names from the nodes of a bucket. docs/design/formats/names.md describes the requests.
 import type { ServerNode, Shard } from '@backpack/cluster-model'
-import {
-  ClusterError,
-  codeOf,
-  detailOf,
-  entryOffsets,
-  type PackedHead,
-  type PackedPage,
-  unknownAttributes,
-} from '@backpack/protocol'
+import { ClusterError, codeOf, detailOf, type PackedHead } from '@backpack/protocol'
 import { isDiskSlow, isOutrun } from '@backpack/store-client'
 import { sleep } from '@backpack/system'
 import {
@@ -45,11 +37,6 @@ export interface NodePage extends PackedHead {
   /** Its names may have been deleted since, so they only say what to look up. */
   readonly isUnverified?: true
 }
-
-/** A line of a store of 1.1.0. */
-type NameJson =
-  | { readonly prefix: string }
-  | { readonly name: string; readonly version: string; readonly etag: string; readonly sizeBytes: number }
 
 const retryDelayMs = 200
 const silentMs = 1_000
@@ -187,9 +174,7 @@ function pageReader(
     } catch (error) {
       if (detailOf(error, 'code') === 'STORE_IN_DOUBT' && needs === 'every shard')
         await readUnverified(shard, node, limited)
-      // Stores of 1.1.0 refuse the parameters that they do not know.
-      if (detailOf(error, 'code') !== 'INVALID_OPTIONS') throw error
-      return { text: packLines(await client.getNames(node, limited), prefix) }
+      throw error
     }
   }
   const readUnverified = async (shard: Shard, node: ServerNode, limited: string): Promise<void> => {
@@ -218,21 +203,4 @@ function pageReader(
     const page = await read(shard, node, `&sum=${first?.sum ?? ''}`)
     return page.text === '' && first !== undefined ? first : page
   }
-}
-
-function packLines(text: string, prefix: string): string {
-  const lines = text
-    .split('\n')
-    .slice(0, -1)
-    .map((line) => JSON.parse(line) as NameJson)
-  const names = lines.map((line) => ('prefix' in line ? line.prefix : line.name).slice(prefix.length))
-  const entries = lines.map((line) => {
-    if ('prefix' in line) return ''
-    const start = (line.version + line.etag.slice(-9, -1)).padEnd(entryOffsets.size, '0')
-    return (
-      (start + line.sizeBytes.toString(16).padStart(8, '0')).padEnd(entryOffsets.attributes, '0') +
-      unknownAttributes
-    )
-  })
-  return JSON.stringify({ names, entries } satisfies PackedPage)
 }

@@ -3,7 +3,6 @@ import type { ServerNode, Shard } from '@backpack/cluster-model'
 import {
   ClusterError,
   codeOf,
-  detailOf,
   messageOf,
   msOfVersion,
   percentEncode,
@@ -68,7 +67,7 @@ export async function beginOrder(
       cause ??= error
     }
   }
-  const reason = cause === undefined ? 'No copy is reachable' : explain(cause)
+  const reason = cause === undefined ? 'No copy is reachable' : messageOf(cause)
   throw new ClusterError('NODES_AWAY', `Shard ${shard.id} of the bucket cannot be scanned. ${reason}`, {
     cause,
   })
@@ -82,11 +81,6 @@ async function requireFilled(scope: BucketScope, shard: Shard, node: ServerNode)
   if (hasLostData)
     throw new ClusterError('NODES_AWAY', `Node ${node.id} is incomplete until it has been repaired`)
   await requireCaughtUp(scope, [node], [shard])
-}
-
-function explain(cause: unknown): string {
-  const isOlder = codeOf(cause) === 'NODE_REFUSED' && detailOf(cause, 'status') === 404
-  return isOlder ? 'Its stores must run version 1.7.0 or later' : messageOf(cause)
 }
 
 /** A copy can lose names without knowing, if both their needles and its index log are damaged. So the fullest one comes first. */

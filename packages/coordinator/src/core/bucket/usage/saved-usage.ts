@@ -56,7 +56,7 @@ export async function requestCounts(tree: ClusterTree, signal?: AbortSignal): Pr
 }
 
 /**
- * Returns how long to wait for the leader. An unanswered request keeps its time, so that a leader that is paused, or older than 1.2.0,
+ * Returns how long to wait for the leader. An unanswered request keeps its time, so that a leader that is paused
  * delays only the first sender.
  */
 async function sendRequest(tree: ClusterTree): Promise<number> {

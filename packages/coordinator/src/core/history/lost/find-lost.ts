@@ -46,7 +46,7 @@ export interface Losses {
    * metadata of one of its objects is lost, because they may be the parts of that object.
    */
   readonly leftovers: readonly LostNeedle[]
-  /** The ids of the stores that are unreachable, or too old to list their losses. They may have intact copies, or further losses. */
+  /** The ids of the stores that are unreachable. They may have intact copies, or further losses. */
   readonly unchecked: readonly string[]
 }
 
@@ -106,13 +106,11 @@ async function collect(
   node: ServerNode,
   { losses, signal }: { losses: Map<string, Loss>; signal: AbortSignal },
 ): Promise<boolean> {
-  let isListed = false
   try {
     for await (const page of lossPages(nodes, node, signal)) {
-      isListed = true
       for (const loss of page) if (!loss.tombstone) losses.set(loss.version + loss.name, loss)
     }
-    return isListed
+    return true
   } catch (error) {
     if (codeOf(error) === undefined) throw error
     return false

@@ -178,7 +178,7 @@ function requireCompleteToDelete({ deleteNewer, toMs }: Rewind, { completeSinceM
   const isKnown = Number.isFinite(completeSinceMs)
   const why = isKnown
     ? `is complete only since ${new Date(completeSinceMs).toISOString()}`
-    : 'is not known to be complete, because a store is unreachable or needs an upgrade'
+    : 'is not known to be complete, because a store is unreachable'
   const details = isKnown ? { completeSinceMs } : {}
   throw new ClusterError('HISTORY_INCOMPLETE', `Newer objects cannot be deleted: the history ${why}`, details)
 }

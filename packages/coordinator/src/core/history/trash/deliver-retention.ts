@@ -8,7 +8,7 @@ import {
   readRetention,
   type ServerNode,
 } from '@backpack/cluster-model'
-import { detailOf, messageOf, type Retention, retentionTarget } from '@backpack/protocol'
+import { messageOf, type Retention, retentionTarget } from '@backpack/protocol'
 import type { NodeClient } from '@backpack/store-client'
 import { anySignal, type DaemonLog, type Jobs, type PeriodicJob, retentionSchema } from '@backpack/system'
 import pMap from 'p-map'
@@ -26,7 +26,6 @@ export interface DeliveryContext {
 
 export interface UndeliveredStore {
   readonly serverId: string
-  /** A phrase, such as `it runs 1.2.0 or earlier`. */
   readonly reason: string
 }
 
@@ -46,8 +45,7 @@ export async function deliverRetention(
       return []
     } catch (error) {
       signal?.throwIfAborted()
-      const isOld = detailOf(error, 'code') === 'NAME_RESERVED'
-      return [{ serverId: node.id, reason: isOld ? 'it runs 1.2.0 or earlier' : messageOf(error) }]
+      return [{ serverId: node.id, reason: messageOf(error) }]
     }
   }
   return (await pMap(context.watch.snapshot.servers.values(), deliver, concurrencyOf(context))).flat()
@@ -106,7 +104,6 @@ export class RetentionDelivery {
     this.#lowering = isAhead ? { afterMs, toMs } : undefined
   }
 
-  /** A store of 1.2.0 reports no retention, and is left alone. */
   #due(): ServerNode[] {
     const { servers, retention } = this.#context.watch.snapshot
     return [...servers.values()].filter(({ id }) => {

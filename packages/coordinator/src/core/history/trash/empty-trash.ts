@@ -47,11 +47,11 @@ export interface NodeTrash {
   /** The size of the bucket's trash on this node before it was emptied. */
   readonly trashBytes: number
   readonly freedBytes: number
-  /** Why space is left, or would be. 'outdated': the store runs 1.2.0 or earlier. */
-  readonly obstacle?: z.infer<typeof reportSchema>['obstacle'] | 'unreachable' | 'outdated'
+  /** Why space is left, or would be. */
+  readonly obstacle?: z.infer<typeof reportSchema>['obstacle'] | 'unreachable'
   /** With 'no-room': how much more free space the disk needs. */
   readonly lackingBytes?: number | undefined
-  /** The cost with the given threshold, and with the recommended one. Missing if the store is unreachable, or runs 1.5.0 or earlier. */
+  /** The cost with the given threshold, and with the recommended one. Missing if the store is unreachable. */
   readonly plan?: z.infer<typeof planSchema> | undefined
   readonly recommendedPlan?: z.infer<typeof planSchema> | undefined
   /** What the threshold has left on the disk. */
@@ -104,7 +104,7 @@ export async function emptyTrash(
   onRecorded?.()
   const reclaim = async (node: ServerNode, at: number): Promise<NodeTrash> => {
     const before = measured[at] as NodeTrash
-    if (before.obstacle === 'outdated' || before.obstacle === 'unreachable') return before
+    if (before.obstacle === 'unreachable') return before
     if (lacking.some(({ serverId }) => serverId === node.id)) return { ...before, obstacle: 'unreachable' }
     const left = await reportOf(node, client.post(node, `/-/trash/reclaim?namespace=${namespace}`, signal))
     const leftBytes = left.trashBytes + (left.skippedBytes ?? 0)
@@ -132,10 +132,9 @@ async function reportOf({ id }: ServerNode, response: Promise<unknown>): Promise
     return { node: id, freedBytes: 0, ...reportSchema.parse(await response) }
   } catch (error) {
     if (codeOf(error) !== 'NODE_AWAY' && codeOf(error) !== 'NODE_REFUSED') throw error
-    const isOutdated = detailOf(error, 'status') === 404
     // A wrong cluster secret must not look like a node that is down.
     if (detailOf(error, 'status') === 403 || detailOf(error, 'status') === 401) throw error
-    return { node: id, trashBytes: 0, freedBytes: 0, obstacle: isOutdated ? 'outdated' : 'unreachable' }
+    return { node: id, trashBytes: 0, freedBytes: 0, obstacle: 'unreachable' }
   }
 }
 

@@ -28,7 +28,7 @@ const roundsMax = 3
 
 /**
  * Resolves when one node has the photo again, and every other node has it too or has a task in the queue. Throws NAME_INVALID,
- * NAME_RESERVED, NAME_TOO_LONG, MODEL_MISSING, QUEUE_AWAY, NODES_AWAY, NO_NODE_TOOK_IT if the stores need an upgrade, and NODE_REFUSED with
+ * NAME_RESERVED, NAME_TOO_LONG, MODEL_MISSING, QUEUE_AWAY, NODES_AWAY, and NODE_REFUSED with
  * details.code VERSION_GONE if there is nothing to restore.
  */
 export async function handleUndelete(
@@ -117,8 +117,7 @@ export async function handleDeletedVersions(
 /** Like handleDeletedVersions(). */
 export async function versionsAt(context: DeleteContext, place: PhotoPlace): Promise<DeletedVersionsReport> {
   const look = await queryVersions(context, place)
-  if (look.versions.length === 0 && look.away.length + look.earlier.length > 0)
-    throw nothingThere(place, look)
+  if (look.versions.length === 0 && look.away.length > 0) throw nothingThere(place, look)
   return look
 }
 

@@ -11,7 +11,7 @@ import type { HistoryPeriod, HistoryReport } from '@backpack/protocol'
 
 export interface NodeHistory {
   readonly id: string
-  /** Undefined if the node is unreachable, runs 1.2.0 or earlier, or was wiped or restored and is not repaired yet. */
+  /** Undefined if the node is unreachable, or was wiped or restored and is not repaired yet. */
   readonly report: HistoryReport | undefined
   /** Set if copies to the node are outstanding: it may lack any version from this time on, without knowing that yet. */
   readonly lagsFromMs?: number | undefined

@@ -1,8 +1,8 @@
-// Queries all nodes of some shards for the versions of a photo that they can restore. Unlike read-history.ts, which needs stores of
-// 1.3.0 and a bucket, it works with stores of 1.1.0 and for any photo.
+// Queries all nodes of some shards for the versions of a photo that they can restore. Unlike read-history.ts, which needs a
+// bucket, it works for any photo.
 import type { ServerNode, Shard } from '@backpack/cluster-model'
 import { ClusterError, codeOf, describePeriod, msOfVersion, namespaceInPath } from '@backpack/protocol'
-import { needsUpgrade, type NodeVersion, type NodeVersions } from '@backpack/store-client'
+import { type NodeVersion, type NodeVersions } from '@backpack/store-client'
 import type { ShardVersion, ShardVersions } from '../../bucket/objects/undelete-types.js'
 import { queryNode, nodesToQuery } from '../../nodes/node-health.js'
 import type { DeleteContext } from '../../delete/handle-delete.js'
@@ -16,8 +16,6 @@ interface NodeResponse {
 export interface DeletedVersionsReport extends ShardVersions {
   /** The unreachable nodes. The library returns this field, so its name stays. */
   readonly away: readonly ServerNode[]
-  /** The nodes that run 1.0.0, which cannot restore photos. */
-  readonly earlier: readonly ServerNode[]
 }
 
 export interface PhotoPlace {
@@ -35,23 +33,21 @@ export async function queryVersions(
   { shards, path }: PhotoPlace,
 ): Promise<DeletedVersionsReport> {
   const responses: NodeResponse[] = []
-  const earlier: ServerNode[] = []
   const request = async (node: ServerNode) => {
     try {
       const result = await queryNode(context.health, node, () => context.nodes.deletedVersions(node, path))
       responses.push({ node, result })
     } catch (error) {
       if (codeOf(error) === undefined) throw error
-      if (needsUpgrade(error)) earlier.push(node)
       context.log.warn({ err: error, node: node.id }, 'a node did not list its restorable versions')
     }
   }
   await Promise.all(shards.flatMap(({ nodes }) => nodesToQuery(context, nodes)).map(request))
-  const responded = new Set([...responses.map(({ node }) => node), ...earlier])
+  const responded = new Set(responses.map(({ node }) => node))
   const unreachable = shards.flatMap(({ nodes }) => nodes).filter((node) => !responded.has(node))
   const merged = mergeVersions(responses)
   const versions = namespaceInPath(path) === undefined ? merged.versions : withoutRetagged(merged.versions)
-  return { ...merged, versions, away: unreachable, earlier }
+  return { ...merged, versions, away: unreachable }
 }
 
 /** Tagging writes the same bytes again within the millisecond of their version. Only the newest of these needles is listed. */
@@ -64,16 +60,11 @@ function withoutRetagged(versions: readonly ShardVersion[]): ShardVersion[] {
 /** Why there is nothing to restore: the error for the client. */
 export function nothingThere(
   { where }: PhotoPlace,
-  { away: unreachable, earlier, keepDeletedMs }: DeletedVersionsReport,
+  { away: unreachable, keepDeletedMs }: DeletedVersionsReport,
 ): ClusterError {
-  const ids = (nodes: readonly ServerNode[]) => nodes.map(({ id }) => id).join(', ')
   if (unreachable.length > 0) {
-    const message = `Nodes ${ids(unreachable)} of ${where} are unreachable, and the others have no such photo to restore`
+    const message = `Nodes ${unreachable.map(({ id }) => id).join(', ')} of ${where} are unreachable, and the others have no such photo to restore`
     return new ClusterError('NODES_AWAY', message)
-  }
-  if (earlier.length > 0) {
-    const message = `Nodes ${ids(earlier)} of ${where} are older than 1.1.0, and cannot restore photos: upgrade them`
-    return new ClusterError('NO_NODE_TOOK_IT', message)
   }
   const longestMs = Math.max(0, ...keepDeletedMs.map((ms) => ms ?? 0))
   const retention =
@@ -117,7 +108,7 @@ function mergeVersions(responses: readonly NodeResponse[]): ShardVersions {
 }
 
 /**
- * Equal versions may differ: a 1.0.0 store has lost the headers. What has more of them sorts later, so that it is
+ * Equal versions may differ: an old copy may lack the headers. What has more of them sorts later, so that it is
  * preferred.
  */
 function keyOf({ etag, headers, expiresAtMs }: NodeVersion): string {

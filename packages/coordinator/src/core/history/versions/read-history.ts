@@ -55,7 +55,7 @@ interface ReportedName {
 
 /**
  * Resolves when every node has sent its first page, so `completeSinceMs` is known. Throws INVALID_OPTIONS, and here or during the
- * iteration NODES_AWAY if a shard is unreachable or has only stores of 1.2.0 or older, and like bucketOf().
+ * iteration NODES_AWAY if a shard is unreachable, and like bucketOf().
  */
 export async function readHistory(scope: BucketWriteScope, options: HistoryOptions): Promise<History> {
   const { prefix = '', after = '', sinceMs, untilMs } = options

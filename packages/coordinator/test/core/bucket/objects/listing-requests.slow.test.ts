@@ -19,16 +19,12 @@ async function watchedNode(id: string) {
     store,
     pages: 0,
     lookups: 0,
-    /** Refuses unknown parameters, as 1.1.0 does. */
-    isEarlier: false,
     /** Runs once, before the next request for a page is passed on. */
     beforePage: undefined as (() => Promise<void>) | undefined,
   }
   const passOn = async (request: IncomingMessage, response: ServerResponse) => {
     const { method, headers, url: path = '' } = request
     const isListing = path.startsWith('/-/names?prefix=-%2Fb%2F')
-    if (isListing && node.isEarlier && path.includes('format='))
-      return void response.writeHead(400).end('{"error":"Unknown","code":"INVALID_OPTIONS"}')
     if (path === batchHeadTarget) node.lookups++
     if (isListing) {
       const { beforePage } = node
@@ -104,9 +100,6 @@ test('one page of each shard is enough, until replicas differ, a photo moves or 
   await Promise.all(gone.map((name) => other.store.delete(name, { version })))
   expect(await list(1)).toBe('b moves')
 
-  other.isEarlier = true
-  expect(await list()).toBe('b moves')
-  expect(other.pages).toBe(0)
   const [listed] = (await photos.list()).photos
   expect(await photos.head('b')).toMatchObject({ ...listed })
 })

@@ -4,7 +4,6 @@ import { compactWithGarbage } from '@backpack/test-cluster/compact-with-garbage'
 import { until } from '@backpack/test-cluster/until'
 import { expect, test } from 'vitest'
 import type { Bucket, TrashEntry, TrashOptions } from '../../../../src/core/index.js'
-import { falseNode } from '../../../helpers/false-node.js'
 import { bucketCluster, uploadOf } from '../../bucket/bucket-cluster.js'
 
 const keepDeletedMs = 3_600_000
@@ -114,14 +113,6 @@ test('a sibling stands in for a stopped node, but nothing for a stopped shard', 
   expect(names).toEqual(['a', 'b', 'c'])
   await stop('12')
   await expect(photos.listTrash()).rejects.toMatchObject({ code: 'NODES_AWAY' })
-})
-
-test('a store without the route must be upgraded', async () => {
-  const earlier = await falseNode((_, response) => {
-    response.writeHead(400).end('{"error":"This name is reserved","code":"NAME_RESERVED"}')
-  })
-  const { photos } = await bucketCluster({ nodesPerShard: [1], otherNodes: { 11: earlier } })
-  await expect(photos.listTrash()).rejects.toThrow(/shard 1 cannot be read.*1\.2\.0 or earlier.*upgrade it/)
 })
 
 test('invalid options and an aborted signal are rejected', async () => {

@@ -3,7 +3,6 @@ import { jsonOf, send } from '@backpack/test-cluster/http-request'
 import { patternBytes } from '@backpack/test-cluster/pattern-bytes'
 import { dueTasks, type SmallCluster, smallCluster, untilSeen } from '@backpack/test-cluster/small-cluster'
 import { describe, expect, test } from 'vitest'
-import { falseNode } from '../../../helpers/false-node.js'
 import { sharedFixture } from '../../../helpers/shared-fixture.js'
 
 const emptyCluster = sharedFixture(() => smallCluster({ nodesPerShard: [1] }))
@@ -173,19 +172,6 @@ describe('is refused and changes nothing', () => {
     const reply = await send(cluster.port, 'POST', undelete)
     expect([reply.status, jsonOf(reply)['code']]).toEqual([503, 'QUEUE_AWAY'])
     expect(await onNodes(cluster)).toEqual([undefined, undefined])
-  })
-
-  test('by 1.0.0 stores, which are named', async () => {
-    const url = await falseNode((request, response) => {
-      const code = request.method === 'GET' ? 'NOT_FOUND' : 'NAME_RESERVED'
-      response.writeHead(request.method === 'GET' ? 404 : 400).end(JSON.stringify({ error: 'no', code }))
-    })
-    const cluster = await smallCluster({ nodesPerShard: [1], otherNodes: { '11': url } })
-    const reply = await send(cluster.port, 'POST', undelete)
-    expect([reply.status, jsonOf(reply)]).toEqual([
-      500,
-      { code: 'NO_NODE_TOOK_IT', error: expect.stringMatching(/^Nodes 11 .* upgrade them$/) as string },
-    ])
   })
 
   test.each([
