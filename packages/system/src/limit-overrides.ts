@@ -7,7 +7,7 @@ const limitSchema = z.custom<number>(
   'must be a number, 0 or more',
 )
 
-/** The result has no undefined values. Unknown names are dropped instead of rejected, because released versions ignore them. */
+/** The result has no undefined values. Unknown names are dropped. */
 export function limitOverridesSchema<Limits extends Record<string, number>>(
   defaults: Limits,
 ): z.ZodType<Partial<Limits>, Partial<Limits>> {

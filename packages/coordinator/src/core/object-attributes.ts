@@ -115,8 +115,8 @@ export function isStorableEtag(etag: string): boolean {
 }
 
 /**
- * Values that describe the bytes begin with their CRC-32, `crc`. So they are void if a client of 1.1.0, to which they are ordinary
- * metadata, has stored them with other bytes. Throws HEADERS_INVALID.
+ * Values that describe the bytes begin with their CRC-32, `crc`. So they are void in an old object that a client has stored with other
+ * bytes, as ordinary metadata. Throws HEADERS_INVALID.
  */
 export function headersOfAttributes(
   { etag, modifiedAtMs, checksum, tags, acl }: ObjectAttributes,

@@ -19,16 +19,15 @@ export function explainUrl(error: unknown, url: URL): unknown {
   })
 }
 
-/** The error codes of daemons that do not support the request. */
+/** What a coordinator responds to the requests for a store. */
 const unknownCodes: ReadonlySet<string | undefined> = new Set(['NAME_RESERVED', 'NOT_FOUND'])
 
-/**
- * For the body of an error response. `ifUnknown` is the advice when the store runs 1.0.0, which does not support the
- * request.
- */
-export function errorResponseOf(status: number, text: string, ifUnknown: string): Error {
+/** For the body of an error response. */
+export function errorResponseOf(status: number, text: string): Error {
   const code = errorResponseCode(text)
   const message = errorResponseText(status, text)
   if (code === 'SIGNATURE_REQUIRED' || code === 'SIGNATURE_INVALID') return new StoreError(code, message)
-  return new CliError(message, { advice: unknownCodes.has(code) ? ifUnknown : undefined })
+  return new CliError(message, {
+    advice: unknownCodes.has(code) ? 'Check that --url is the address of a store.' : undefined,
+  })
 }

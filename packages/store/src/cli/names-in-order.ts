@@ -31,11 +31,7 @@ export async function* namesThrough(
       const { status, body } = await daemon.request({ method: 'GET', target, signal })
       const text = await readText(body, pageBytesMax)
       if (status === 200) return parseLines(text)
-      throw errorResponseOf(
-        status,
-        text,
-        'Listing names in order requires a store of version 1.1.0 or later.',
-      )
+      throw errorResponseOf(status, text)
     } catch (thrown) {
       signal.throwIfAborted()
       throw explainUrl(systemErrorOf(thrown), url)

@@ -18,7 +18,7 @@ const versionSchema = z
   .regex(versionPattern)
   .transform((text) => BigInt(`0x${text}`))
 
-/** A later release may add fields. */
+/** Further fields are passed on. */
 const blobSchema = z.looseObject({
   name: z.string(),
   sizeBytes: z.number(),
@@ -109,5 +109,5 @@ async function withDaemon<Result>(
 async function resultOf(response: NodeResponse): Promise<unknown> {
   const { status, text } = await readDeferredJson(response)
   if (status === 200) return JSON.parse(text) as unknown
-  throw errorResponseOf(status, text, 'Restoring deleted blobs requires a store of version 1.1.0 or later.')
+  throw errorResponseOf(status, text)
 }

@@ -179,9 +179,9 @@ test('an invalid address is refused, and a response that is not from a store is 
   await once(other.listen(0, '127.0.0.1'), 'listening')
   onTestFinished(() => void other.close())
   const { port } = other.address() as AddressInfo
-  const earlier = await backpack(['compact', '--url', `http://127.0.0.1:${port}`])
-  expect(earlier).toMatchObject({ code: 1, stdout: '' })
-  expect(earlier.stderr).toContain('requires version 1.1.0 or later')
+  const refused = await backpack(['compact', '--url', `http://127.0.0.1:${port}`])
+  expect(refused).toMatchObject({ code: 1, stdout: '' })
+  expect(refused.stderr).toContain('the address of a store')
   other.removeAllListeners('request').on('request', (_request, response) => void response.destroy())
   const broken = await backpack(['compact', '--url', `http://127.0.0.1:${port}`])
   expect(broken).toMatchObject({ code: 1, stdout: '' })

@@ -91,7 +91,7 @@ test('a photo written with a clock that is ahead is undeleted by a signed reques
   expect((await store.get('a'))?.data.toString()).toBe('first')
 })
 
-test('a 1.0.0 store is reported as such', async () => {
+test('a server that is not a store is reported as such', async () => {
   const server = createServer((request, response) => {
     const code = request.method === 'GET' ? 'NOT_FOUND' : 'NAME_RESERVED'
     response.writeHead(request.method === 'GET' ? 404 : 400).end(JSON.stringify({ error: 'Reserved', code }))
@@ -99,7 +99,7 @@ test('a 1.0.0 store is reported as such', async () => {
   const url = `http://127.0.0.1:${await listenOnFreePort(server)}`
   for (const options of [[], ['--list']]) {
     const { code, stderr } = await backpack(['undelete', 'a', '--url', url, ...options])
-    expect([code, stderr]).toEqual([1, expect.stringContaining('requires a store of version 1.1.0 or later')])
+    expect([code, stderr]).toEqual([1, expect.stringContaining('the address of a store')])
   }
 })
 

@@ -18,5 +18,5 @@ export const quotaCommand: SharedCommand = {
     ['$0 bucket quota photos --off', 'Remove the quota'],
   ],
   epilogue:
-    'The size includes unfinished uploads, but not the trash, variants or further copies. Reads, deletes and undoing a deletion always work. Version 1.6.0 refuses a bucket while it has a quota.',
+    'The size includes unfinished uploads, but not the trash, variants or further copies. Reads, deletes and undoing a deletion always work.',
 }

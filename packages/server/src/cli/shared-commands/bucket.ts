@@ -168,7 +168,7 @@ const etagsCommand: SharedCommand = {
   describe: 'Set the form of the S3 ETags of new objects; stored objects keep theirs',
   positionals: {
     name,
-    form: { type: 'string', describe: 'md5, as in a new bucket, or opaque, as in a bucket of 1.1.0' },
+    form: { type: 'string', describe: 'md5, as in a new bucket, or opaque, which is the ETag of the store' },
   },
   options: { ...clusterSecretOption, ...editOptions },
   examples: [['$0 bucket etags photos md5', 'Let rclone and s3cmd compare the checksums of new objects']],

@@ -26,7 +26,7 @@ export const retentionCommand: SharedCommand = {
     ['$0 retention', 'Show the setting, and the stores that differ from it'],
     ['$0 retention --default', 'Use the retention of a new server'],
     ['$0 retention --keep-deleted 30d', 'Keep deleted objects for 30 days'],
-    ['$0 retention --keep-deleted 0 --erase-after 0', 'Clear both periods, as before a rollback to 1.2.0'],
+    ['$0 retention --keep-deleted 0 --erase-after 0', 'Clear both periods'],
   ],
   epilogue: [
     'The setting applies to every store, without a restart. A shorter period permanently discards the older part of the trash, so the command asks first. A script needs --yes.',

@@ -90,7 +90,7 @@ test('Chromium runs no script of the page through any tier, and shows an SVG as 
   }
 })
 
-test('a page from an older store, or cached from it, gets the policy at the edge', async () => {
+test('a page that was stored or cached without a policy gets the policy at the edge', async () => {
   const type = { 'Content-Type': 'text/html', ETag: '"1"' }
   const old = await startResponding(200, type)
   const photos = await startResponding(200, { ...type, 'Content-Type': 'image/jpeg' })

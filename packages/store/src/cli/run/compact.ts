@@ -36,10 +36,8 @@ export async function runCompact(given: unknown, signal: AbortSignal): Promise<n
   if (url !== undefined) {
     if (args.redis !== undefined) throw usageError('redis: not with --url')
     const secret = await readClusterSecret(clusterSecretFile)
-    const errorOf = (status: number, text: string) =>
-      errorResponseOf(status, text, 'Compacting a running store requires version 1.1.0 or later.')
     const compact = (options: CompactionOptions) =>
-      requestCompaction({ url, secret, errorOf }, options).catch((error: unknown) => {
+      requestCompaction({ url, secret, errorOf: errorResponseOf }, options).catch((error: unknown) => {
         throw explainUrl(error, url)
       })
     return run(compact, args, signal)

@@ -167,10 +167,10 @@ async function replacedVersion(
  * find it closed.
  */
 async function isAbandoned(scope: BucketWriteScope, { upload, folder, record }: Evidence): Promise<boolean> {
-  // A coordinator of 1.1.0 completes an upload without removing the marker, but it writes a list.
+  // An old completion may have left the marker, but it has written a list.
   if (record === undefined || listsIn(folder).length > 0) return false
   const begun = await findSurely(scope, folderOfUpload(scope, upload.uploadId) + begunMarker, upload)
-  // An upload that began under 1.1.0 has no marker. An intent to complete it would have left a tombstone beside its record.
+  // An old upload has no marker. An intent to complete it would have left a tombstone beside its record.
   if (begun === undefined) return upload.isAborted === true
   if (!isLive(begun) || begun.shard.id !== record.shard.id) return false
   if (upload.isAborted === true || folder.has(abortedMarker)) return true

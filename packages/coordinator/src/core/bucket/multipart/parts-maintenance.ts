@@ -291,7 +291,7 @@ export class PartsMaintenance {
         isUrgent,
         tries: 0,
       })
-    // The photo was undeleted, its completion was interrupted, or 1.1.0 wrote it.
+    // The photo was undeleted, its completion was interrupted, or it is older than the markers.
     if (kind === 'used' && !verdict.hasUploadMarker) {
       const { shard, version, blob } = verdict.photo
       await markCompleted(

@@ -35,7 +35,7 @@ export interface Tallies {
 interface Basis {
   /** Identifies the origin. */
   readonly of: string
-  /** The last change of the setting with which the pass was made. Version 1.4.0 did not save these two. */
+  /** The last change of the setting with which the pass was made. An old record lacks these two. */
   readonly changedAtMs?: number | undefined
   readonly options?: string | undefined
   readonly total: number

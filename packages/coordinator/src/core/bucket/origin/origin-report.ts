@@ -55,7 +55,7 @@ function reportOf(progress: OriginProgress, move: Move): OriginReport {
     progress
   const { bucket, origin } = move
   const isUnaccounted = progress.changedAtMs === undefined && skipped.count + refused.count > 0
-  const unaccounted = `Version 1.4.0 has skipped or refused ${countOf(skipped.count + refused.count, 'file')}. \`${move.program} bucket origin ${bucket} --list\` shows whether any is a photo`
+  const unaccounted = `An earlier pass has skipped or refused ${countOf(skipped.count + refused.count, 'file')}. \`${move.program} bucket origin ${bucket} --list\` shows whether any is a photo`
   const { isUnknown } = progress
   const unknown = `Keep the origin, and compare it again with \`${move.program} bucket origin ${bucket} --list\``
   return {

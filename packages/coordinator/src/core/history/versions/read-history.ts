@@ -307,7 +307,7 @@ class MergedHistory implements History {
   }
 }
 
-/** A bucket of 1.1.0 shares its namespace with earlier buckets of that name, which may have been somebody else's. */
+/** A bucket without a namespace of its own shares it with earlier buckets of that name, which may have been somebody else's. */
 export function ownSinceMs(scope: BucketWriteScope): number {
   const { name, namespace, createdAtMs } = bucketOf(scope)
   return namespace === name ? createdAtMs : 0
