@@ -14,7 +14,7 @@ groups:
           summary: No Backpack coordinator is being scraped
           description: Start a coordinator, and check that Prometheus scrapes its /-/metrics.
       - alert: BackpackUploadsFail
-        expr: sum(rate(backpack_coordinator_files_failed[5m])) > 0
+        expr: sum(rate(backpack_coordinator_files_failed_total[5m])) > 0
         for: 5m
         labels:
           severity: critical

@@ -97,8 +97,8 @@ test('metrics and health are served on the port', async () => {
   await cluster.drained()
   const metrics = async () => (await (await fetch(`${replicator.url}/-/metrics`)).text()).split('\n')
   const lines = [
-    'backpack_replicator_copied 1',
-    'backpack_replicator_copied_bytes 1234',
+    'backpack_replicator_copied_total 1',
+    'backpack_replicator_copied_bytes_total 1234',
     'backpack_replicator_targets_paused 0',
     'backpack_replicator_queue_due 0',
     'backpack_replicator_queue_parked 0',

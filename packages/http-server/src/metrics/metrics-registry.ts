@@ -87,27 +87,15 @@ export class MetricsRegistry {
   labelledTotal(name: string, help: string, ...labelNames: string[]): Counter<string> {
     let counter = this.#counters.get(name)
     if (counter === undefined) {
-      counter = this.#addCounter(this.#prefix + name, help, labelNames)
+      const suffix = name.endsWith('_total') ? '' : '_total'
+      counter = new Counter({
+        name: this.#prefix + name + suffix,
+        help,
+        labelNames,
+        registers: [this.registry],
+      })
       this.#counters.set(name, counter)
     }
-    return counter
-  }
-
-  /** Counters were released without the conventional suffix, so each is exported under both names. */
-  #addCounter(name: string, help: string, labelNames: string[]): Counter<string> {
-    const shared = { labelNames, registers: [this.registry] }
-    if (name.endsWith('_total')) return new Counter({ name, help, ...shared })
-    const counter = new Counter({ name: `${name}_total`, help, ...shared })
-    new Counter({
-      name,
-      help: `${help} (the same as ${name}_total)`,
-      ...shared,
-      async collect() {
-        const { values } = await counter.get()
-        this.reset()
-        for (const { labels, value } of values) this.inc(labels, value)
-      },
-    })
     return counter
   }
 

@@ -48,7 +48,7 @@ test('the daemon logs its start, copies, and exits 0 on SIGTERM', async () => {
   await cluster.drained()
   expect(await cluster.read('2', 'cat?.jpg')).toEqual(await cluster.read('1', 'cat?.jpg'))
   const metrics = await (await fetch(`http://127.0.0.1:${port}/-/metrics`)).text()
-  expect(metrics).toContain('backpack_replicator_copied 1\n')
+  expect(metrics).toContain('backpack_replicator_copied_total 1\n')
   expect(wrongTotals(metrics)).toEqual([])
   daemon.kill('SIGTERM')
   expect((await daemon.ended()).code).toBe(0)

@@ -29,10 +29,7 @@ test('the metrics of all parts of a server are on its port, each once', async ()
   for (const node of [1, 2]) expect(series).toContain(`backpack_available_bytes{node="${node}"}`)
   expect(series).toContain('backpack_replicator_copied_total')
 
-  const counters = types.filter(({ name, type }) => type === 'counter' && !name.endsWith('_total'))
-  expect(names).toEqual(expect.arrayContaining(counters.map(({ name }) => `${name}_total`)))
-  for (const suffix of ['', '_total']) {
-    expect(text).toContain(`\nbackpack_coordinator_files_uploaded${suffix} 1\n`)
-    expect(text).toContain(`\nbackpack_coordinator_node_write_failures${suffix}{node="2"} 0\n`)
-  }
+  expect(types.filter(({ name, type }) => type === 'counter' && !name.endsWith('_total'))).toEqual([])
+  expect(text).toContain('\nbackpack_coordinator_files_uploaded_total 1\n')
+  expect(text).toContain('\nbackpack_coordinator_node_write_failures_total{node="2"} 0\n')
 })

@@ -70,7 +70,7 @@ test.each([true, false])(
     expect(await (await fetch(`${node.url}/-/stats`)).json()).toMatchObject({
       sizes: { count: 10, hits: 10, misses: 10, stored: 10 },
     })
-    expect(await (await fetch(`${node.url}/-/metrics`)).text()).toContain('\nbackpack_sizes_hits 10\n')
+    expect(await (await fetch(`${node.url}/-/metrics`)).text()).toContain('\nbackpack_sizes_hits_total 10\n')
   },
 )
 

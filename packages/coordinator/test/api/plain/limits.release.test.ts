@@ -68,7 +68,7 @@ describe('an upload', () => {
       if (leave === 'close') socket.destroy()
       else if (leave === 'reset') socket.resetAndDestroy()
       else socket.end()
-      await expect.poll(() => metric(cluster, 'files_refused')).toBe(earlier + 1)
+      await expect.poll(() => metric(cluster, 'files_refused_total')).toBe(earlier + 1)
       await until(async () => (await metric(cluster, 'uploads_under_way')) === 0, 'it has ended')
       await expect.poll(() => metric(cluster, 'body_memory_bytes')).toBe(0)
       await expect.poll(() => metric(cluster, 'spool_files')).toBe(0)
@@ -245,7 +245,7 @@ describe('connections', () => {
       const reply = await send(cluster.port, 'GET', '/1:cat.jpg').catch(() => undefined)
       return reply?.status === 200
     }, 'there is room again')
-    expect(await metric(cluster, 'connections_refused')).toBeGreaterThanOrEqual(count - connectionsMax)
+    expect(await metric(cluster, 'connections_refused_total')).toBeGreaterThanOrEqual(count - connectionsMax)
   })
 
   test('headers that do not end in time get 408, too many or too large ones 431', async () => {

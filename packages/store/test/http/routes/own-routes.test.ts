@@ -60,9 +60,9 @@ describe.each(httpPaths)('through the $httpPath', ({ fastLane }) => {
     expect(moved('backpack_requests_total{method="DELETE",status="204"}')).toBe(1)
     // Three blobs and the first scrape.
     expect(moved('backpack_requests_total{method="GET",status="200"}')).toBe(4)
-    expect(moved('backpack_get_bytes')).toBe(15)
-    expect(moved('backpack_put_bytes')).toBe(11)
-    expect(moved('backpack_deletes')).toBe(1)
+    expect(moved('backpack_get_bytes_total')).toBe(15)
+    expect(moved('backpack_put_bytes_total')).toBe(11)
+    expect(moved('backpack_deletes_total')).toBe(1)
     expect(moved('backpack_names')).toBe(2)
     expect(moved('backpack_used_bytes')).toBeGreaterThan(0)
     expect(after.get('backpack_ready')).toBe(1)
