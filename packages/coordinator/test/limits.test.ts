@@ -29,17 +29,10 @@ test('unknown names are logged and ignored', () => {
   expect(warn.mock.calls).toEqual([[{ names: ['writeMS', 'toString'] }, 'unknown limits are ignored']])
 })
 
-test.each([
-  ['knownPlaceMs', 'nodeRecoveryMs'],
-  ['knownPlacesMax', 'confirmedNamesMax'],
-  ['clockDifferenceMsMax', 'clockAgreementMsMax'],
-  ['clockPollMs', 'versionRecordMs'],
-  ['probeFailedEveryMs', 'givenUpCopyRetryMs'],
-] as const)('an override of %s also sets %s, unless that is given', (former, split) => {
-  const usual = coordinatorLimits[former]
-  expect(resolve({})[split]).toBe(usual)
-  expect(resolve({ [former]: 0, [split]: undefined })).toMatchObject({ [former]: 0, [split]: 0 })
-  expect(resolve({ ...coordinatorLimits, [former]: 7 })).toMatchObject({ [former]: 7, [split]: 7 })
-  expect(resolve({ [former]: 7, [split]: usual })).toMatchObject({ [former]: 7, [split]: usual })
-  expect(resolve({ [split]: 7 })).toMatchObject({ [former]: usual, [split]: 7 })
+test('an override changes only its own limit', () => {
+  expect(resolve({ knownPlaceMs: 7, clockPollMs: 7 })).toEqual({
+    ...coordinatorLimits,
+    knownPlaceMs: 7,
+    clockPollMs: 7,
+  })
 })

@@ -4,14 +4,14 @@ export interface Limits {
   readonly workers: number
   /** How many urgent jobs can wait for a worker. */
   readonly waitingMax: number
-  /** How many of those can belong to one client, besides its uploads. Default: all. */
-  readonly clientWaitingMax?: number | undefined
-  /** How many of those can be uploads. Default: all. */
-  readonly uploadsWaitingMax?: number | undefined
+  /** How many of those can belong to one client, besides its uploads. */
+  readonly clientWaitingMax: number
+  /** How many of those can be uploads. */
+  readonly uploadsWaitingMax: number
   /** How long an urgent job can wait for a worker. */
   readonly waitMs: number
-  /** How long an upload can wait, and how long another job can wait while no job of its client runs. Default: `waitMs`. */
-  readonly shortWaitMs?: number | undefined
+  /** How long an upload can wait, and how long another job can wait while no job of its client runs. */
+  readonly shortWaitMs: number
   /** How long a job can run, unless its decoder asks for a multiple of it. At most `timerMsMax`. */
   readonly workMs: number
   /** The resident memory of a child process. */

@@ -53,6 +53,7 @@ export async function smallCluster(plan: ClusterPlan = {}) {
   const limits = {
     checkEveryMs: 20,
     probeFailedEveryMs: 50,
+    givenUpCopyRetryMs: 50,
     drainMs: 2_000,
     ...patientLimits,
     ...plan.limits,

@@ -3,7 +3,7 @@ import type { ClusterTree, ClusterWatch, ServerNode } from '@backpack/cluster-mo
 import type { NodeClient } from '@backpack/store-client'
 import type { DaemonLog, Jobs } from '@backpack/system'
 import type { Leadership } from './leadership.js'
-import type { AllLimits } from './limits.js'
+import type { CoordinatorLimits } from './limits.js'
 import type { NodeHealth } from './nodes/node-health.js'
 
 export interface ClusterContext {
@@ -14,7 +14,7 @@ export interface ClusterContext {
   readonly health: NodeHealth
   /** Whether the node responded to the last request, as far as is known. */
   readonly isUp: (node: ServerNode) => boolean
-  readonly limits: AllLimits
+  readonly limits: CoordinatorLimits
   readonly log: DaemonLog
   readonly jobs: Jobs
 }

@@ -6,10 +6,16 @@ export type { ImageFacts }
 export const imageLimits = {
   /** The number of image processes. Default: one for each usable core, but only one for each 512 MiB of memory. */
   workers: 0,
-  /** How many variants and uploads can wait for an image process. Beyond that, a request of the client with the most fails with 503. Unless you set it, one client gets 1,000 places, and uploads get 128. */
+  /** How many variants and uploads can wait for an image process. Beyond that, a request of the client with the most fails with 503. */
   waitingMax: 4_000,
-  /** How long a variant or an upload can wait for an image process before its request fails with 503. Unless you set it, the wait ends after 20 s for an upload, and for a client whose queue does not advance. */
+  /** How many of those variants can belong to one client. One photo can take half of a client's places. */
+  clientWaitingMax: 1_000,
+  /** How many of those can be uploads, which wait with their bodies. */
+  uploadsWaitingMax: 128,
+  /** How long a variant or an upload can wait for an image process before its request fails with 503. */
   waitMs: 120_000,
+  /** The wait ends after this time for an upload, and for a client whose queue does not advance. */
+  shortWaitMs: 20_000,
   /** The time limit for one image, and for each 40 megapixels of a larger HEIC. The process is then killed, and the request fails with 503. If the image was the cause, further requests fail with 422. */
   workMs: 20_000,
   /** The memory limit of an image process, checked every 10 ms. The process is then killed, and the request fails with 422. Default: 1 GiB, or the usable memory if that is less. */

@@ -202,14 +202,6 @@ export const coordinatorLimits = {
   parkedListedMax: 1_000,
   /** How often they are listed to find out which nodes wait for them. */
   parkedCountedMs: 10_000,
-} as const
-
-/**
- * In 1.2.0, each of these was a second use of the limit that `splitFrom` names. An override of that one still applies to both, unless
- * this one is given too. They are not in `coordinatorLimits`, because a program that spreads that object into its overrides would then
- * give them without knowing it.
- */
-const splitLimits = {
   /** For how long after a failure a node may lack writes, so that reads do not rely on it alone. Less time allows more stale reads. */
   nodeRecoveryMs: 60_000,
   /** For how many names a coordinator remembers the version that all nodes have confirmed under their leases. */
@@ -222,30 +214,17 @@ const splitLimits = {
   givenUpCopyRetryMs: 1_000,
 } as const
 
-const splitFrom = {
-  nodeRecoveryMs: 'knownPlaceMs',
-  confirmedNamesMax: 'knownPlacesMax',
-  clockAgreementMsMax: 'clockDifferenceMsMax',
-  versionRecordMs: 'clockPollMs',
-  givenUpCopyRetryMs: 'probeFailedEveryMs',
-} as const satisfies Record<keyof typeof splitLimits, keyof CoordinatorLimits>
-
 export type CoordinatorLimits = { readonly [Limit in keyof typeof coordinatorLimits]: number }
 
-export type AllLimits = CoordinatorLimits & { readonly [Limit in keyof typeof splitLimits]: number }
-
-export const allLimits: AllLimits = { ...coordinatorLimits, ...splitLimits }
-
 export function unknownLimitsIn(overrides: object): string[] {
-  return Object.keys(overrides).filter((name) => !Object.hasOwn(allLimits, name))
+  return Object.keys(overrides).filter((name) => !Object.hasOwn(coordinatorLimits, name))
 }
 
 /** Adds the defaults, also for overrides that are undefined. */
-export function resolveLimits(overrides: Partial<AllLimits>): AllLimits {
-  const inherited = Object.entries(splitFrom).map(([name, former]) => [name, overrides[former]] as const)
-  const entries = [...inherited, ...Object.entries(overrides)].filter(([, value]) => value !== undefined)
-  const given: Partial<AllLimits> = Object.fromEntries(entries)
-  const limits = { ...allLimits, ...given }
+export function resolveLimits(overrides: Partial<CoordinatorLimits>): CoordinatorLimits {
+  const entries = Object.entries(overrides).filter(([, value]) => value !== undefined)
+  const given: Partial<CoordinatorLimits> = Object.fromEntries(entries)
+  const limits = { ...coordinatorLimits, ...given }
   const hasRate = (given.bodyBytesPerSecondMin ?? given.answerBytesPerSecondMin) !== undefined
   const share = Math.min(limits.slowClientsMax, limits.uploadsMax / 2, limits.connectionsMax / 4)
   return { ...limits, slowClientsMax: given.slowClientsMax ?? (hasRate ? 0 : Math.floor(share)) }

@@ -29,9 +29,9 @@ import { tmpdir } from 'node:os'
 import * as z from 'zod'
 import type { ImageOptions } from './image-options.js'
 import {
-  type AllLimits,
+  type CoordinatorLimits,
   type FreeSpaceLimits,
-  allLimits,
+  coordinatorLimits,
   noFreeSpaceLimits,
   resolveLimits,
   unknownLimitsIn,
@@ -99,7 +99,7 @@ export interface CoordinatorOptions {
   /** @internal Receives new events in place of the queue. */
   eventSink?: EventSink | undefined
   /** Overrides limits and timeouts, each with a number of 0 or more. Unknown names are logged and ignored. */
-  limits?: Partial<AllLimits> | undefined
+  limits?: Partial<CoordinatorLimits> | undefined
 }
 
 const optionsSchema = z.strictObject({
@@ -137,7 +137,7 @@ const optionsSchema = z.strictObject({
     .default([]),
   encryptedDisks: z.boolean().default(false),
   requestLog: z.string().min(1).optional(),
-  limits: limitOverridesSchema(allLimits).default({}).transform(resolveLimits),
+  limits: limitOverridesSchema(coordinatorLimits).default({}).transform(resolveLimits),
 } satisfies ShapeOf<CoordinatorOptions>)
 
 export type ResolvedOptions = Readonly<z.output<typeof optionsSchema>>

@@ -15,7 +15,10 @@ const site = 'https://example.com'
 const credentials = { accessKeyId: 'wendy', secretAccessKey: tokenOf('wendy') }
 
 const shared = sharedFixture(async () => {
-  const images = { describe: true, limits: { workers: 1, workMs: 120_000, waitMs: 120_000 } }
+  const images = {
+    describe: true,
+    limits: { workers: 1, workMs: 120_000, waitMs: 120_000, shortWaitMs: 120_000 },
+  }
   const buckets = { photos: { wendy: 2 }, plain: { wendy: 2 } }
   const { tree, coordinator, ask, s3 } = await smallS3({ combined: true, buckets, options: { images } })
   const settings = { publicVariants: noPublicVariants, ...corsSettings({ origins: [site] }) }

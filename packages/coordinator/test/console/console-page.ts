@@ -139,7 +139,10 @@ export function withLogo(): NonNullable<BackpackOptions['images']> {
     file,
     '<svg xmlns="http://www.w3.org/2000/svg" width="40" height="8"><path d="M0 0h40v8H0" fill="red"/></svg>',
   )
-  return { marks: { logo: { file, tile: true } }, limits: { workers: 1, workMs: 120_000, waitMs: 120_000 } }
+  return {
+    marks: { logo: { file, tile: true } },
+    limits: { workers: 1, workMs: 120_000, waitMs: 120_000, shortWaitMs: 120_000 },
+  }
 }
 
 export function photo(width = 640, height = 480): Promise<Buffer> {

@@ -4,7 +4,7 @@ import { slowDrawing } from '../api/images/small-images.js'
 import { checkPage, openConsole, photo } from './console-page.js'
 
 test('the thumbnails of a folder are planned, generated and cancelled', async () => {
-  const limits = { workers: 2, workMs: 600_000, waitMs: 600_000 }
+  const limits = { workers: 2, workMs: 600_000, waitMs: 600_000, shortWaitMs: 600_000 }
   const { page, open, ask, press, complaints } = await openConsole({ images: { limits } })
   const body = await photo()
   const files = { 'a.jpg': body, 'b.jpg': body, '<i>cut.jpg': body.subarray(0, 300), 'notes.txt': 'text' }

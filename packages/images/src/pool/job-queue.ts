@@ -86,7 +86,7 @@ export class JobQueue<Job extends QueuedJob> {
    * arriving. A client of which no job has run for `shortWaitMs` is behind too many others, and should learn that soon.
    */
   removeOverdue(nowMs: number): Job[] {
-    const { waitMs, shortWaitMs = waitMs } = this.#limits
+    const { waitMs, shortWaitMs } = this.#limits
     for (const job of this.running.keys()) this.#noteServed(job, nowMs)
     const isAdvancing = ({ client }: Waiter) =>
       nowMs - (this.#servedAtMs.get(client) ?? -Infinity) < shortWaitMs

@@ -86,10 +86,10 @@ export class QueuePlaces<Job extends QueuedJob> {
    * separate places. One photo can take half of a client's places, so that its variants cannot crowd out all other photos.
    */
   #groupsOf(priority: Priority): [name: string, places: number][] {
-    const { waitingMax, clientWaitingMax = waitingMax, uploadsWaitingMax = waitingMax } = this.#limits
+    const { waitingMax, clientWaitingMax, uploadsWaitingMax } = this.#limits
     const { isUrgent, isUpload = false, photoId } = priority
     const groups: [string, number][] = []
-    const photoPlaces = (isUrgent ? clientWaitingMax : backgroundWaitingMax) / 2
+    const photoPlaces = (isUrgent ? Math.min(clientWaitingMax, waitingMax) : backgroundWaitingMax) / 2
     if (isUpload) groups.push(['uploads', uploadsWaitingMax])
     else if (photoId !== undefined) groups.push([`photo ${isUrgent} ${photoId}`, photoPlaces])
     if (isUrgent && !isUpload) groups.push([`client ${firstClientOf(priority)}`, clientWaitingMax])

@@ -16,7 +16,15 @@ function jobOf(name: string, more: Partial<Priority> = {}): Job {
 }
 
 function queueOf(names: string, limits: Partial<Limits> = {}, more?: Partial<Priority>) {
-  const queue = new JobQueue<Job>({ workers: 1, waitingMax: 100, waitMs: 120_000, ...limits })
+  const queue = new JobQueue<Job>({
+    workers: 1,
+    waitingMax: 100,
+    clientWaitingMax: Infinity,
+    uploadsWaitingMax: Infinity,
+    waitMs: 120_000,
+    shortWaitMs: 120_000,
+    ...limits,
+  })
   const refused = names.split(' ').flatMap((name) => queue.add(jobOf(name, more), 0)?.name ?? [])
   return { queue, refused }
 }

@@ -4,7 +4,16 @@ import { expect, onTestFinished, test } from 'vitest'
 import type { Limits } from '../../src/limits.js'
 import { WorkerPool } from '../../src/pool/worker-pool.js'
 
-const limits = { workers: 2, waitingMax: 9, waitMs: 600_000, workMs: 600_000, idleMs: 600_000 } as Limits
+const limits = {
+  workers: 2,
+  waitingMax: 9,
+  clientWaitingMax: 9,
+  uploadsWaitingMax: 9,
+  waitMs: 600_000,
+  shortWaitMs: 600_000,
+  workMs: 600_000,
+  idleMs: 600_000,
+} as Limits
 const priorityOf = (mebibytes = 0) => ({
   isUrgent: true,
   waiters: [{ client: '' }],

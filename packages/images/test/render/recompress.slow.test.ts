@@ -12,7 +12,10 @@ const photo = readFileSync(
 const limits: Limits = {
   workers: 1,
   waitingMax: 1,
+  clientWaitingMax: 1,
+  uploadsWaitingMax: 1,
   waitMs: 600_000,
+  shortWaitMs: 600_000,
   workMs: 600_000,
   idleMs: 600_000,
   memoryBytesMax: 1024 ** 3,

@@ -13,7 +13,7 @@ import type { BackpackOptions } from '../../src/index.js'
 import { key, started } from '../start/started.js'
 import { s3Client } from '../start/s3-client.js'
 
-const limits = { workers: 2, workMs: 600_000, waitMs: 600_000 }
+const limits = { workers: 2, workMs: 600_000, waitMs: 600_000, shortWaitMs: 600_000 }
 const takesWebp = { headers: { Accept: 'image/webp' } }
 
 function noise(width: number, height: number): Promise<Buffer> {

@@ -12,7 +12,7 @@ const drawing = (colour: string) =>
 test('strangers get only variants with the current mark', async () => {
   const [directory, folder] = [temporaryDirectory(), temporaryDirectory()]
   const config = join(folder, 'images.yaml')
-  const limits = { workers: 1, workMs: 120_000, waitMs: 120_000 }
+  const limits = { workers: 1, workMs: 120_000, waitMs: 120_000, shortWaitMs: 120_000 }
   writeFileSync(config, JSON.stringify({ marks: { logo: { file: 'logo.svg' } }, unlisted: 'round', limits }))
   const start = (colour: string, workers: string) => {
     writeFileSync(join(folder, 'logo.svg'), drawing(colour))

@@ -14,7 +14,7 @@ test('a required mark must exist, and a restored server draws it although its fi
   const machine = new Machine()
   const { root, directory } = machine
   const [config, logo] = [join(root, 'images.yaml'), join(root, 'logo.svg')]
-  const limits = { workers: 1, workMs: 120_000, waitMs: 120_000 }
+  const limits = { workers: 1, workMs: 120_000, waitMs: 120_000, shortWaitMs: 120_000 }
   writeFileSync(config, JSON.stringify({ marks: { proof: { file: 'logo.svg', tile: true } }, limits }))
   writeFileSync(logo, drawing('crimson'))
   const server = await new TestServer({

@@ -22,6 +22,7 @@ const servers = sharedServers({ redis: 2 })
 const limits = {
   sizesEveryMs: 200,
   knownPlaceMs: 500,
+  nodeRecoveryMs: 500,
   failingAfterMs: 1_500,
   alertsEveryMs: 50,
   heartbeatEveryMs: 300,

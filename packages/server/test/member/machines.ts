@@ -86,7 +86,7 @@ export class TestMachine {
       disks: [this.disk],
       clusterSecret: new Secret(secret),
       retention: {},
-      limits: { sizesEveryMs: 200, knownPlaceMs: 500 },
+      limits: { sizesEveryMs: 200, knownPlaceMs: 500, nodeRecoveryMs: 500 },
       onFatal: (error) => this.fatal.push(error),
       ...options,
     })

@@ -17,7 +17,7 @@ const ways = ['end', 'destroy', 'reset'] as const
 
 test.each([false, true])('clients that leave are client errors (workers and TLS: %s)', async (isTls) => {
   const configFile = join(temporaryDirectory(), 'images.yaml')
-  writeFileSync(configFile, 'limits: { workers: 1, workMs: 10m, waitMs: 10m }')
+  writeFileSync(configFile, 'limits: { workers: 1, workMs: 10m, waitMs: 10m, shortWaitMs: 10m }')
   const tls = isTls ? makeCertificate(temporaryDirectory(), 'server') : undefined
   const server = await new TestServer({ args: ['--reserve-bytes=0', `--images-config=${configFile}`] }).start(
     ...(tls ? ['--workers=2', `--tls-cert=${tls.certFile}`, `--tls-key=${tls.keyFile}`] : []),

@@ -65,7 +65,10 @@ async function prepare(photos: readonly Buffer[], limits: object = {}) {
   const unlimited = await new TestServer().start()
   for (const [at, photo] of photos.entries()) await unlimited.write(`${at}.jpg`, photo)
   const config = join(temporaryDirectory(), 'images.json')
-  writeFileSync(config, JSON.stringify({ limits: { waitMs: '10m', workMs: '10m', ...limits } }))
+  writeFileSync(
+    config,
+    JSON.stringify({ limits: { waitMs: '10m', shortWaitMs: '10m', workMs: '10m', ...limits } }),
+  )
   return { unlimited, directory: unlimited.directory, config, args: ['--images-config', config] }
 }
 

@@ -2,7 +2,7 @@
 //
 // A bug needs a few particular faults at once, and most other faults hide it. So each seed repeats only a few kinds of fault, each on
 // its own targets and in its own rhythm (Groce et al., "Swarm testing", 2012).
-import type { AllLimits } from '../../../../packages/coordinator/src/core/limits.js'
+import type { CoordinatorLimits } from '../../../../packages/coordinator/src/core/limits.js'
 import { SeededRandom } from '../../../src/helpers/seeded-random.js'
 
 export type FaultKind =
@@ -54,7 +54,7 @@ export interface Layout {
 }
 
 export interface Plan extends Layout {
-  readonly limits: Partial<AllLimits>
+  readonly limits: Partial<CoordinatorLimits>
   readonly cacheMs: number
   readonly keys: readonly string[]
   readonly clients: readonly PlannedClient[]

@@ -6,7 +6,7 @@ import { messageOf, type Secret } from '@backpack/protocol'
 import { parseDuration, parseSize, nearestName, readSecret, withUnit } from '@backpack/system'
 import { dirname, resolve } from 'node:path'
 import * as z from 'zod'
-import { withDefaultLimits } from './default-limits.js'
+import { defaultImageLimits } from './default-limits.js'
 import { type Marks, markSchema, readMarks } from './marks.js'
 import { expectedRatio, readRatio } from '../common/image-parameters.js'
 import { parseVariantText } from './parse-variant.js'
@@ -59,7 +59,10 @@ const durationSchema = z
 const limitsShape = {
   workers: countSchema,
   waitingMax: countSchema,
+  clientWaitingMax: countSchema,
+  uploadsWaitingMax: countSchema,
   waitMs: durationSchema,
+  shortWaitMs: durationSchema,
   workMs: durationSchema,
   memoryBytesMax: bytesSchema,
   idleMs: durationSchema,
@@ -134,7 +137,7 @@ export async function readImageConfig({ configFile, ...rest }: ImageOptions): Pr
   )
   if (problems.length > 0)
     throw configError(problems.map(locate), { file: problems.some(isInFile) ? configFile : undefined })
-  const limits = withDefaultLimits(definedOf(options.limits ?? {}))
+  const limits = { ...defaultImageLimits(), ...definedOf(options.limits ?? {}) }
   const { unresizable = 'refuse', describe = presets.length > 0, widths = token && [] } = options
   // Such a width does no harm, so it does not prevent a start.
   const message = `has no effect, because variants are at most ${sideMax} pixels wide; lower or remove it`

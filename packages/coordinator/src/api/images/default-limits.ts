@@ -1,5 +1,3 @@
-// The limits of image processes that depend on the machine, or on its container.
-import type { Limits } from '@backpack/images'
 import { usableCores, usableMemoryBytes } from '@backpack/system'
 import { type ImageLimits, imageLimits } from '../../core/index.js'
 
@@ -15,16 +13,6 @@ export function defaultImageLimits({
     ...imageLimits,
     workers: Math.max(1, Math.min(cores, Math.round((memoryBytes * memoryRatio) / processBytes))),
     memoryBytesMax: Math.min(imageLimits.memoryBytesMax, memoryBytes),
-  }
-}
-
-/** Adds the defaults. A `waitingMax` or `waitMs` that the owner has set is the only limit of its kind. */
-export function withDefaultLimits(given: Partial<ImageLimits>): Limits {
-  return {
-    ...defaultImageLimits(),
-    ...(given.waitingMax === undefined && { clientWaitingMax: 1_000, uploadsWaitingMax: 128 }),
-    ...(given.waitMs === undefined && { shortWaitMs: 20_000 }),
-    ...given,
   }
 }
 

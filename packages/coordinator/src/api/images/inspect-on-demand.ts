@@ -5,7 +5,13 @@ import type { ImageContext } from './open-images.js'
 import { type Core, imageLimits } from '../../core/index.js'
 
 /** No client waits for a command, so all the photos that it has in flight may wait for their turn. */
-const commandLimits = { waitingMax: 1_024, waitMs: 3_600_000 }
+const commandLimits = {
+  waitingMax: 1_024,
+  clientWaitingMax: 1_024,
+  uploadsWaitingMax: 1_024,
+  waitMs: 3_600_000,
+  shortWaitMs: 3_600_000,
+}
 
 /** Nothing is loaded, and `openImages` is not called, until an upload needs it. */
 export function inspectOnDemand(core: Core, openImages: () => Promise<ImageContext>): void {

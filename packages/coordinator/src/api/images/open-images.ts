@@ -46,8 +46,7 @@ export async function openImages(
   closers.push(() => pool.close())
   const problems = await unusableMarks(pool, config)
   if (problems.length > 0) throw configError(problems, { file: options.configFile })
-  const { clientWaitingMax, waitingMax } = config.limits
-  const waiting = new WaitingRequests(core, clientWaitingMax === undefined ? waitingMax : undefined)
+  const waiting = new WaitingRequests(core)
   const images = { config, pool, waiting, maker: new VariantMaker(core, pool, config.limits, waiting) }
   if (config.describe || config.presets.length > 0) core.variants.watchUploads(watchUploads(core, images))
   return images

@@ -18,14 +18,11 @@ export interface AwaitedJob {
 
 export class WaitingRequests {
   readonly #core: Core
-  readonly #placesMin: number
   readonly #places = new FairShares({ max: 0, spareRatio })
   readonly #releases = new Set<() => void>()
 
-  /** `placesMin` is the number of places that the owner has configured, if any. */
-  constructor(core: Core, placesMin = 0) {
+  constructor(core: Core) {
     this.#core = core
-    this.#placesMin = placesMin
   }
 
   /** Adds the waiter to the job, and returns what `join` does. Throws COORDINATOR_BUSY if there is no place, or after release(). */
@@ -71,6 +68,6 @@ export class WaitingRequests {
       ...[...served.listeners].map((each) => each.connectionsMax),
     )
     const total = Math.min(limits.imageRequestsWaitingMax, connections * connectionRatio)
-    return Math.max(1, this.#placesMin, Math.floor(total / (1 + spareRatio)))
+    return Math.max(1, Math.floor(total / (1 + spareRatio)))
   }
 }

@@ -8,7 +8,7 @@ import {
 } from '@backpack/cluster-model'
 import { SteadyClock, systemOriginMs, within } from '@backpack/system'
 import { noteStoreClock } from '@backpack/store-client'
-import type { AllLimits } from '../limits.js'
+import type { CoordinatorLimits } from '../limits.js'
 
 /** Clocks are read in whole milliseconds, and not at the same instant. */
 const precisionMs = 5
@@ -17,7 +17,7 @@ const jumpMsMax = 1_000
 
 export interface ClusterClockContext {
   readonly watch: Pick<ClusterWatch, 'snapshot'>
-  readonly limits: AllLimits
+  readonly limits: CoordinatorLimits
   /** Resolves when the stores have been polled again. Never rejects. */
   readonly poll: () => Promise<void>
 }

@@ -9,7 +9,7 @@ import { type ClusterTree, type ClusterWatch, treePaths, versionClockCodec } fro
 import { codeOf, formatVersion, msOfVersion } from '@backpack/protocol'
 import { type DaemonLog, within } from '@backpack/system'
 import { randomInt } from 'node:crypto'
-import type { AllLimits } from '../limits.js'
+import type { CoordinatorLimits } from '../limits.js'
 import type { ClusterClock } from './cluster-clock.js'
 import { VersionTimes } from './version-times.js'
 
@@ -35,7 +35,7 @@ export interface VersionClockContext {
   readonly tree: ClusterTree
   readonly watch: Pick<ClusterWatch, 'snapshot'>
   readonly health: { isUp(nodeId: string): boolean }
-  readonly limits: AllLimits
+  readonly limits: CoordinatorLimits
   readonly log: DaemonLog
 }
 

@@ -11,13 +11,13 @@
 import type { ServerNode, Shard } from '@backpack/cluster-model'
 import { codeOf } from '@backpack/protocol'
 import type { NodeClient } from '@backpack/store-client'
-import type { AllLimits } from '../limits.js'
+import type { CoordinatorLimits } from '../limits.js'
 import type { NodeHealth } from '../nodes/node-health.js'
 
 interface RecheckContext {
   readonly nodes: Pick<NodeClient, 'peek'>
   readonly health: NodeHealth
-  readonly limits: Pick<AllLimits, 'recheckFirstMs' | 'recheckEveryMs' | 'nodeRecoveryMs'>
+  readonly limits: Pick<CoordinatorLimits, 'recheckFirstMs' | 'recheckEveryMs' | 'nodeRecoveryMs'>
 }
 
 interface Recheck {

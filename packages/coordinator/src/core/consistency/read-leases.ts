@@ -14,7 +14,7 @@ import type { NodeClient } from '@backpack/store-client'
 import { Sequence, sleep } from '@backpack/system'
 import { LRUCache } from 'lru-cache'
 import * as z from 'zod'
-import type { AllLimits } from '../limits.js'
+import type { CoordinatorLimits } from '../limits.js'
 import type { ModelVersion } from './model-version.js'
 import { copiesOf, diskReportSchema } from '../nodes/node-disks.js'
 import type { NodeHealth } from '../nodes/node-health.js'
@@ -24,7 +24,7 @@ import { withinRunningTime } from './within-running-time.js'
 interface LeaseContext {
   readonly watch: ClusterWatch
   readonly nodes: Pick<NodeClient, 'post' | 'getJson'>
-  readonly limits: Pick<AllLimits, 'confirmedNamesMax'>
+  readonly limits: Pick<CoordinatorLimits, 'confirmedNamesMax'>
   readonly model: Pick<ModelVersion, 'current'>
   readonly health: Pick<NodeHealth, 'disks'>
 }

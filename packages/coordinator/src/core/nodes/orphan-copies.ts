@@ -10,12 +10,12 @@ import { codeOf, detailOf } from '@backpack/protocol'
 import { type DaemonLog, type Jobs, noteProgress, type PeriodicJob } from '@backpack/system'
 import type { NodeClient } from '@backpack/store-client'
 import { queryNode, type NodeHealth } from './node-health.js'
-import type { AllLimits } from '../limits.js'
+import type { CoordinatorLimits } from '../limits.js'
 
 export interface OrphanContext {
   readonly nodes: Pick<NodeClient, 'head' | 'delete'>
   readonly health: NodeHealth
-  readonly limits: AllLimits
+  readonly limits: CoordinatorLimits
   readonly log: DaemonLog
   readonly jobs: Jobs
 }

@@ -23,7 +23,10 @@ const address = { host: '127.0.0.1', port: 0 }
 
 describe('without TLS', () => {
   const shared = sharedFixture(async () => {
-    const images = { sizes: { thumb: 'w=20' }, limits: { workers: 1, workMs: 120_000, waitMs: 120_000 } }
+    const images = {
+      sizes: { thumb: 'w=20' },
+      limits: { workers: 1, workMs: 120_000, waitMs: 120_000, shortWaitMs: 120_000 },
+    }
     const buckets = { photos: { wendy: 2 }, public: { wendy: 2, '*': 1 } }
     const cluster = await smallS3({
       combined: true,

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { defaultImageLimits, withDefaultLimits } from '../../../src/api/images/default-limits.js'
+import { defaultImageLimits } from '../../../src/api/images/default-limits.js'
 
 test.each([
   [16, 200, 1, 200],
@@ -11,19 +11,4 @@ test.each([
     workers,
     memoryBytesMax: each * 2 ** 20,
   })
-})
-
-test('a limit on waiting that the owner has set is the only one of its kind', () => {
-  const waitingOf = (given: object) => {
-    const { waitingMax, clientWaitingMax, uploadsWaitingMax, waitMs, shortWaitMs } = withDefaultLimits(given)
-    return [waitingMax, clientWaitingMax, uploadsWaitingMax, waitMs, shortWaitMs]
-  }
-  expect(waitingOf({})).toEqual([4_000, 1_000, 128, 120_000, 20_000])
-  expect(waitingOf({ waitingMax: 2_000, waitMs: 60_000 })).toEqual([
-    2_000,
-    undefined,
-    undefined,
-    60_000,
-    undefined,
-  ])
 })

@@ -17,7 +17,10 @@ export const slowDrawing = Buffer.from(
 )
 
 export async function smallImages(given: ImageOptions = {}, plan: ClusterPlan = {}) {
-  const images = { ...given, limits: { workers: 1, workMs: 120_000, waitMs: 120_000, ...given.limits } }
+  const images = {
+    ...given,
+    limits: { workers: 1, workMs: 120_000, waitMs: 120_000, shortWaitMs: 120_000, ...given.limits },
+  }
   const cluster = await bucketCluster({ nodesPerShard: [2], ...plan, options: { ...plan.options, images } })
   const listening = await cluster.coordinator.listenImages({ host: '127.0.0.1', port: 0 })
   const get = (target: string, headers: Record<string, string> = {}) =>

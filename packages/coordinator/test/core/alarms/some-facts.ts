@@ -70,7 +70,11 @@ export function someFacts({ nodes = {}, ...changes }: Changes = {}): ClusterFact
       const change = nodes[id] ?? {}
       if (change === 'down') return { isUp: false, downSinceMs: atMs - 1, figures: undefined }
       if (change === 'silent') return { isUp: true, downSinceMs: undefined, figures: undefined }
-      return { isUp: true, downSinceMs: undefined, figures: { ...healthy, ...change } }
+      return {
+        isUp: true,
+        downSinceMs: undefined,
+        figures: { ...healthy, clockMs: changes.atMs ?? atMs, ...change },
+      }
     },
   }
 }

@@ -74,7 +74,13 @@ export async function heldCluster(shards: Record<string, string[]>, shardIds?: s
       const coordinator = await coordinate(cluster, {
         cluster: link.tree,
         random: () => draw,
-        limits: { ...patientLimits, probeFailedEveryMs: 50, nameIndexMs: 30_000, ...limits },
+        limits: {
+          ...patientLimits,
+          probeFailedEveryMs: 50,
+          givenUpCopyRetryMs: 50,
+          nameIndexMs: 30_000,
+          ...limits,
+        },
       })
       const { port } = await coordinator.listenS3({ host: '127.0.0.1', port: 0 })
       /** `line` is the method and the target within the bucket. */

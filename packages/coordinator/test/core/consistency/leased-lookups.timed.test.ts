@@ -7,7 +7,7 @@ import { heldCluster } from './held-cluster.js'
 /** `busy` has leases, and uploads to shard 2. */
 async function leasedCluster() {
   const held = await heldCluster({ 1: ['11', '12'], 2: ['21', '22'] })
-  const busy = await held.open({ draw: 0.999, limits: { knownPlaceMs: 0 } })
+  const busy = await held.open({ draw: 0.999, limits: { knownPlaceMs: 0, nodeRecoveryMs: 0 } })
   let uploads = 0
   const keepBusy = () =>
     Promise.all(Array.from({ length: 24 }, () => busy.coordinator.bucket('photos').head('missing')))

@@ -19,7 +19,13 @@ const sweepingOften = { partsGraceMs: 100, partsSweepEveryMs: 50 }
 
 async function start(plan: S3Plan = {}) {
   // Each needle draws its shard anew, and a node that has recovered is trusted at once.
-  const limits = { sameShardBytesMax: 0, knownPlaceMs: 0, nameIndexMs: 30_000, ...plan.limits }
+  const limits = {
+    sameShardBytesMax: 0,
+    knownPlaceMs: 0,
+    nodeRecoveryMs: 0,
+    nameIndexMs: 30_000,
+    ...plan.limits,
+  }
   const s3 = await smallS3({ nodesPerShard: [1, 1], lists: true, ...plan, limits })
   const { ask, coordinator, node, tree } = s3
   const describe = async () =>

@@ -15,7 +15,10 @@ test.each(['a newer model', 'another URL'])('a lease spares no query of a node w
   const leases = new ReadLeases({
     health: new NodeHealth(),
     watch: { snapshot: { shards: new Map() } } as unknown as ClusterWatch,
-    nodes: { post: () => Promise.resolve({ cursor: 1, sums, model: 7 }), getJson: vi.fn() },
+    nodes: {
+      post: () => Promise.resolve({ disk: { waitMs: 0, stalledMs: 0 }, cursor: 1, sums, model: 7 }),
+      getJson: vi.fn(),
+    },
     limits: { confirmedNamesMax: 10 },
     model,
   })

@@ -12,7 +12,13 @@ import { bytesOf, prepare } from '../../api/s3/signing.js'
 
 const minuteMs = 60_000
 const dayMs = 86_400_000
-const limits = { ...patientLimits, sizesEveryMs: 50, probeFailedEveryMs: 50, clockPollMs: 10_000 }
+const limits = {
+  ...patientLimits,
+  sizesEveryMs: 50,
+  probeFailedEveryMs: 50,
+  clockPollMs: 10_000,
+  versionRecordMs: 10_000,
+}
 
 async function twoShards(nodes = { 1: ['11'], 2: ['21'] }) {
   const cluster = await LocalCluster.start({ shards: nodes, capacityBytes: 2 ** 36 })

@@ -32,6 +32,7 @@ const weekMs = 7 * 86_400_000
 const limits = {
   ...patientLimits,
   probeFailedEveryMs: 20,
+  givenUpCopyRetryMs: 20,
   nodeRecoveryMs: 0,
   partsGraceMs: 20,
   nameIndexMs: 60_000,

@@ -1,4 +1,5 @@
 // In a server, the stores respond to the replicator without any wait. The reads of clients need turns of the event loop all the same.
+import { storeStats } from '@backpack/test-cluster/store-stats'
 import { Readable } from 'node:stream'
 import { expect, test } from 'vitest'
 import { compareShards } from '../../../src/repair/compare/compare-shards.js'
@@ -52,7 +53,7 @@ test('names that another shard lacks are looked up in many turns', async () => {
   const needle = { version: '0000000000010000', checksum: '00000000', tombstone: false }
   const { steps, step } = stepCounter()
   const nodes = {
-    getJson: async () => ({ tombstones: { safeBeforeMs: 0 } }),
+    getJson: async () => storeStats({ losses: [] }),
     getStream: async () => linesOf((at) => ({ name: `-/b/photos/${at}`, ...needle })),
     async lookUp() {
       step()

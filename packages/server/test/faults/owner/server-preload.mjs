@@ -13,6 +13,7 @@ import { setFlagsFromString } from 'node:v8'
 const limits = {
   restFactor: 1,
   knownPlaceMs: 500,
+  nodeRecoveryMs: 500,
   alertsEveryMs: 500,
   alertQuietMs: 5_000,
   heartbeatEveryMs: 6_000,

@@ -134,8 +134,11 @@ export class ImageService {
   #withinMemory(request: ImageRequest, result: ApiResponse): ApiResponse | Promise<ApiResponse> {
     const bytes = Buffer.isBuffer(result.body) ? result.body.length : 0
     if (bytes <= this.#core.limits.answerBufferBytesMax) return result
-    const { waitMs, shortWaitMs = waitMs } = this.#images.config.limits
-    const turn = this.#memory.takeInTurn(request.client, { amount: bytes, waitMs: shortWaitMs })
+    const { waitMs, shortWaitMs } = this.#images.config.limits
+    const turn = this.#memory.takeInTurn(request.client, {
+      amount: bytes,
+      waitMs: Math.min(waitMs, shortWaitMs),
+    })
     if (turn !== true) return this.#respondInTurn(request, turn, bytes, result.subject)
     return { ...result, onSent: () => this.#memory.give(request.client, bytes) }
   }

@@ -23,7 +23,10 @@ async function startServer() {
     ...{ ...anywhere, directory, log: silentLog, onFatal: () => undefined },
     store: { reserveBytes: 0 },
     access: { key, bucket: 'photos', publicRead: false },
-    images: { sizes: { thumb: 'w=20' }, limits: { workers: 1, workMs: 120_000, waitMs: 120_000 } },
+    images: {
+      sizes: { thumb: 'w=20' },
+      limits: { workers: 1, workMs: 120_000, waitMs: 120_000, shortWaitMs: 120_000 },
+    },
   })
   onTestFinished(close)
   await coordinator.whenReady()

@@ -25,7 +25,7 @@ const signed = (path: string, more = {}) => imageUrl(path, { w: 30, ...more }, {
 const shared = sharedFixture(async () => {
   const tokenFile = join(temporaryDirectory(), 'token')
   writeFileSync(tokenFile, token)
-  const images = { tokenFile, limits: { workers: 1, workMs: 120_000, waitMs: 120_000 } }
+  const images = { tokenFile, limits: { workers: 1, workMs: 120_000, waitMs: 120_000, shortWaitMs: 120_000 } }
   const buckets = { photos: { wendy: 2 }, blog: { wendy: 2, '*': 1 }, drafts: { wendy: 2 } }
   const s3 = await smallS3({ combined: true, buckets, options: { s3Domains: ['s3.test'], images } })
   const { tree, coordinator, outcome } = s3

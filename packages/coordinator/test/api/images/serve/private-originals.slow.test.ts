@@ -63,7 +63,7 @@ async function startServer(variants: string) {
       sizes: { thumb: 'w=20&h=20&fit=crop', large: 'w=70' },
       unresizable: 'original',
       tokenFile: join(folder, 'token'),
-      limits: { workers: 1, workMs: 120_000, waitMs: 120_000 },
+      limits: { workers: 1, workMs: 120_000, waitMs: 120_000, shortWaitMs: 120_000 },
     },
   })
   onTestFinished(close)
