@@ -121,7 +121,11 @@ describe('the record of current copies', () => {
   })
 
   test('can rely on a report that was requested before the pause', async () => {
-    const report = { cursor: 1, sums: Array.from({ length: leaseGroupCount }, () => 0) }
+    const report = {
+      cursor: 1,
+      disk: { waitMs: 0, stalledMs: 0 },
+      sums: Array.from({ length: leaseGroupCount }, () => 0),
+    }
     const leases = new ReadLeases(contextWith({ post: () => pause(1_200).then(() => report) }))
     expect(await leases.refresh(remote)).toBe(true)
   })
