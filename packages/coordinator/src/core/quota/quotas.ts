@@ -17,6 +17,8 @@ const slotMs = 20
 /** No estimate is older. */
 const rememberedMs = 60_000
 const searchedAtOnce = 8
+/** So many workers or coordinators may use up the same room. */
+const processesMax = 64
 
 /** What this process has admitted to one bucket. */
 interface Admitted {
@@ -190,8 +192,9 @@ export class Quotas {
     const size = this.#sizeOf(bucket)
     if (size === undefined) return false
     const unseenBytes = unseenBytesOf(admitted, size)
-    if (size.roomBytes > 0) return unseenBytes >= size.roomBytes
-    return size.trashBytes + unseenBytes > (bucket.quotaBytes ?? Infinity)
+    const { quotaBytes = Infinity } = bucket
+    if (size.roomBytes === 0) return size.trashBytes + unseenBytes > quotaBytes
+    return unseenBytes >= Math.min(size.roomBytes, Math.max(quotaBytes, size.roomBytes / processesMax))
   }
 
   #refusal({ name, quotaBytes = 0 }: NamedBucket): ClusterError {

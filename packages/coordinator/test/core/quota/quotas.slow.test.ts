@@ -99,3 +99,14 @@ test('a trash above the quota stops uploads only when the shards are nearly full
   await core.emptyTrash({ name: 'photos', namespace: 'photos' })
   await expect.poll(() => photos.put('a', kb(100))).toBeDefined()
 })
+
+test('two coordinators together stop the overwrites before any trash yields', async () => {
+  const { photos, another } = await withQuota(25_000, { capacityBytes: 1_000_000 })
+  const elsewhere = await another()
+  let count = 0
+  const error = await thrownBy(async () => {
+    for (; count < 60; count++) await (count % 2 === 0 ? photos : elsewhere).put('a', kb(25))
+  })
+  expect(error).toMatchObject({ ...refusal, message: expect.stringContaining('trash empty') as string })
+  expect(count).toBeLessThan(38)
+})
