@@ -99,6 +99,8 @@ test('a disk that has missed writes serves only the unchanged names, while the q
   expect([...targets]).toEqual(['/-/identity'])
   const { stdout } = await runHosted('backpack', ['status', '--json', '--file', directory])
   expect(JSON.parse(stdout)).toMatchObject({ servers: [{ state: 'down' }, { state: 'up' }] })
+  expect((await runHosted('backpack', ['compact', '--file', directory])).code).toBe(1)
+  expect([...targets]).not.toContain('/-/compact')
   await server.stop()
 
   rmSync(join(directory, 'queue'), { recursive: true })

@@ -11,6 +11,8 @@ import {
   showName,
 } from '@backpack/command-line'
 import { messageOf, type Secret } from '@backpack/protocol'
+import { HttpNodeClient } from '@backpack/store-client'
+import { anySignal } from '@backpack/system'
 import {
   type CompactionOptions,
   type CompactionReport,
@@ -25,6 +27,8 @@ import {
 import * as z from 'zod'
 import { clusterSecretOf, clusterShape } from '../cluster-options.js'
 import { readConfiguration, type Server, withServer } from '../with-server.js'
+
+const proofMsMax = 30_000
 
 const schema = z.object({ ...compactArguments, clusterSecretFile: pathArgument.optional(), ...clusterShape })
 
@@ -67,7 +71,9 @@ async function compactStores(
 ): Promise<StoreCompaction[]> {
   const results: StoreCompaction[] = []
   const errorOf = (status: number, text: string) => new Error(errorResponseText(status, text))
-  for (const { id, url, localDirectory: directory } of snapshot.servers.values()) {
+  await using client = new HttpNodeClient({ clusterSecret: secret })
+  for (const node of snapshot.servers.values()) {
+    const { id, url, localDirectory: directory } = node
     if (signal.aborted) break
     const name = nameOfStore(snapshot, 'Store', id)
     if (!settings.json) printLine(showName(snapshot.setup === 'daemons' ? `${name} (${url})` : name))
@@ -79,6 +85,8 @@ async function compactStores(
     const compact = (options: CompactionOptions) =>
       requestCompaction({ url: new URL(url), secret, errorOf }, options)
     try {
+      // requestCompaction() trusts its address, but another program may have the port of a missing store. This client demands a proof.
+      await client.getJson(node, '/-/stats', anySignal([signal, AbortSignal.timeout(proofMsMax)]))
       const ok = await compactAndReport(compact, { ...settings, onReport }, signal)
       results.push({ id, url, directory, ok, ...report })
     } catch (thrown) {
