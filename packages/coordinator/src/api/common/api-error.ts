@@ -40,6 +40,7 @@ export const apiStatuses = {
   SignatureDoesNotMatch: 403,
   NoSuchBucket: 404,
   NoSuchBucketPolicy: 404,
+  NoSuchPublicAccessBlockConfiguration: 404,
   NoSuchCORSConfiguration: 404,
   NoSuchKey: 404,
   NoSuchLifecycleConfiguration: 404,

@@ -16,7 +16,13 @@ import {
 import { completeMultipartUpload } from './operations/complete-upload.js'
 import { copyObject, copySourceHeader, uploadPartCopy } from './operations/copy-object.js'
 import { deleteObject, deleteObjects } from './operations/delete-objects.js'
-import { getBucketLocation, getBucketVersioning, headBucket } from './operations/fixed-responses.js'
+import {
+  deletePublicAccessBlock,
+  getBucketLocation,
+  getBucketVersioning,
+  getPublicAccessBlock,
+  headBucket,
+} from './operations/fixed-responses.js'
 import { getObject } from './operations/get-object.js'
 import { deleteBucketLifecycle, getBucketLifecycle, putBucketLifecycle } from './operations/lifecycle.js'
 import { listMultipartUploads, listObjects, listObjectVersions } from './operations/listings.js'
@@ -75,6 +81,7 @@ const ofBucket = routes({
   'GET cors': [getBucketCors, 'list'],
   'GET policy': [getBucketPolicy, 'list'],
   'GET policyStatus': [getBucketPolicyStatus, 'list'],
+  'GET publicAccessBlock': [getPublicAccessBlock, 'list'],
   PUT: [createBucket],
   'PUT acl': [putBucketAcl, 'manage', 'document'],
   'PUT policy': [putBucketPolicy, 'manage', 'document'],
@@ -83,6 +90,7 @@ const ofBucket = routes({
   'POST delete': limited('change each', [deleteObjects, 'write', 'document']),
   DELETE: [deleteBucket, 'manage'],
   'DELETE policy': [deleteBucketPolicy, 'manage'],
+  'DELETE publicAccessBlock': [deletePublicAccessBlock, 'manage'],
   'DELETE cors': [deleteBucketCors, 'manage'],
   'GET lifecycle': [getBucketLifecycle, 'list'],
   'PUT lifecycle': [putBucketLifecycle, 'manage', 'document'],

@@ -118,11 +118,12 @@ export const operations: readonly Operation[] = [
     op(`bucket GET ${word}`, 'read', ({ stored }) => ({ path: `/photos?${word}&prefix=${stored}` })),
   ),
   op('bucket GET scan', 'visit', () => ({ path: '/photos?scan=shards' }), { variant: 'shards' }),
-  ...['acl', 'cors', 'policy', 'policyStatus', 'lifecycle', 'tagging'].map((word) =>
+  ...['acl', 'cors', 'policy', 'policyStatus', 'publicAccessBlock', 'lifecycle', 'tagging'].map((word) =>
     op(`bucket GET ${word}`, 'no limits', () => ({ path: `/photos?${word}` }), { allowed: [404] }),
   ),
   op('bucket PUT', 'admin', () => ({ path: '/new-bucket' })),
   op('bucket DELETE', 'admin', () => ({ path: '/photos' })),
+  op('bucket DELETE publicAccessBlock', 'admin', () => ({ path: '/photos?publicAccessBlock' })),
   op('bucket PUT acl', 'admin', () => ({ path: '/photos?acl', headers: { 'x-amz-acl': 'public-read' } })),
   ...['policy', 'cors', 'lifecycle', 'tagging'].flatMap((word) => [
     op(`bucket PUT ${word}`, 'admin', () => ({ path: `/photos?${word}`, ...documentOf(tagging) })),

@@ -276,3 +276,14 @@ test('a record that an edit of 1.2.0 has outdated, or that is unreadable, is ign
   await bucket.putPolicy(readPublic)
   expect(await bucket.allowed()).toEqual(['public/a'])
 })
+
+test('a bucket has no block of public access, so removing it before a policy succeeds', async () => {
+  const { name } = await newBucket()
+  const { outcome } = await sharedS3()
+  const outcomes = ['DELETE', 'GET', 'PUT'].map((method) => outcome(`${method} /${name}?publicAccessBlock`))
+  expect(await Promise.all(outcomes)).toEqual([
+    '204',
+    '404 NoSuchPublicAccessBlockConfiguration',
+    '501 NotImplemented',
+  ])
+})
