@@ -1,16 +1,16 @@
 // `backpack restore --drill`: keeps the restored server from speaking for the original.
 import { FileTree, processActor, readCluster, removeEvents, removeOrigin } from '@backpack/cluster-model'
 import { alertVariables } from '@backpack/command-line'
-import { replacePrivateFile } from '@backpack/system'
 import { join } from 'node:path'
 import { dataFiles } from '../directory/data-directory.js'
+import { markDrill } from '../directory/drill-marker.js'
 import type { StartOptions } from '../options/start-options.js'
 
 const variables: readonly string[] = Object.values(alertVariables)
 
 /** Marks the directory, and removes the event targets and origins with their secrets. Returns sentences for whoever starts the drill. */
 export async function makeDrill(directory: string): Promise<string[]> {
-  await replacePrivateFile(join(directory, dataFiles.drill), '')
+  await markDrill(directory)
   await using tree = await FileTree.open({ path: join(directory, dataFiles.model) })
   const notes = ['This is a drill. It sends nothing to the application, and makes no backups.']
   const options = { actor: processActor('command') }

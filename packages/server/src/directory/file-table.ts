@@ -89,6 +89,7 @@ export const dataFileTable = {
   },
   drill: {
     ...ofServer,
+    takeover: 'rewrite',
     ifAbsent: 'The server is no drill',
     ifUnreadable: 'ignore',
     unknownEnds: 'Only its existence counts',

@@ -57,17 +57,18 @@ const pathOptions = new Set([...fileOptions, 'images-config', 'request-log', 'ba
 /** A server that loses one of these looks healthy until it is too late, so that raises an alarm. */
 const protectingOptions = ['backup-to', 'alert-url', 'heartbeat-url', 'images-config']
 
-/** What the environment has added to the command line. */
+/** What the environment and the data directory have added to the command line. */
 interface Resolved {
   readonly urls: AlertUrls
   readonly s3Domains: readonly string[]
   readonly bucket: string | undefined
+  readonly isDrill: boolean
 }
 
 /** `given` has the checked arguments by their names in camel case. Undefined if the image configuration is invalid, which ends the start. */
 export async function describeStart(
   given: unknown,
-  { urls, s3Domains, bucket }: Resolved,
+  { urls, s3Domains, bucket, isDrill }: Resolved,
 ): Promise<StartOptions | undefined> {
   const values: Record<string, unknown> = {
     ...(given as object),
@@ -98,7 +99,7 @@ export async function describeStart(
     ...(isOffSite ? ['AWS_ACCESS_KEY_ID', 'AWS_SECRET_ACCESS_KEY'] : []),
     ...(isOffSite && values['backupKeyFile'] === undefined ? ['BACKPACK_BACKUP_KEY'] : []),
   ]
-  const record: StartOptions = { format: 1, options, bucket, secrets }
+  const record: StartOptions = { format: 1, options, bucket, secrets, ...(isDrill && { isDrill }) }
   const file = optionIn(record, 'images-config')?.value
   if (file === undefined) return record
   return readImageSettings(file).then(

@@ -19,6 +19,8 @@ export interface StartOptions {
   readonly images?: Readonly<Record<string, unknown>> | undefined
   /** Only after a restore: where the original backed up to. */
   readonly formerTarget?: string | undefined
+  /** The server is a drill, so a takeover of its disks makes one too. */
+  readonly isDrill?: true | undefined
   /** Kept until a start has them again, or the owner dismisses the alarm. */
   readonly dropped?: readonly DroppedOption[] | undefined
 }
@@ -34,6 +36,7 @@ const schema: z.ZodType<StartOptions> = z.object({
   secrets: z.array(z.string().regex(/^[A-Z_]+$/)),
   images: z.record(z.string(), z.unknown()).optional(),
   formerTarget: z.string().optional(),
+  isDrill: z.literal(true).optional(),
   dropped: optionsSchema.optional(),
 })
 

@@ -126,7 +126,12 @@ export async function runStart(given: unknown, signal: AbortSignal): Promise<num
     backups: isSilent ? [] : await schedulesOf(given, directory, signal),
     clusterSecret: await readClusterSecret(options.clusterSecretFile),
     ...notifyOptionsOf(urls),
-    startOptions: await describeStart(given, { urls, s3Domains: options.s3Domain, bucket: access.bucket }),
+    startOptions: await describeStart(given, {
+      urls,
+      s3Domains: options.s3Domain,
+      bucket: access.bucket,
+      isDrill: isSilent,
+    }),
     onNote: printNote,
     onProgress: (line: string) => printNote(showName(line)),
     signal,

@@ -34,6 +34,7 @@ import { existsSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import * as z from 'zod'
 import { dataFiles, keepClusterSecret } from '../directory/data-directory.js'
+import { markDrill } from '../directory/drill-marker.js'
 import { openServerTree, recordOrigin } from '../directory/server-tree.js'
 import { type DiskSurvey, surveyDisks } from '../directory/survey-disks.js'
 import { costOfMissedWrites, refuse } from './operator-messages.js'
@@ -243,6 +244,7 @@ async function takeOver(
   for (const store of placed) await writeModelCopy(store.directory, { ...copy, ...identity })
   await keepClusterSecret(directory, new Secret(randomBytes(32).toString('hex')))
   await writeImageSettings(directory, inherited)
+  if (inherited?.isDrill) await markDrill(directory)
   await writeFormerAddresses(
     directory,
     placed.flatMap(({ formerUrl }) => formerUrl ?? []),
