@@ -87,7 +87,6 @@ const exceptions: Record<string, string> = {
   'judgeSpace --reserve-bytes': 'It is an option of the store that is examined',
   'judgeMemory --redis': 'It is an option of the store that is examined',
   'noDeleteAdvice --no-delete': 'It describes a key, as `key create` has made it',
-  'refuseTrashLoss --force': 'Where a command lacks the option, the message names one that has it',
   'requireConsent --yes': 'Only the commands that have the option have something to ask',
   'describeHidden --hidden-images': 'Only an import from a directory has hidden files',
   'describeHidden --no-exclude-hidden': 'Only an import from a directory has hidden files',

@@ -1,6 +1,13 @@
 // Copies get only current objects, so the trash from before a store has joined leaves with the older stores.
-import { type EditOptions, readRemovedBuckets, type ServerNode, type Shard } from '@backpack/cluster-model'
+import {
+  type ClusterSnapshot,
+  type EditOptions,
+  readRemovedBuckets,
+  type ServerNode,
+  type Shard,
+} from '@backpack/cluster-model'
 import { CliError, showName } from '@backpack/command-line'
+import { effectiveRetention } from '@backpack/protocol'
 import { historyReportSchema, HttpNodeClient } from '@backpack/store-client'
 import * as z from 'zod'
 import { type Server, type ServerArguments, withServer } from '../with-server.js'
@@ -14,13 +21,15 @@ interface LeavingStore {
   readonly trashLostUntilMs: number | undefined
 }
 
+export type ForcingArguments = ServerArguments & { readonly force: boolean }
+
 /** Throws CliError if a disk that works may have the last copy of a version that can be restored now. */
 export async function refuseTrashLoss(
   { signal }: Pick<EditOptions, 'signal'>,
   { place, shard, works, trashLostUntilMs }: LeavingStore,
-  args: ServerArguments & { readonly force?: boolean },
+  args: ForcingArguments,
 ): Promise<void> {
-  if (!works || shard === undefined || trashLostUntilMs === undefined || args.force === true) return
+  if (!works || shard === undefined || trashLostUntilMs === undefined || args.force) return
   const findVersion = async (server: Server) => {
     const core = await server.core()
     const untilMs = (await core.versionTimes()).versionMsAt(trashLostUntilMs)
@@ -41,9 +50,31 @@ export async function refuseTrashLoss(
   throw new CliError(
     `The trash is not copied, and ${place} may have the last copy of deleted or overwritten photos, such as ${showName(found)}.`,
     {
-      advice: `Nothing was changed. Keep it in shard ${shard.id} until they have left the trash. A new one can be added meanwhile. To give them up, ${args.force === undefined ? 'use `backpack disk replace`' : 'repeat this'} with --force.`,
+      advice: `Nothing was changed. Keep it in shard ${shard.id} until they have left the trash. A new one can be added meanwhile. To give them up, repeat this with --force.`,
     },
   )
+}
+
+/** Like refuseTrashLoss(), for a store that works. It asks the `survivors`, which must run. */
+export async function refuseTrashLossOfServer(
+  options: Pick<EditOptions, 'signal'>,
+  {
+    id,
+    shard,
+    survivors,
+    retention,
+  }: Pick<ClusterSnapshot, 'retention'> & {
+    readonly id: string
+    readonly shard: Shard
+    readonly survivors: readonly ServerNode[]
+  },
+  args: ForcingArguments,
+): Promise<void> {
+  const { keepDeletedMs } = effectiveRetention(retention)
+  if (keepDeletedMs === undefined || args.force) return
+  const sinceMs = await queryTrashSinceMs(survivors)
+  const trashLostUntilMs = sinceMs > Date.now() - keepDeletedMs ? sinceMs : undefined
+  await refuseTrashLoss(options, { place: `server ${id}`, shard, works: true, trashLostUntilMs }, args)
 }
 
 /** Since when one of these running stores has the trash. A repair must have compared them, because it tells them their gaps. */
@@ -58,5 +89,5 @@ export async function queryTrashSinceMs(nodes: readonly ServerNode[]): Promise<n
       ...Object.values(missed).map(({ fromMs, untilMs }) => (fromMs === 0 ? untilMs : 0)),
     )
   }
-  return Math.min(...(await Promise.all(nodes.map(sinceMsOf))))
+  return Math.min(Date.now(), ...(await Promise.all(nodes.map(sinceMsOf))))
 }

@@ -20,6 +20,7 @@ import { queryStats } from '../../disks/query-stats.js'
 import { costOfMissedWrites } from '../../takeover/operator-messages.js'
 import { readEpochRecord } from '../../takeover/server-identity.js'
 import { choosePromotion, chooseRestored, type Promotion } from './promote-copies.js'
+import { queryTrashSinceMs } from './refuse-trash-loss.js'
 import { diskResponseMs } from './survey-disks.js'
 
 interface Server {
@@ -154,12 +155,17 @@ export async function findTrashLoss(
   const { snapshot, directory } = server
   const { keepDeletedMs } = effectiveRetention(snapshot.retention)
   if (keepDeletedMs === undefined) return undefined
-  // The ages of disks on other machines are unknown here. Ids rise, so a lower one has joined earlier.
+  // Ids rise, so a lower one has joined earlier.
   const isElsewhere = (id: string) =>
     snapshot.servers.get(id)?.machine && snapshot.servers.get(id)?.localDirectory === undefined
   if (isElsewhere(leavingId) && survivors.some((id) => Number(id) < Number(leavingId))) return undefined
   const createdAtMs = (id: string) => createdAtMsOf(snapshot.servers.get(id), directory)
-  const sinceMs = Math.min(Date.now(), ...(await Promise.all(survivors.map(createdAtMs))))
+  const sinceMsOf = (id: string) => {
+    const node = snapshot.servers.get(id)
+    if (node === undefined || node.localDirectory !== undefined) return createdAtMs(id)
+    return queryTrashSinceMs([node]).catch(() => Date.now())
+  }
+  const sinceMs = Math.min(Date.now(), ...(await Promise.all(survivors.map(sinceMsOf))))
   const neededMs = Math.max(Date.now() - keepDeletedMs, (await createdAtMs(leavingId)) + 1_000)
   if (survivors.length > 0 && sinceMs <= neededMs) return undefined
   return (await hasWholeHistory(server, shard, survivors)) ? undefined : sinceMs

@@ -13,10 +13,9 @@ import {
   type Shard,
 } from '@backpack/cluster-model'
 import { CliError, exitCodes, parseArguments, wholeNumberArgument } from '@backpack/command-line'
-import { effectiveRetention } from '@backpack/protocol'
 import { sleep } from '@backpack/system'
 import { coreShape } from '../cluster-options.js'
-import { queryTrashSinceMs, refuseTrashLoss } from '../disks/refuse-trash-loss.js'
+import { refuseTrashLossOfServer } from '../disks/refuse-trash-loss.js'
 import { requireLeader } from '../repair/find-leader.js'
 import { followRepairs } from '../repair/follow-repairs.js'
 import { ProgressLines, renderProgress, renderResult } from '../repair/render-repair.js'
@@ -60,13 +59,9 @@ export function runServerDrain(given: unknown, signal: AbortSignal): Promise<num
       printReport({ ...planned, done: [...planned.done, ...found] }, args)
       return (compared?.nodesEqual ?? compared?.equal) === true ? exitCodes.done : exitCodes.failed
     }
-    const checkTrash = async () => {
-      const { keepDeletedMs } = effectiveRetention(model.retention)
-      if (keepDeletedMs === undefined || args.force) return
-      const sinceMs = await queryTrashSinceMs(shard.nodes.filter((node) => node.id !== id))
-      const trashLostUntilMs = sinceMs > Date.now() - keepDeletedMs ? sinceMs : undefined
-      await refuseTrashLoss(context, { place: `server ${id}`, shard, works: true, trashLostUntilMs }, args)
-    }
+    const survivors = shard.nodes.filter((node) => node.id !== id)
+    const checkTrash = () =>
+      refuseTrashLossOfServer(context, { id, shard, survivors, retention: model.retention }, args)
     const { begun, ended } = await drainServer(
       tree,
       { id, shard: shard.id, copiesMin },

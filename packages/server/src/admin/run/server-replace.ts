@@ -12,24 +12,30 @@ import { type Secret, detailOf, lineageTarget } from '@backpack/protocol'
 import { anySignal } from '@backpack/system'
 import { existsSync, statSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
-import { type ClusterArguments, clusterAddress, clusterSecretOf } from '../cluster-options.js'
+import { clusterAddress, clusterSecretOf, coreShape } from '../cluster-options.js'
 import { entriesOf } from '../../directory/data-directory.js'
 import { whyAbsent } from '../../disks/inspect-disk.js'
 import { readEpochRecord } from '../../takeover/server-identity.js'
 import { expectEmptyStore } from '../disks/expect-empty-store.js'
 import { planReplacement } from '../disks/plan-replacement.js'
 import { findLoss, findTrashLoss, warnOfTrash } from '../disks/what-only-disk-has.js'
-import { refuseTrashLoss } from '../disks/refuse-trash-loss.js'
+import {
+  type ForcingArguments,
+  refuseTrashLoss,
+  refuseTrashLossOfServer,
+} from '../disks/refuse-trash-loss.js'
 import { readLeader } from '../repair/find-leader.js'
 import { editShape, runEdits } from '../run-edit.js'
+import { queryNodes } from '../status/query-nodes.js'
 import { HttpNodeClient, type StoreNode } from '@backpack/store-client'
 import * as z from 'zod'
 
 const schema = z.object({
   id: z.string(),
   url: z.string(),
-  clusterSecretFile: z.string().optional(),
+  force: z.boolean(),
   ...editShape,
+  ...coreShape,
 })
 
 const timeoutMs = 3_000
@@ -53,7 +59,7 @@ export async function runServerReplace(given: unknown, signal: AbortSignal): Pro
   }
   const clusterSecret = await clusterSecretOf(args)
   return runEdits(args, signal, [
-    (tree, options) => replace(tree, { id, url }, { ...options, signal, clusterSecret }),
+    (tree, options) => replace(tree, { id, url, args }, { ...options, signal, clusterSecret }),
   ])
 }
 
@@ -63,7 +69,7 @@ async function replaceLocalDisk(
     id,
     directory,
     args,
-  }: { readonly id: string; readonly directory: string; readonly args: ClusterArguments },
+  }: { readonly id: string; readonly directory: string; readonly args: ForcingArguments },
   options: EditOptions,
 ): Promise<EditReport> {
   await replaceDisk(tree, { id, directory }, { dryRun: true })
@@ -131,10 +137,10 @@ async function findWorkingStores(nodes: Shard['nodes'], directory: string): Prom
 
 async function replace(
   tree: ClusterTree,
-  { id, url }: { readonly id: string; readonly url: string },
+  { id, url, args }: { readonly id: string; readonly url: string; readonly args: ForcingArguments },
   options: EditOptions & { readonly signal: AbortSignal; readonly clusterSecret: Secret | undefined },
 ): Promise<EditReport> {
-  const { setup, servers, shards } = await readCluster(tree)
+  const { setup, servers, shards, retention, dataDirectory = '.' } = await readCluster(tree)
   // Errors in the request itself are reported before any store is queried.
   const planned = await replaceServer(tree, { id, url }, { dryRun: true })
   const old = servers.get(id)
@@ -163,6 +169,13 @@ async function replace(
     warnings.push(
       `The store at ${url} is not empty: its photos will be copied to the other servers of the shard`,
     )
+  }
+  const isWorkingDisk =
+    old?.localDirectory !== undefined && (await findWorkingStores([old], dataDirectory)).length > 0
+  if (shard !== undefined && (isWorkingDisk || oldResponse !== 'silent')) {
+    const states = await queryNodes(shard.nodes, options.signal)
+    const survivors = shard.nodes.filter((node) => node.id !== id && states.get(node.id) !== 'down')
+    await refuseTrashLossOfServer(options, { id, shard, survivors, retention }, args)
   }
   if (oldResponse !== 'silent')
     warnings.push(

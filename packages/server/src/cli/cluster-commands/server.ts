@@ -36,6 +36,17 @@ const listCommand: Command = {
   load: async () => (await import('../../admin/run/server.js')).runServerList,
 }
 
+const leavingOptions = {
+  force: {
+    type: 'boolean',
+    default: false,
+    describe: 'Give up the restorable photos that only the trash of this server has',
+  },
+  ...clusterSecretOption,
+  ...redisAccessOptions,
+  ...editOptions,
+} as const
+
 const replaceCommand: Command = {
   usage: 'replace <id> <url>',
   describe: 'Replace a server with a new, empty machine or disk',
@@ -47,7 +58,7 @@ const replaceCommand: Command = {
         'The URL of the new store, such as http://three:10001, or an empty directory to replace a disk of `backpack start`',
     },
   },
-  options: { ...clusterSecretOption, ...editOptions },
+  options: leavingOptions,
   examples: [
     ['$0 server replace 4 http://three:10004', 'Replace a server whose disk or machine has failed'],
     ['$0 server replace 2 /mnt/new', 'Replace a failed disk of `backpack start`'],
@@ -68,14 +79,7 @@ const drainCommand: Command = {
       default: '2',
       describe: 'The minimum number of servers that must remain in the shard',
     },
-    force: {
-      type: 'boolean',
-      default: false,
-      describe: 'Give up the restorable photos that only the trash of this server has',
-    },
-    ...clusterSecretOption,
-    ...redisAccessOptions,
-    ...editOptions,
+    ...leavingOptions,
   },
   examples: [
     ['$0 server drain 4', 'Drain server 4, so that it can be removed'],
