@@ -56,6 +56,11 @@ async function expectEqual(nodes: readonly StoreNode[]): Promise<void> {
 }
 
 /** A node that responds through `listener`. */
+function emptyDigest(target: string): string {
+  const none = { count: 0, sum: '0'.repeat(16) }
+  return target.includes('total=1') ? `${JSON.stringify({ buckets: 1, live: none, tombstones: none })}\n` : ''
+}
+
 async function falseNode(id: string, listener: RequestListener): Promise<ServerNode> {
   const port = await listenOnFreePort(createServer(listener))
   return { id, host: '127.0.0.1', port, url: `http://127.0.0.1:${port}` }
@@ -316,10 +321,7 @@ test.each([
   const nodes = await startNodes(2)
   await putOn(nodes, 'a', 'x', hoursAgo(1))
   const broken = await falseNode('9', (request, response) => {
-    if (request.url?.startsWith('/-/digest?') === true) {
-      response.end()
-      return
-    }
+    if (request.url?.startsWith('/-/digest?') === true) return void response.end(emptyDigest(request.url))
     const line = JSON.stringify({
       name: 'evil',
       version: 'f'.repeat(16),
@@ -369,10 +371,7 @@ test('a listing of far more names than its digest counted is not held in memory'
   const version = hoursAgo(1)
   await putOn(nodes, 'a', 'x', version)
   const endless = await falseNode('9', (request, response) => {
-    if (request.url?.startsWith('/-/digest?') === true) {
-      response.end()
-      return
-    }
+    if (request.url?.startsWith('/-/digest?') === true) return void response.end(emptyDigest(request.url))
     const entry = (number: number) => ({
       name: 'a',
       version: version.toString(16).padStart(16, '0'),

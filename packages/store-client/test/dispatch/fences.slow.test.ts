@@ -45,10 +45,10 @@ describe.each([
     )
     const node = { id: '1', url: proxy.url, storeUuid: store.store.uuid }
     const clusterSecret = daemon.clusterSecret === undefined ? undefined : new Secret(secretText)
-    async function clientWith(model: number | undefined, onNewerModel = (_: number) => {}) {
+    async function clientWith(model: number | undefined | (() => number), onNewerModel = (_: number) => {}) {
       const client = openClient({
         clusterSecret,
-        fences: new StoreFences({ model: () => model, onNewerModel }),
+        fences: new StoreFences({ model: typeof model === 'function' ? model : () => model, onNewerModel }),
       })
       await client.getJson(node, '/-/stats')
       return client
@@ -126,7 +126,10 @@ describe.each([
 
   test('a read does not raise the model', async () => {
     const { store, node, clientWith } = await setUp()
-    await (await clientWith(9)).head(node, path)
+    let model = 0
+    const client = await clientWith(() => model)
+    model = 9
+    await client.head(node, path)
     expect(store.store.fences.report().model).toBe(0)
   })
 

@@ -35,6 +35,7 @@ export class StoreFiles {
   model = 0
   changedAtMs = 0
   tombstonesSafeBeforeMs = 0
+  retentionRevision = 0
 }
 
 export interface StoreModelOptions {

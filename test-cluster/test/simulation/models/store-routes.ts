@@ -68,6 +68,11 @@ const routes: Readonly<Record<string, Route>> = {
     files.tombstonesSafeBeforeMs = Math.max(files.tombstonesSafeBeforeMs, Number(query.get('safeBefore')))
     return jsonResponse({ safeBeforeMs: files.tombstonesSafeBeforeMs })
   },
+  'POST /-/retention': ({ store: { files }, body }) => {
+    const { retention } = JSON.parse(body.toString()) as { retention: { revision: number } | null }
+    files.retentionRevision = retention?.revision ?? 0
+    return jsonResponse({ retention })
+  },
   'GET /-/losses': () => jsonResponse({ losses: [] }),
   'POST /-/history-gap': () => jsonResponse({}),
   'GET /-/names': async ({ store, query }) => responseOf(200, await listNames(store, query)),
@@ -228,6 +233,7 @@ function statsOf({ files, disk, fences }: StoreModel): object {
     keyMap: { names: needles.length, tombstones: needles.filter(({ data }) => data === undefined).length },
     highestVersionMs: Math.max(0, ...needles.map(({ version }) => Number(version >> 16n))),
     tombstonesSafeBeforeMs: files.tombstonesSafeBeforeMs,
+    retention: { yields: false, guaranteedMs: 0, revision: files.retentionRevision, isAwaited: false },
     diskLoad: disk.report(),
     fences: fences.report(),
     features: supportedFeatures,

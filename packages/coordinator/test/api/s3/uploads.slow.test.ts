@@ -134,7 +134,7 @@ describe.each([true, false])('with fast path: %s', (fastLane) => {
         .soft(await outcome('PUT /photos/cat', { ...sent, body: 'meow'.repeat(words) }), name)
         .toBe(expected)
     expect(await storedNames()).toEqual([])
-    for (const name of ['body_memory_bytes', 'spool_files', 'uploads_under_way', 'files_failed'])
+    for (const name of ['body_memory_bytes', 'spool_files', 'uploads_under_way', 'files_failed_total'])
       await expect.poll(metrics).toContain(`_${name} 0\n`)
   })
 

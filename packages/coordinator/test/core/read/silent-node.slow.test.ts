@@ -2,6 +2,7 @@
 import { send } from '@backpack/test-cluster/http-request'
 import { listenOnFreePort } from '@backpack/test-cluster/listen-on-free-port'
 import { smallCluster } from '@backpack/test-cluster/small-cluster'
+import { storeStats } from '@backpack/test-cluster/store-stats'
 import { createServer } from 'node:http'
 import { expect, test } from 'vitest'
 import { coordinatorLimits } from '../../../src/core/limits.js'
@@ -14,7 +15,8 @@ async function clusterWithSilentNode() {
   let isSilent = false
   const silent = createServer(({ url = '' }, response) => {
     // A write needs the node's statistics first, so the node falls silent with the first request for a photo.
-    if (url === '/-/stats' && !isSilent) response.setHeader('content-type', 'application/json').end('{}')
+    if (url === '/-/stats' && !isSilent)
+      response.setHeader('content-type', 'application/json').end(JSON.stringify(storeStats()))
     if (url === '/-/live' || url === '/-/stats') return
     isSilent = true
     requests.push(url)

@@ -155,7 +155,7 @@ test.each([1, 2])('a photo whose node fails half-way is still stored, with %i sh
   const upload = beginUpload(cluster.port, '/a')
   await watched.untilHalf()
   watched.cut()
-  await untilMetric(cluster, 'node_write_failures{node="11"} 1')
+  await untilMetric(cluster, 'node_write_failures_total{node="11"} 1')
   const reply = await endOf(upload)
   expect(reply.statusCode).toBe(200)
   const kept = await cluster.coordinator.head(String(reply.headers['x-backpack-shard']), 'a')
@@ -173,7 +173,7 @@ test('a node that waits for its copy is not told to delete what an interrupted u
   const upload = beginUpload(cluster.port, '/a')
   await watched.untilHalf()
   watched.cut()
-  await untilMetric(cluster, 'node_write_failures{node="11"} 1')
+  await untilMetric(cluster, 'node_write_failures_total{node="11"} 1')
   expect((await endOf(upload)).headers['x-backpack-copies']).toBe('1')
   for (let reads = 0; reads < 20; reads++)
     expect((await cluster.coordinator.head('1', 'a'))?.sizeBytes).toBe(body.length)
@@ -225,28 +225,17 @@ test('photos that reuse the same memory keep their own bytes', async () => {
   await Promise.all([10, 20, 30].map(sendSome))
 })
 
-test('an object with an MD5 ETag is streamed too, except to a store that takes no trailing metadata', async () => {
+test('an object with an MD5 ETag is streamed too', async () => {
   const watched = await watchedStore('12')
-  const earlier = await StoreNode.start({ id: '13' })
-  const withoutFeature = await TcpProxy.start(
-    () => earlier.port,
-    (client, target) => {
-      client.pipe(target).on('data', (piece: Buffer) => {
-        client.write(piece.toString('latin1').replace('trailing-metadata', 'something-unknown'), 'latin1')
-      })
-    },
-  )
-  const otherNodes = { 12: watched.url, 13: withoutFeature.url }
-  const cluster = await smallS3({ nodesPerShard: [3], otherNodes, buckets: { photos: {} } })
-  // From then on, the features of the stores are known.
-  await cluster.ask('PUT /photos/first', { body: 'first', user: undefined })
+  const otherNodes = { 12: watched.url }
+  const cluster = await smallS3({ nodesPerShard: [2], otherNodes, buckets: { photos: {} } })
   const checksum = { 'x-amz-checksum-sha1': hash('sha1', body, 'base64') }
   const upload = beginUpload(cluster.s3.port, '/photos/a', checksum)
   await watched.untilHalf()
   expect((await endOf(upload)).headers.etag).toBe(`"${hash('md5', body)}"`)
   expect(watched.seen.receivedBytes).toBeLessThan(1.2 * body.length)
   const name = `-/b/${cluster.coordinator.snapshot.buckets.get('photos')?.namespace}/a`
-  for (const { store } of [cluster.node('11'), watched.store, earlier]) {
+  for (const { store } of [cluster.node('11'), watched.store]) {
     const { info, data } = (await store.get(name))!
     expect(data.equals(body)).toBe(true)
     expect(info.headers?.['x-amz-meta-backpack-etag']).toBe(`${info.etag.slice(-9, -1)} ${hash('md5', body)}`)

@@ -121,6 +121,8 @@ test('status shows what a coordinator reports', async () => {
   const alarm = { code: 'OF_LATER', severity: 'info', sinceMs: 0, message: 'It rains', remedy: 'Wait.' }
   const reply = {
     alarms: [alarm],
+    variantRequests: { hits: 0, misses: 0 },
+    imageProblems: [],
     underReplicated: 7,
     shards: [{ id: '1', underReplicated: 7, repair: null }],
   }
