@@ -66,7 +66,7 @@ const recordsCodec = jsonCodec(z.object({ format: z.literal(1), targets: z.array
 export type BackupRecord = z.output<typeof recordSchema>
 
 export const backupRecordsCodec: ZnodeCodec<BackupRecord[]> = {
-  // A migration by version 1.5.0 leaves an empty znode if the server has no backup.
+  // An empty znode is a stored form of no records.
   decode: (path, data) => (data.length === 0 ? [] : recordsCodec.decode(path, data).targets),
   encode: (targets) => recordsCodec.encode({ format: 1, targets }),
 }

@@ -110,7 +110,7 @@ export interface AnonymousAccess extends PublicAccess {
 
 /** The sources of a bucket's anonymous access, except its public variants. Anybody may do what any of them grants. */
 export interface PublicGrants {
-  /** It has no `text` if version 1.2.0 granted the access, or if an operator has withdrawn a part of it. */
+  /** It has no `text` if the text was not recorded, or if an operator has withdrawn a part of it. */
   readonly policy?: { readonly text?: string | undefined; readonly access: AnonymousAccess } | undefined
   /** Clients set the first two, by the names of the last two. Those also allow reading every object, and are only kept. */
   readonly acl?: 'list' | 'list-write' | 'public-read' | 'public-read-write' | undefined
@@ -201,7 +201,7 @@ export interface BucketOrigin {
   readonly allowsPartialListings: boolean
   /** @internal How many files the origin has according to the last command. It replaces the highest count so far. */
   readonly expectedFiles?: number | undefined
-  /** @internal Not set for a move that version 1.4.0 has begun. Every upload and delete of such a move supersedes the origin's file, even a later one. */
+  /** @internal Without it, every upload and delete supersedes the origin's file, even a later one. */
   readonly comparesDates?: boolean | undefined
   /** Set once the background copy has ended. Reads then fetch only names that the origin may not have listed. */
   readonly copiedAtMs?: number | undefined
@@ -234,11 +234,9 @@ export interface BucketSettings {
   readonly cors: readonly CorsRule[]
   readonly tags?: readonly Tag[] | undefined
   readonly lifecycle?: readonly LifecycleRule[] | undefined
-  /** Set before the first object gets tags, in a bucket that 1.1.0 could still serve. */
-  readonly hasObjectTags?: true | undefined
   /** The ETags that new objects have in S3 and the image server. Default: those of the stores, which are opaque. */
   readonly etags?: 'md5' | undefined
-  /** The name of the watermark on its public variants. It is not in `publicVariants`, where version 1.4.0 accepts no other field. */
+  /** The name of the watermark on its public variants. */
   readonly requiredMark?: string | undefined
   /** Uploads are refused if the objects and the unfinished uploads would have more bytes. Only the operator sets it. */
   readonly quotaBytes?: number | undefined
@@ -262,8 +260,6 @@ export interface NamedBucket extends BucketSettings {
   readonly name: string
   /** The stores keep its photos under this. A later bucket with the same name gets another one. */
   readonly namespace: string
-  /** The features that it requires and this version lacks. Unless it is empty, the bucket must not be used. */
-  readonly unsupportedFeatures: readonly string[]
   /** Set while it is closed to uploads, because it is being deleted. */
   readonly closingId?: string | undefined
   readonly shards: readonly Shard[]
@@ -309,6 +305,8 @@ export interface DaemonEntry {
   /** Undefined also if it is a loopback address of another machine. */
   readonly url: string | undefined
   readonly packageVersion: string
+  /** @internal Its protocol number. */
+  readonly protocol?: number | undefined
   /** The id of the member that runs it. */
   readonly machine?: string | undefined
 }

@@ -12,7 +12,7 @@ const keptMs = 30 * 86_400_000
 
 const uploadSchema = z.object({ namespace: z.string(), key: z.string(), uploadedAtMs: z.number() })
 export const privateUploadsCodec = jsonCodec(
-  // Version 1.5.0 takes every entry of `uploads` for a private one, so the others have a list of their own.
+  // `uploads` has those that asked for a private ACL.
   z.object({
     format: z.literal(1),
     uploads: z.array(uploadSchema),

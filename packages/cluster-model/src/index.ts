@@ -229,7 +229,7 @@ export {
 } from './znode-codec.js'
 export { type NamedStores, nameOfStore } from './name-of-store.js'
 export { type KeyActivity, keyActivityCodec, keyIdOf, readKeyActivity } from './key-activity.js'
-export { type MassDeletion, withThreshold } from './schema/mass-deletion-schema.js'
+export type { MassDeletion } from './schema/mass-deletion-schema.js'
 export {
   clusterIdOf,
   describeShortfall,
@@ -281,7 +281,6 @@ export {
   readDiskRecords,
   unansweredDoubtOf,
 } from './copies/disk-records.js'
-export { hasOlderRelease, hasOlderReleaseRun } from './copies/older-releases.js'
 export {
   copyEntryOf,
   keepsCopyRecord,
@@ -290,3 +289,5 @@ export {
   shardCopiesOf,
   siblingsAheadOf,
 } from './copies/shard-copies.js'
+export { judgeCopyRecord, migrateConfiguration, migratedText } from './migrate-configuration.js'
+export { describeOwnProcess, refuseOtherProtocols } from './running-processes.js'

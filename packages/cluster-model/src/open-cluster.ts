@@ -2,6 +2,8 @@
 import type { DaemonLog, RedisAccess } from '@backpack/system'
 import * as z from 'zod'
 import { serveConfirmations } from './watch/confirm-edits.js'
+import { migrateConfiguration } from './migrate-configuration.js'
+import { refuseOtherProtocols } from './running-processes.js'
 import { LocalQueue } from './queue/local/local-queue.js'
 import type { ReplicationQueue } from './queue/replication-queue.js'
 import { redisAccessSchema } from './schema/option-schemas.js'
@@ -12,7 +14,7 @@ import { type ClusterWatch, watchCluster } from './watch/watch-cluster.js'
 /** Closers are called in the reverse order of opening. */
 export type Closer = () => Promise<void> | void
 
-/** Where the model and the queue are, as an option of a daemon. A program that passes an open one must close it itself. */
+/** Where the model and the queue are, as an option of a daemon. A program that passes an open one must migrate and close it itself. */
 export interface ClusterPlace {
   readonly cluster: TreeAddress | ClusterTree
   /** Undefined: the queue is on the Redis servers that the model names. */
@@ -48,7 +50,7 @@ export const clusterPlaceShape = {
 }
 
 /**
- * Resolves when the model has been read. `closers` close what was opened here, also after an error. Throws TREE_AWAY,
+ * Resolves when the model has been read. `closers` close what was opened here, also after an error. Throws TREE_AWAY, PROTOCOL_MISMATCH,
  * CLIENT_MISSING (the native ZooKeeper client is required and does not load), QUEUE_LOCKED (another process uses the directory).
  */
 export async function openCluster(
@@ -56,7 +58,11 @@ export async function openCluster(
   closers: Closer[],
 ): Promise<OpenCluster> {
   const tree = 'watchNode' in cluster ? cluster : await openTree(cluster, { log })
-  if (tree !== cluster) closers.push(() => tree.close())
+  if (tree !== cluster) {
+    closers.push(() => tree.close())
+    await migrateConfiguration(tree)
+  }
+  await refuseOtherProtocols(tree)
   const watch = await watchCluster(tree)
   closers.push(() => watch.close())
   closers.push(await serveConfirmations(tree, watch))

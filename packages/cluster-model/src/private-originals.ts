@@ -42,7 +42,7 @@ export function exposuresOf(name: string, entry: BucketEntry, program: string): 
 
 /**
  * All that an edit may not combine with such a setting: the exposures, and listings, which show the name, size and MD5 of each
- * original. Version 1.2.0 accepted those, so daemons still serve them. `what` completes "anybody can".
+ * original. Daemons still serve a listing that is stored. `what` completes "anybody can".
  */
 export function conflictsOf(
   name: string,
@@ -67,7 +67,7 @@ export function conflictsOf(
   ]
 }
 
-/** The entry as daemons apply it. No edit of this version writes a contradiction, but an earlier version or a text editor can. */
+/** The entry as daemons apply it. No edit writes a contradiction, but a text editor can. */
 export function withoutExposures(entry: BucketEntry): BucketEntry {
   const { acl, publicAccess, publicVariants } = entry
   if (!excludesPublicAccess(entry)) return entry

@@ -29,7 +29,7 @@ export function accessOfEntry({ acl, publicAccess }: BucketEntry): AnonymousAcce
   return joinAccess(anybodyIn(acl), publicAccess)
 }
 
-/** Version 1.2.0 changes the access and leaves the record as it is, so a record counts only while it adds up to the access. */
+/** The access is what daemons enforce, so a record counts only while it adds up to that. */
 export function grantsOf(entry: BucketEntry): PublicGrants {
   const record = entry.grants === undefined ? undefined : recordSchema.safeParse(entry.grants).data
   const inferred = inferGrants(entry)
@@ -42,7 +42,7 @@ export function grantsOf(entry: BucketEntry): PublicGrants {
 /** The field `grants` for an entry that has the sum of `grants` already. Undefined if the entry implies them. */
 export function recordOfGrants(entry: BucketEntry, grants: PublicGrants): object | undefined {
   const recordOf = ({ policy, acl, direct, user }: PublicGrants) => ({
-    format: acl === 'list' || acl === 'list-write' ? 2 : 1,
+    format: 2,
     policy,
     acl,
     direct,

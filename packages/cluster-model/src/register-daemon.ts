@@ -1,7 +1,7 @@
 // Makes a running daemon visible to admins: an ephemeral child of /daemons.
 import { randomBytes } from 'node:crypto'
 import { hostname } from 'node:os'
-import { codeOf, supportedFeatures } from '@backpack/protocol'
+import { codeOf, protocolNumber } from '@backpack/protocol'
 import type { DaemonRegistration } from './schema/znode-schemas.js'
 import type { ClusterTree } from './tree/cluster-tree.js'
 import { keepNode } from './tree/keep-node.js'
@@ -38,7 +38,7 @@ export async function registerDaemon(
     startedAtMs: Math.round(Date.now() - process.uptime() * 1_000),
     url: url === undefined ? undefined : reachableUrl(url, host),
     packageVersion,
-    features: [...supportedFeatures],
+    protocol: protocolNumber,
     machine: tree.machine?.id,
   })
   try {

@@ -22,9 +22,8 @@ const removedBucketSchema = z.object({
   shardIds: z.array(idSchema),
   grows: z.boolean(),
   etags: bucketSettingsShape.etags,
-  hasObjectTags: bucketSettingsShape.hasObjectTags,
   stripsSlashes: bucketSettingsShape.stripsSlashes,
-  /** Missing if version 1.6.0 or earlier has written the records last. */
+  /** A record without it returns as a private bucket without object ACLs. */
   privacy: z
     .object({
       /** Whether anybody could read every object. */
@@ -70,10 +69,7 @@ export function encodeRemovedBuckets(added: RemovedBucket, present: readonly Rem
   const earlier = all.slice(recordsMax.latest).sort((one, other) => lifetimeMs(other) - lifetimeMs(one))
   const dropped = new Set(earlier.slice(recordsMax.longestLived))
   const buckets = all.filter((each) => !dropped.has(each))
-  // Version 1.6.0 would recover such a bucket without the setting, and drop it from the record.
-  const settings = new Set(buckets.map(({ stripsSlashes }) => stripsSlashes))
-  const format = settings.has('repeated') ? 3 : settings.has(true) ? 2 : 1
-  return Buffer.from(JSON.stringify({ format, buckets }))
+  return Buffer.from(JSON.stringify({ format: 3, buckets }))
 }
 
 /** The settings that return with the bucket. Its public variants do not, but its originals stay private. */
@@ -105,6 +101,5 @@ export function asNamedBucket(
     writableAtMs: new Map(shardIds.map((id) => [id, 0])),
     access: 'closed',
     cors: [],
-    unsupportedFeatures: [],
   }
 }

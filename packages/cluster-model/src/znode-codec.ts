@@ -8,7 +8,6 @@ import {
   shardAclSchema,
   type BucketsMap,
   bucketsMapSchema,
-  withGuardShard,
 } from './schema/acl-schemas.js'
 import {
   type RepairRequest,
@@ -22,10 +21,11 @@ import {
   daemonSchema,
   type EpochRecord,
   epochRecordSchema,
+  formatSchema,
   type MachineRecord,
   machineRecordSchema,
   modelOffsetSchema,
-  modelReaderSchema,
+  runningProcessSchema,
   type QueueConfig,
   queueSchema,
   type ServersMap,
@@ -58,7 +58,7 @@ export const shardSizeCodec = jsonCodec<ShardSize>(shardSizeSchema)
 export const modelOffsetCodec = jsonCodec<{ offset: number }>(modelOffsetSchema)
 export const shardAclCodec = jsonCodec<ShardAclEntry>(shardAclSchema, { write: writeAcl, secret: true })
 export const bucketsMapCodec = jsonCodec<BucketsMap>(bucketsMapSchema, {
-  write: (buckets) => byId(buckets, (entry) => writeAcl(withGuardShard(entry))),
+  write: (buckets) => ({ format: 2, buckets: byId(buckets, writeAcl) }),
   secret: true,
 })
 export const queueCodec = jsonCodec<QueueConfig>(queueSchema, {
@@ -67,7 +67,8 @@ export const queueCodec = jsonCodec<QueueConfig>(queueSchema, {
 export const retentionCodec = jsonCodec<Retention>(retentionSchema)
 export const daemonCodec = jsonCodec<DaemonRegistration>(daemonSchema)
 export const machineRecordCodec = jsonCodec<MachineRecord>(machineRecordSchema)
-export const modelReaderCodec = jsonCodec(modelReaderSchema)
+export const runningProcessCodec = jsonCodec(runningProcessSchema)
+export const formatCodec = jsonCodec(formatSchema)
 export const epochRecordCodec = jsonCodec<EpochRecord>(epochRecordSchema)
 export const repairRequestCodec = jsonCodec<RepairRequest>(repairRequestSchema)
 export const versionClockCodec = jsonCodec(versionClockSchema)

@@ -12,6 +12,10 @@ export const treePaths = {
   shardSize: (shardId: string) => `/shard-size-${shardId}`,
   /** Who may use a shard, and its limits. Without it everybody may use the shard. */
   shardAcl: (shardId: string) => `/shard-acl-${shardId}`,
+  /** The format of the configuration. A migration writes it last. */
+  format: '/format',
+  /** Its children are copies of the znodes that a migration has replaced. A FileTree keeps a copy of its file instead. */
+  beforeUpgrade: '/before-upgrade',
   /** The named buckets. */
   bucketsMap: '/buckets-map',
   /** The records of removed buckets, from which a rewind brings one back. */

@@ -182,6 +182,20 @@ export const znodeTable = {
       'Follow the refusal, which names `model restore`. If the number of the member is intact, it rewrites the parent znode instead',
   },
 
+  format: {
+    kind: 'working',
+    ...survives.restart,
+    ifAbsent: 'The next start or edit migrates the configuration',
+    ifUnreadable: 'repeat',
+    unknownEnds: 'The next start or edit writes it',
+  },
+  beforeUpgrade: {
+    kind: 'working',
+    ...survives.restart,
+    ifAbsent: 'No upgrade has replaced a znode',
+    ifUnreadable: 'ignore',
+    unknownEnds: 'Nothing reads it',
+  },
   serverIdentity: {
     kind: 'working',
     ...survives.restart,

@@ -162,7 +162,6 @@ test('short-lived buckets push out neither a long-lived one nor the latest, and 
     ...record('x'.repeat(63), Date.now(), Date.now()),
     shardIds,
     etags: 'md5',
-    hasObjectTags: true,
     privacy: {
       wasPublic: false,
       objectAcls: { id: 'a'.repeat(16) },

@@ -39,6 +39,11 @@ export const clusterErrorCatalogue = {
   EDIT_REFUSED: { status: 409 },
   /** Another process, which the message names, is changing the cluster configuration. Remedy: Retry. */
   EDIT_LOCKED: { status: 503, retryAfterSeconds: 1 },
+  /**
+   * A daemon with another protocol number is running, or a later version has migrated the configuration. Remedy: Stop all daemons and
+   * replicas, install the same version on every machine, and start them again.
+   */
+  PROTOCOL_MISMATCH: { status: 503 },
   // the queue
   /**
    * No queue server accepts tasks. An upload fails with this code only if a store of its shard is also unreachable.

@@ -276,7 +276,12 @@ export {
   resolveRanges,
   type Validators,
 } from './headers/ranges-and-conditions.js'
-export { type Feature, supportedFeatures, unsupportedAmong } from './features.js'
+export {
+  describeOtherProtocol,
+  protocolHeader,
+  protocolNumber,
+  unreportedProtocol,
+} from './protocol-number.js'
 export { refuseDemands } from './refuse-demands.js'
 export { hostNameOf, isS3Domain, s3DomainRule } from './s3-domain.js'
 export {

@@ -34,7 +34,7 @@ export interface GarbageThreshold {
 }
 
 export interface Retention extends RetentionPeriods {
-  /** 2 while there are `thresholds`. Version 1.5.0 would ignore them, and refuses this number. */
+  /** Format 1 has no `thresholds`. */
   readonly format: 1 | 2
   /** Chosen when the setting is first written. It tells the settings of different clusters apart. */
   readonly origin: string
@@ -79,7 +79,7 @@ export function effectiveRetention(
   }
 }
 
-/** Whether there is a period to honour. Version 1.2.0 must then refuse the store or server, because it would ignore it. */
+/** Whether there is a period to honour. */
 export function hasPeriod(periods: RetentionPeriods | undefined): boolean {
   return periods?.keepDeletedMs !== undefined || periods?.eraseAfterMs !== undefined
 }

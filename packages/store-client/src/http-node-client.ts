@@ -17,6 +17,7 @@ import { batchedBytesMax, recordOf, BatchedRequests } from './batches/batched-re
 import {
   blobOf,
   drain,
+  nodeUnreachable,
   notAStore,
   presentVersion,
   readText,
@@ -25,6 +26,7 @@ import {
   errorResponseOf,
   versionOf,
 } from './node-responses.js'
+import { protocolMismatchIn } from './transports/peer-proof.js'
 import { identifyStore, unlessAborted } from './dispatch/store-identities.js'
 import { NameLookups } from './batches/name-lookups.js'
 import type {
@@ -361,6 +363,10 @@ export class HttpNodeClient implements NodeClient {
     const headers = form === 'full' ? {} : { Prefer: 'return=minimal' }
     const request = { method: 'GET', path: target, headers, signal } as const
     const json = await this.#readJson(node, target, await this.#openOwn(node, request))
+    // A coordinator, or another server that accepts photos, has no `usedBytes`.
+    const mismatch =
+      typeof json === 'object' && 'usedBytes' in (json ?? {}) ? protocolMismatchIn(json) : undefined
+    if (mismatch !== undefined) throw nodeUnreachable(node, mismatch)
     this.#fences.noteStats(node, json)
     return json
   }

@@ -98,7 +98,7 @@ export type {
 export { historyPageBytesMax, historyTargets } from './history/store-history.js'
 export { StoredVariants } from './operations/stored-variants.js'
 export { answersStrangers, findOpenStores, openToSchema } from './open-stores.js'
-export { queryNamespaces, queryStoreFeatures, type StoredNamespaces } from './operations/survey-stores.js'
+export { queryNamespaces, type StoredNamespaces } from './operations/survey-stores.js'
 export {
   type DirectCall,
   type DirectStore,

@@ -1,5 +1,5 @@
 // Well-behaved and faulty peers for a node client: real sockets on a free port, closed when the test ends.
-import { identityTarget, proveIdentity, type Secret } from '@backpack/protocol'
+import { identityTarget, protocolNumber, proveIdentity, type Secret } from '@backpack/protocol'
 import { listenOnFreePort } from '@backpack/test-cluster/listen-on-free-port'
 import { createServer as createHttpServer, type RequestListener } from 'node:http'
 import { createServer as createNetServer, type Server, type Socket } from 'node:net'
@@ -28,7 +28,11 @@ export function provingNode(
     if (challenge === undefined) return listener(request, response)
     const uuid = uuidOf()
     // In chunks, as from a proxy.
-    const text = JSON.stringify({ uuid, proof: proveIdentity(secret, uuid ?? '', challenge) })
+    const text = JSON.stringify({
+      uuid,
+      proof: proveIdentity(secret, uuid ?? '', challenge),
+      protocol: protocolNumber,
+    })
     response.write(text.slice(0, 70))
     response.end(text.slice(70))
   })

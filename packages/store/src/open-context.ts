@@ -30,6 +30,7 @@ import {
   volumesDirectory,
   writeRetention,
 } from './engine/recovery/open-directory.js'
+import { migrateDirectory } from './engine/recovery/migrate-directory.js'
 import { DamagedNeedles } from './engine/volume/damaged-needles.js'
 import { startErasureLog } from './engine/volume/erasure-log.js'
 import { addRemovedBytes, beginRemovedBytes, readRemovedBytes } from './engine/volume/removed-bytes.js'
@@ -88,7 +89,7 @@ async function openComponents(
     const identity = await readIdentity(path, { files, writable, log })
     const cleanStop = hasSchedule(options) ? readCleanStop(options) : undefined
     if (writable) {
-      await prepareFolders(path, files)
+      await prepareFolders(path, files, await migrateDirectory(identity, options))
       await warnOfSmallDisk(files, path, options)
       if (options.countsWrites === true) await beginRemovedBytes(options)
     }

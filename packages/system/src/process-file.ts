@@ -36,7 +36,7 @@ interface Owner {
   readonly place: string
   /** When the process started, in clock ticks since boot. It distinguishes the owner from a later process with the same pid. */
   readonly startTicks: string
-  /** The inode of the file. In a copy of the directory it does not match. Missing in 1.0.0. */
+  /** The inode of the file. In a copy of the directory it does not match. */
   readonly file?: string
   /** Whether the owner holds a lock on the file. Then every process of this machine can see whether it is alive, also in a container. */
   readonly flocked?: boolean
@@ -61,8 +61,6 @@ const attempts = new Map<string, Sequence>()
 export interface ProcessLockOptions extends ProcessFilePlace {
   /** Called with the pid of a living owner. Returns the error to throw. */
   readonly lockedError: (pid: number) => Error
-  /** Called with `<pid>-<random>` of each dead owner, to remove what belongs to its file. */
-  readonly onDead?: (id: string) => Promise<void>
 }
 
 export class ProcessFile {
@@ -388,7 +386,7 @@ export class ProcessLock {
     return this.#file.release()
   }
 
-  async #refuseOthers({ lockedError, onDead, ...place }: ProcessLockOptions): Promise<void> {
+  async #refuseOthers({ lockedError, ...place }: ProcessLockOptions): Promise<void> {
     const names = fs.readdirSync(place.directory)
     for (const path of findLeftDrafts(place, names)) await fs.promises.rm(path, { force: true })
     for (const found of findProcessFiles(place, names)) {
@@ -396,7 +394,6 @@ export class ProcessLock {
       const pid = livingOwnerOf(found)
       if (pid !== undefined) throw lockedError(pid)
       await fs.promises.rm(found.path, { force: true })
-      await onDead?.(found.id)
     }
   }
 }

@@ -164,8 +164,11 @@ function readTree(directory: string): TreeFile {
 export function backdateBucket(directory: string, createdAtMs: number): string {
   const tree = readTree(directory)
   const node = tree.nodes['/buckets-map']
-  const { photos } = JSON.parse(node.text) as { photos: { namespace: string } }
-  node.text = JSON.stringify({ photos: { ...photos, createdAtMs } })
+  // A benchmark may be given a release that writes format 1.
+  const map = JSON.parse(node.text) as { buckets?: object }
+  const { photos } = (map.buckets ?? map) as { photos: { namespace: string; createdAtMs: number } }
+  photos.createdAtMs = createdAtMs
+  node.text = JSON.stringify(map)
   writeFileSync(join(directory, 'cluster.json'), JSON.stringify(tree))
   return photos.namespace
 }

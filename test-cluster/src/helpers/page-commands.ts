@@ -52,6 +52,7 @@ export const procedurePages = [
   'upgrades/1.5.0.md',
   'upgrades/1.6.0.md',
   'upgrades/1.7.0.md',
+  'upgrades/2.0.0.md',
 ]
 
 /** Like readPage(), for all of `procedurePages`. */

@@ -1,6 +1,7 @@
 /** What daemons need of the response to `/-/stats`, as an empty store sends it. */
 export function storeStats(changes: object = {}): object {
   return {
+    protocol: 2,
     usedBytes: 0,
     availableBytes: null,
     deletedSpace: { retainedBytes: 0, garbageBytes: 0 },

@@ -58,7 +58,7 @@ async function requireSettled(
 ): Promise<true> {
   const stored = await model.readCluster(tree)
   const hasReplicator = stored.daemons.some(({ kind }) => kind === 'replicator')
-  const keepsRecord = model.keepsCopyRecord(stored) && !(await model.hasOlderRelease(tree, stored))
+  const keepsRecord = model.keepsCopyRecord(stored)
   const copies = keepsRecord ? await model.readCopyRecord(tree) : undefined
   const snapshot = coordinator?.snapshot ?? stored
   // The loop would skip a store that was just added.

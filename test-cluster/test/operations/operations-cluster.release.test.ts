@@ -2,7 +2,7 @@
 // @module-tag redis
 // @module-tag rsync
 // @module-tag zookeeper
-import { mkdirSync, readFileSync, readlinkSync, renameSync, rmSync } from 'node:fs'
+import { mkdirSync, readFileSync, renameSync, rmSync } from 'node:fs'
 import { setTimeout as delay } from 'node:timers/promises'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { pollUntil } from '../../src/cluster/poll-until.js'
@@ -198,16 +198,6 @@ describe('in a cluster as on the page', { timeout: limitMs }, () => {
     await reading
     expect([...refused]).toEqual([200])
     await operated.run('Upgrading a cluster', others)
-    await operated.expectAllWell()
-  })
-
-  test('a cluster is rolled back to the previous version', async () => {
-    await operated.run('Rolling back a cluster')
-    await operated.expectAllWell()
-    await operated.runCommand('# On two')
-    await operated.run('Rolling back a cluster', -1)
-    expect(readlinkSync(operated.path('/opt/backpack'))).toBe(operated.path('/opt/backpack-1'))
-    await operated.upload('after-going-back')
     await operated.expectAllWell()
   })
 

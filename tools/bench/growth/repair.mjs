@@ -38,7 +38,7 @@ export async function measureRepairs(site, parts, report) {
 
 /** The disks take turns, so that each lacks something. @param {Site} site @param {Parts} parts @param {string[]} keys */
 async function deleteOnOneDisk(site, { Secret, signDaemonRequest }, keys) {
-  const { namespace } = readZnode(site, '/buckets-map').photos
+  const { namespace } = readZnode(site, '/buckets-map').buckets.photos
   const stores = Object.values(readZnode(site, '/servers-map'))
   const secret = new Secret(readFileSync(join(site.directory, 'cluster-secret'), 'utf8').trim())
   const step = Math.floor(keys.length / differences)
@@ -51,7 +51,11 @@ async function deleteOnOneDisk(site, { Secret, signDaemonRequest }, keys) {
     const version = (BigInt(Date.now()) << 16n).toString(16).padStart(16, '0')
     const request = { method: 'DELETE', target, version, storeUuid, sizeBytes: 0 }
     const signature = signDaemonRequest(secret, { ...request, checksum: undefined, contentType: undefined })
-    const headers = { 'X-Backpack-Version': version, 'X-Backpack-Signature': signature }
+    const headers = {
+      'X-Backpack-Version': version,
+      'X-Backpack-Protocol': '2',
+      'X-Backpack-Signature': signature,
+    }
     const response = await fetch(`http://127.0.0.1:${port}${target}`, { method: 'DELETE', headers })
     assert.ok(response.ok, await response.text())
   }

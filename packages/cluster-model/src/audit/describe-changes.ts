@@ -4,6 +4,7 @@ import { isDeepStrictEqual } from 'node:util'
 import * as z from 'zod'
 import { aclFlags, describeAdminFlags, describeFlags, reservedUser } from '../cluster-snapshot.js'
 import { describeKeyLimits, limitedKeysIn } from '../limited-keys.js'
+import { migrateBuckets } from '../schema/migrate-buckets.js'
 import { treePaths } from '../znode-paths.js'
 import type { AuditEvent } from './audit-format.js'
 
@@ -38,12 +39,10 @@ const unloggedFields: ReadonlySet<string> = new Set([
   'createdAtMs',
   'grants',
   'grows',
-  'hasObjectTags',
   'limitedKeys',
   'metrics_keys',
   'provisionedKeys',
   'provisioned_keys',
-  'requires',
   'revoked_keys',
   'shards',
 ])
@@ -139,7 +138,8 @@ function ownersOf(znodes: Znodes): Map<string, Owner> {
   const owners = new Map<string, Owner>()
   for (const [path, data] of znodes) {
     if (path === treePaths.bucketsMap) {
-      for (const [bucket, entry] of Object.entries(fieldsOf(data)))
+      const { buckets } = fieldsSchema.parse(migrateBuckets(fieldsOf(data)))
+      for (const [bucket, entry] of Object.entries(fieldsSchema.parse(buckets)))
         owners.set(`${path}/${bucket}`, ownerOf({ bucket }, fieldsSchema.parse(entry)))
     } else if (hasAccessLists(path)) {
       const place = isShardAcl(path) ? { shard: path.slice(shardAclPrefix.length) } : {}

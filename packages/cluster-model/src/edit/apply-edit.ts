@@ -6,22 +6,22 @@ import { isDiskFull, sleep } from '@backpack/system'
 import type { ClusterTree } from '../tree/cluster-tree.js'
 import type { ClusterModel, ReadModel } from './read-model.js'
 import type { EditPlan, PlannedWrite } from './plans/edit-plan.js'
-import { hostname } from 'node:os'
-import { type Actor, processActor, userName } from '../audit/actor.js'
+import { type Actor, processActor } from '../audit/actor.js'
 import type { AuditEvent } from '../audit/audit-format.js'
 import { withAudit } from '../audit/audit-log.js'
 import { describeChanges, isAudited, isShardAcl } from '../audit/describe-changes.js'
 import { type AccessChange, describeUnnamed } from '../public-rights.js'
 import { accessChangesOf, type Opening } from './access-changes.js'
 import { type FindOpenStores, requireClosedStores } from './require-closed-stores.js'
-import { takeLock, type TreeLock } from '../tree/tree-lock.js'
+import { takeEditLock } from '../edit-lock.js'
+import { migrateUnderLock } from '../migrate-configuration.js'
 import { treePaths } from '../znode-paths.js'
 
 /** An attempt fails only when somebody writes without the lock: a tool of 2013 or the publisher of sizes. */
 const triesMax = 20
 const retryMs = 50
-/** The session of a killed process ends sooner than this, and its lock with it. */
-const defaultWaitMs = 15_000
+/** These znodes have one format for ever. So a command that only opens the stores of a stopped server migrates nothing. */
+const pathOf2013 = /^\/(?:servers-map|shards-map|queue|shard-size-.*)$/
 
 export interface EditOptions {
   /** Makes the plan for the current model, but writes nothing. */
@@ -89,7 +89,7 @@ export function questionsOf(error: unknown): readonly string[] | undefined {
   return detailOf(error, 'questions') as readonly string[] | undefined
 }
 
-/** Throws EDIT_REFUSED, EDIT_LOCKED, MODEL_MISSING, MODEL_INVALID, TREE_AWAY, TREE_CLOSED and the signal's reason. */
+/** Throws EDIT_REFUSED, EDIT_LOCKED, PROTOCOL_MISMATCH, MODEL_MISSING, MODEL_INVALID, TREE_AWAY, TREE_CLOSED and the signal's reason. */
 export async function applyEdit<Model extends ClusterModel>(
   tree: ClusterTree,
   edit: Edit<Model>,
@@ -111,7 +111,7 @@ export async function applyEdit<Model extends ClusterModel>(
         .catch(() => undefined)
       if (plan?.writes.length === 0) return report(plan, false)
     }
-    const lock = await takeEditLock(tree, { waitMs: options.waitMs ?? defaultWaitMs, signal: options.signal })
+    const lock = await takeEditLock(tree, options)
     try {
       return await applyUnderLock(tree, edit, options, progress)
     } finally {
@@ -136,7 +136,7 @@ interface Progress {
 async function applyUnderLock<Model extends ClusterModel>(
   tree: ClusterTree,
   edit: Edit<Model>,
-  { signal, accepted, findOpenStores, actor = processActor('library') }: EditOptions,
+  { signal, waitMs, accepted, findOpenStores, actor = processActor('library') }: EditOptions,
   progress: Progress,
 ): Promise<EditReport> {
   for (let tries = 1; ; tries++) {
@@ -144,6 +144,9 @@ async function applyUnderLock<Model extends ClusterModel>(
     const read = await edit.read(tree)
     const plan = reviewedPlan(edit, read.model, accepted)
     await requireClosedStores(read.model, plan, findOpenStores)
+    // The migration changes versions of znodes, so the edit is planned again.
+    const needsFormat = plan.writes.some(({ path }) => !pathOf2013.test(path))
+    if (needsFormat && (await migrateUnderLock(tree, { waitMs, signal }))) continue
     const versions = new Map(read.versions)
     const events = await eventsOf(tree, plan.writes)
     const warnings = [...plan.warnings]
@@ -157,7 +160,7 @@ async function applyUnderLock<Model extends ClusterModel>(
       })
       return report({ ...plan, warnings }, progress.written)
     } catch (error) {
-      if (tries === triesMax || !isLostRace(error)) throw error
+      if (tries >= triesMax || !isLostRace(error)) throw error
       await sleep(Math.random() * retryMs)
     }
   }
@@ -226,40 +229,4 @@ function explainUnreachable(error: unknown, { attempted }: Progress): unknown {
     ? 'the change may be partly applied, but the configuration is valid: run the command again'
     : 'nothing was changed'
   return new ClusterError('TREE_AWAY', `${error.message}; ${outcome}`, { ...error.details, cause: error })
-}
-
-/**
- * Lets one admin edit at a time. The lock is an ephemeral znode that names its holder. Edits are safe without it, because each write
- * is a compare-and-set. It keeps the writes of one edit together, and tells others whom to ask. Waits up to `waitMs` for the current
- * holder. After that it throws EDIT_LOCKED, which names the holder. Also throws TREE_AWAY, TREE_CLOSED and the signal's reason.
- */
-async function takeEditLock(
-  tree: ClusterTree,
-  { waitMs, signal }: { readonly waitMs: number; readonly signal?: AbortSignal | undefined },
-): Promise<TreeLock> {
-  const lock = await takeLock(tree, {
-    path: treePaths.editLock,
-    data: Buffer.from(JSON.stringify(describeSelf())),
-    waitMs,
-    signal,
-  })
-  if (lock !== undefined) return lock
-  const holder = await describeHolder(tree)
-  throw new ClusterError('EDIT_LOCKED', `The cluster is being edited by ${holder}`, { holder })
-}
-
-function describeSelf() {
-  return { user: userName(), hostname: hostname(), pid: process.pid, sinceMs: Date.now() }
-}
-
-async function describeHolder(tree: ClusterTree): Promise<string> {
-  const node = await tree.get(treePaths.editLock)
-  if (node === undefined) return 'a process that has just finished'
-  try {
-    const holder = JSON.parse(node.data.toString('utf8')) as Partial<ReturnType<typeof describeSelf>>
-    const since = new Date(Number(holder.sinceMs)).toISOString()
-    return `${holder.user} on ${holder.hostname} (process ${holder.pid}), since ${since}`
-  } catch {
-    return 'an unidentified process'
-  }
 }

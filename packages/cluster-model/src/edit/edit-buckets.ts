@@ -2,7 +2,6 @@
 import type { ClusterTree } from '../tree/cluster-tree.js'
 import type { Opening } from './access-changes.js'
 import { editBy } from './apply-edit.js'
-import { withDaemons } from './feature-gate.js'
 import { readModel, readBucketModel, readRemovalModel } from './read-model.js'
 import {
   planAddBucket,
@@ -33,10 +32,10 @@ export const revokeKey = editBy(planRevokeKey, readAllLists)
  * Applies the key and the bucket that a one-process server is started with. Idempotent: `done` names only what has changed. After
  * an interruption, the next call completes the work. A revoked key is ignored with a warning.
  */
-export const provisionAccess = editBy(planProvisioning, withDaemons(readAllLists), isNamedByCreation)
+export const provisionAccess = editBy(planProvisioning, readAllLists, isNamedByCreation)
 
-/** The bucket gets a new namespace, so it is refused while a daemon is known not to support that. */
-export const addBucket = editBy(planAddBucket, withDaemons(readRemovalModel), isNamedByCreation)
+/** The bucket gets a new namespace. */
+export const addBucket = editBy(planAddBucket, readRemovalModel, isNamedByCreation)
 
 /** Uploads continue. After some seconds they also go to the new shards. */
 export const growBucket = editBy(planGrowBucket, readModel)
@@ -47,12 +46,12 @@ export const removeBucket = editBy(planRemoveBucket, readRemovalModel)
 /** Serves the namespace of a removed bucket again, without keys, grants or rules, but with its object ACLs. It restores no objects. */
 export const recoverBucket = editBy(
   planRecoverBucket,
-  withDaemons(readModel),
+  readModel,
   ({ right }) => right.kind === 'acl' || right.kind === 'kept',
 )
 
-/** Changes nothing if the bucket is closed already, or gone. Refused while a daemon is known not to support closing. */
-export const closeBucket = editBy(planCloseBucket, withDaemons(readModel))
+/** Changes nothing if the bucket is closed already, or gone. */
+export const closeBucket = editBy(planCloseBucket, readModel)
 
 /** Changes nothing unless the bucket is still closed with this id. */
 export const reopenBucket = editBy(planReopenBucket, readModel)
@@ -67,16 +66,16 @@ export const allowUser = editBy(planAllowUser, readModel, isGrant)
 export const denyUser = editBy(planDenyUser, readModel)
 
 /** Changes what one source grants, such as the policy. Never opens a bucket, and never closes an open one. */
-export const changePublicGrants = editBy(planPublicGrants, withDaemons(readModel), isGrant)
+export const changePublicGrants = editBy(planPublicGrants, readModel, isGrant)
 
 /** Like changePublicGrants(), but for an operator, who changes the sum, whichever source has granted a part of it. */
-export const changeAnonymousAccess = editBy(replacing(planAnonymousAccess), withDaemons(readModel), isGrant)
+export const changeAnonymousAccess = editBy(replacing(planAnonymousAccess), readModel, isGrant)
 
-/** Refuses a value beyond the limits, and a setting that a daemon is known not to support. */
-export const setBucketSettings = editBy(replacing(planSetSettings), withDaemons(readModel), isListedVariant)
+/** Refuses a value beyond the limits. */
+export const setBucketSettings = editBy(replacing(planSetSettings), readModel, isListedVariant)
 
 /** Applies all settings or none, and removes no bucket. A declaration names all that it opens. */
-export const declareBuckets = editBy(planDeclaration, withDaemons(readRemovalModel), (opening, { buckets }) =>
+export const declareBuckets = editBy(planDeclaration, readRemovalModel, (opening, { buckets }) =>
   isNamedByCreation(opening, buckets.find(({ name }) => name === opening.bucket) ?? {}),
 )
 
@@ -84,21 +83,17 @@ function readAllLists(tree: ClusterTree) {
   return readBucketModel(tree)
 }
 
-export const setOrigin = editBy(planSetOrigin, withDaemons(readModel), ({ right }) => right.kind === 'origin')
+export const setOrigin = editBy(planSetOrigin, readModel, ({ right }) => right.kind === 'origin')
 
 export const removeOrigin = editBy(planRemoveOrigin, readModel)
 
 export const markOriginCopied = editBy(planOriginCopied, readModel)
 
-export const setEvents = editBy(planSetEvents, withDaemons(readModel))
+export const setEvents = editBy(planSetEvents, readModel)
 
 export const removeEvents = editBy(planRemoveEvents, readModel)
 
-export const setObjectAcls = editBy(
-  replacing(planObjectAcls),
-  withDaemons(readModel),
-  ({ right }) => right.kind === 'acl',
-)
+export const setObjectAcls = editBy(replacing(planObjectAcls), readModel, ({ right }) => right.kind === 'acl')
 
 function isGrant({ right }: Opening): boolean {
   return ['read', 'list', 'write', 'location'].includes(right.kind)

@@ -4,29 +4,20 @@ import type { ClusterTree } from '../tree/cluster-tree.js'
 import { retentionCodec } from '../znode-codec.js'
 import { treePaths } from '../znode-paths.js'
 import { editBy } from './apply-edit.js'
-import { type GatedRequest, requireInDaemons, withDaemons } from './feature-gate.js'
 import type { EditPlan } from './plans/edit-plan.js'
 import {
-  type EmptiedRequest,
   planAdoptRetention,
   planLowerEmptied,
   planRecordEmptied,
   planSetRetention,
 } from './plans/retention.js'
-import { type ClusterModel, readModel, requireInitialised } from './read-model.js'
+import { readModel, requireInitialised } from './read-model.js'
 
 /** Changes the periods. */
 export const setRetention = editRetentionBy(planSetRetention)
 
 /** Lets the stores drop the trash of one namespace. The recorded time never becomes earlier. */
-export const recordEmptied = editBy(
-  (model: ClusterModel & { retention: Retention | undefined }, request: EmptiedRequest & GatedRequest) => {
-    if ((request.garbagePercentMin ?? 0) > 0)
-      requireInDaemons(model, { feature: 'trash-thresholds', action: '--min-garbage' })
-    return planRecordEmptied(model.retention, request, Date.now())
-  },
-  withDaemons(readWithRetention),
-)
+export const recordEmptied = editRetentionBy(planRecordEmptied)
 
 /** Corrects the times at which a trash was emptied, if they are in the future. */
 export const lowerEmptied = editRetentionBy(planLowerEmptied)

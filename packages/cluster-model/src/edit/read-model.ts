@@ -33,14 +33,6 @@ export interface ClusterModel {
   /** The access list of that shard. */
   readonly acl?: PresentAcl
   readonly adminAcl?: PresentAcl
-  /** Only for edits that pass the feature gate. */
-  readonly daemons?: readonly DaemonFeatures[]
-}
-
-export interface DaemonFeatures {
-  /** For messages. */
-  readonly name: string
-  readonly features: readonly string[]
 }
 
 /** The content of an ACL's znode. Undefined: there is no znode. 'unreadable': it cannot be parsed. */

@@ -3,8 +3,9 @@
 import { decodeText, parseJson, retentionSchema, TextError } from '@backpack/system'
 import type * as z from 'zod'
 import { readFileSync, statSync } from 'node:fs'
-import { ClusterError, codeOf, detailOf, hasPeriod } from '@backpack/protocol'
+import { ClusterError, codeOf, detailOf } from '@backpack/protocol'
 import { configurationAmong, rulesOfZnode } from '../carry-records.js'
+import { migratedText } from '../migrate-configuration.js'
 import type { ClusterTree } from '../tree/cluster-tree.js'
 import { takeFileLock } from '../tree/file/file-lock.js'
 import { emptyContent, type TreeContent, TreeDraft } from '../tree/file/content.js'
@@ -88,16 +89,9 @@ export async function readModelNodes(tree: ClusterTree): Promise<ModelNodes> {
   const nodes: Record<string, string> = {}
   for (const path of configurationAmong(paths)) {
     const node = await tree.get(path)
-    if (node !== undefined && !isClearedRetention(path, node.data)) nodes[path] = node.data.toString()
+    if (node !== undefined) nodes[path] = node.data.toString()
   }
   return nodes
-}
-
-/** Version 1.2.0 refuses a saved model with this znode. That must end when the setting is cleared, so that a rollback is possible. */
-function isClearedRetention(path: string, data: Buffer): boolean {
-  if (path !== treePaths.retention) return false
-  const retention = retentionSchema.safeParse(parseJson(data.toString())).data
-  return retention !== undefined && !hasPeriod(retention) && Object.keys(retention.emptied).length === 0
 }
 
 /** Reads a saved model, or the znodes of one. Throws EDIT_REFUSED, TREE_DAMAGED and MODEL_INVALID. */
@@ -113,10 +107,14 @@ export function loadModel(source: string | ModelNodes, checkJson?: JsonCheck) {
   const nodes = new Map(
     paths.flatMap((path) => {
       const data = content.nodes.get(path)?.data
-      return data === undefined ? [] : [[path, data] as const]
+      return data === undefined ? [] : [[path, migratedData(path, data)] as const]
     }),
   )
   return { ...model, nodes }
+}
+
+function migratedData(path: string, data: Buffer): Buffer {
+  return Buffer.from(migratedText(path, data.toString()))
 }
 
 export function contentOf(nodes: Readonly<Record<string, string | Buffer>>): TreeContent {
@@ -173,7 +171,7 @@ async function readPresent(tree: ClusterTree, paths: Iterable<string>): Promise<
   for (const path of paths) {
     const node = await tree.get(path)
     versions.set(path, node?.version)
-    if (node !== undefined) present.set(path, node.data)
+    if (node !== undefined) present.set(path, migratedData(path, node.data))
   }
   return { model: { ...model, present }, versions }
 }

@@ -1,6 +1,7 @@
 // Who may use a shard or a named bucket, in the tree and in Backrunner's bucket file. A token becomes a Secret when it is read.
 import { Secret, bucketNameRule, isBucketName, isNamespace } from '@backpack/protocol'
 import { bucketSettingsShape, originOptionsSchema } from './bucket-settings.js'
+import { migrateBuckets } from './migrate-buckets.js'
 import { idSchema } from './znode-schemas.js'
 import * as z from 'zod'
 
@@ -74,11 +75,11 @@ const bucketSchema = z.looseObject({
   ...bucketSettingsShape,
   /** The credentials of its origin. They are no setting, so that no snapshot and no report has them. */
   originKey: z.object({ id: z.string(), secret: z.string() }).optional(),
-  /** `origin.options` of a snapshot. Version 1.4.0 drops unknown fields of `origin` whenever it edits any bucket, but keeps this one. */
+  /** `origin.options` of a snapshot. */
   originOptions: originOptionsSchema.optional(),
   /** Where its events go. Like `originKey`, it is no setting. */
   eventTarget: z.object({ url: z.string(), secret: z.string() }).optional(),
-  /** The header `Authorization` of its events. It is outside of `eventTarget` for the same reason as `originOptions`. */
+  /** The header `Authorization` of its events. */
   eventAuthorization: z.string().optional(),
   createdAtMs: z.number(),
   /** The keys that starts of a one-process server have made writers. They do so only once. */
@@ -91,33 +92,19 @@ const bucketSchema = z.looseObject({
   limitedKeys: z.unknown().optional(),
   /** Where the stores keep its photos. Default: the name of the bucket. */
   namespace: z.string().refine(isNamespace, 'must be the namespace of a bucket').optional(),
-  /** The features without which a daemon must not serve or edit the bucket. */
-  requires: z.array(z.string()).optional(),
   /** Set while the bucket is closed to uploads, because it is being deleted. */
   closingId: z.string().optional(),
 })
 
-/**
- * Version 1.1.0 ignores `requires`, but refuses every request to a bucket that names an unknown shard. So in the tree, a bucket with
- * requirements also lists this shard. It is dropped when the map is read.
- */
-const guardShardId = 'requires-backpack-1_2_0'
-
-export function withGuardShard(entry: BucketEntry): BucketEntry {
-  if ((entry.requires ?? []).length === 0) return entry
-  return { ...entry, shards: [...entry.shards, { id: guardShardId }] }
-}
-
-function withoutGuardShard(entry: BucketEntry): BucketEntry {
-  if ((entry.requires ?? []).length === 0) return entry
-  return { ...entry, shards: entry.shards.filter(({ id }) => id !== guardShardId) }
-}
-
 export const bucketsMapSchema = z
-  .record(z.string().refine(isBucketName, `must be ${bucketNameRule}`), bucketSchema)
-  .transform(
-    (byName) => new Map(Object.entries(byName).map(([name, entry]) => [name, withoutGuardShard(entry)])),
+  .preprocess(
+    migrateBuckets,
+    z.object({
+      format: z.literal(2),
+      buckets: z.record(z.string().refine(isBucketName, `must be ${bucketNameRule}`), bucketSchema),
+    }),
   )
+  .transform(({ buckets }) => new Map(Object.entries(buckets)))
 
 export type BucketEntry = z.output<typeof bucketSchema>
 export type BucketsMap = ReadonlyMap<string, BucketEntry>

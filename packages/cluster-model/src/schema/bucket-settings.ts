@@ -143,7 +143,6 @@ export const bucketSettingsShape = {
   cors: corsRulesSchema,
   tags: tagsSchema(bucketTagsMax).optional(),
   lifecycle: lifecycleSchema.optional(),
-  hasObjectTags: z.literal(true).optional(),
   objectAcls: z.object({ id: z.string().regex(/^[0-9a-f]{16}$/) }).optional(),
   keptPublic: publicPatterns.optional(),
   keptOriginMs: z.int().optional(),

@@ -4,7 +4,7 @@ import * as z from 'zod'
 const timeMs = z.int().min(0).max(8.64e15)
 
 export const massDeletionSchema = z.object({
-  /** 2 if it has a threshold, which version 1.6.0 would ignore. */
+  /** Format 1 has no threshold. */
   format: z.literal([1, 2]),
   /** The name of the bucket, which may have been removed. */
   bucket: z.string(),
@@ -36,11 +36,3 @@ export const massDeletionSchema = z.object({
 })
 
 export type MassDeletion = z.output<typeof massDeletionSchema>
-
-/** Also sets the format. */
-export function withThreshold(
-  record: Omit<MassDeletion, 'format'>,
-  threshold: MassDeletion['threshold'],
-): MassDeletion {
-  return { ...record, format: threshold === undefined ? 1 : 2, threshold }
-}

@@ -23,11 +23,11 @@ const resultSchema = z.looseObject({
   endedAtMs: z.number(),
   /** Whether the nodes have the same photos now, and no shard of their buckets has a superseded one. */
   equal: z.boolean(),
-  /** The first half of `equal`. Missing before 1.2.0. */
+  /** The first half of `equal`. */
   nodesEqual: z.boolean().optional(),
-  /** Set if the repair has finished, and its only problems are photos without an intact copy. Missing up to 1.5.0. */
+  /** Set if the repair has finished, and its only problems are photos without an intact copy. */
   hasOnlyLosses: z.boolean().optional(),
-  /** The replicas of objects that were replaced or deleted in another shard of their bucket. Missing before 1.2.0. */
+  /** The replicas of objects that were replaced or deleted in another shard of their bucket. */
   superseded: z.number().optional(),
   /** The copies and deletes that were applied to nodes, and those that failed. */
   copied: z.number(),

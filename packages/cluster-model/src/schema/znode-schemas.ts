@@ -1,6 +1,6 @@
 // The content of the znodes: the JSON of 2013. Reading is lenient: numbers may be strings, and unknown fields are kept. Writing
 // uses the 2013 format: ids and ports are strings.
-import { storeUuidPattern } from '@backpack/protocol'
+import { storeUuidPattern, unreportedProtocol } from '@backpack/protocol'
 import * as z from 'zod'
 
 /** The id of a server or shard: a short word without the characters that separate paths, lists and `<shard>:<name>`. */
@@ -36,7 +36,7 @@ const hostSchema = z.string().regex(/^[A-Za-z0-9._:-]{1,255}$/, 'must be a host 
 export const addressSchema = z.looseObject({ host: hostSchema, port: portSchema })
 
 const serverSchema = addressSchema.extend({
-  /** Whether the store is reached by HTTPS. Version 1.0.0 does not know this, and uses HTTP. */
+  /** Whether the store is reached by HTTPS. */
   tls: z.boolean().optional(),
   /** The UUID of the store that responds at this address. Coordinators write it when they see the store. */
   store_uuid: z.string().regex(storeUuidPattern).optional().catch(undefined),
@@ -70,13 +70,10 @@ export const maxAgeSecondsMax = 365 * 86_400
 
 const shardSchema = z.looseObject({
   nodes: z.array(idSchema),
-  /**
-   * Servers that leave the shard: they accept no more writes, but the others may still copy from them. Version 1.0.0 does not do
-   * that.
-   */
+  /** Servers that leave the shard: they accept no more writes, but the others may still copy from them. */
   leaving: z.array(idSchema).optional().catch(undefined),
   read_only: z.boolean().optional(),
-  /** In seconds. Releases that do not know this use their default. */
+  /** In seconds. */
   max_age: z.int().min(0).max(maxAgeSecondsMax).optional().catch(undefined),
 })
 
@@ -121,8 +118,6 @@ export const epochRecordSchema = z.looseObject({
   sinceMs: z.number().optional(),
   /** Set from the replacement of its disk until the store is healthy again. Only the alarms depend on it. */
   isReplaced: z.boolean().optional().catch(undefined),
-  /** Missing if version 1.4.0 or earlier wrote it. See copies/older-releases.ts. */
-  keepsCopies: z.boolean().optional(),
   /** See docs/design/formats/current-copies.md#the-record-of-a-stop. One of another format proves nothing. */
   stop: z
     .object({
@@ -155,8 +150,7 @@ export const daemonSchema = z.looseObject({
   /** Where it listens. Undefined: it does not. */
   url: z.string().optional(),
   packageVersion: z.string(),
-  /** Missing in version 1.1.0 and earlier. */
-  features: z.array(z.string()).optional(),
+  protocol: z.int().default(unreportedProtocol),
   /** The id of the member that runs it. */
   machine: z.string().optional(),
 })
@@ -168,8 +162,6 @@ export const machineRecordSchema = z.looseObject({
   secrets: z.array(z.string()),
   /** The options on which all members should agree, by name. Secret and long values are digests. */
   options: z.record(z.string(), z.string()),
-  /** Missing if version 1.4.0 or earlier wrote it. See copies/older-releases.ts. */
-  keepsCopies: z.boolean().optional(),
   /** Set from a planned stop until the next start. */
   stoppedAtMs: z.number().optional(),
   /** Set by the start that follows a planned stop. */
@@ -178,12 +170,15 @@ export const machineRecordSchema = z.looseObject({
 
 export type MachineRecord = z.output<typeof machineRecordSchema>
 
-/** A daemon's own child of `/model-readers`. */
-export const modelReaderSchema = z.looseObject({
+/** A process's own child of `/daemons`, `/model-readers` or `/running-machines` has at least these fields. */
+export const runningProcessSchema = z.looseObject({
   hostname: z.string(),
   pid: z.int(),
-  features: z.array(z.string()),
+  protocol: z.int().default(unreportedProtocol),
 })
+
+/** `/format`: the format to which the configuration was migrated. */
+export const formatSchema = z.looseObject({ format: z.int() })
 
 export type Address = z.output<typeof addressSchema>
 export type ShardEntry = z.output<typeof shardSchema>

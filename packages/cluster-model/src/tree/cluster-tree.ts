@@ -42,6 +42,9 @@ export interface ClusterTree extends AsyncDisposable {
   /** The absolute directory of the tree's file, or the data directory of `machine`. */
   readonly directory?: string | undefined
 
+  /** @internal The file that holds the tree, and the format in which it was last read. Undefined for ZooKeeper. */
+  readonly file?: { readonly path: string; readonly formatVersion: number } | undefined
+
   /** Set if the tree was opened for a member. The stores of that machine are then the local ones. */
   readonly machine?: OwnMachine | undefined
 

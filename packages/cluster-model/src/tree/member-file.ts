@@ -1,5 +1,5 @@
-// In the data directory of a member, `cluster.json` says where the configuration is, instead of containing it. Releases up to 1.3.0 cannot
-// parse that, so they refuse the directory. See docs/design/formats/member.md.
+// In the data directory of a member, `cluster.json` says where the configuration is, instead of containing it.
+// See docs/design/formats/member.md.
 import { ClusterError } from '@backpack/protocol'
 import { decodeText, parseJson, replacePrivateFile } from '@backpack/system'
 import { readFileSync } from 'node:fs'
@@ -11,7 +11,8 @@ const headLength = 200
 
 const memberSchema = z.object({
   format: z.literal(format),
-  formatVersion: z.literal(1),
+  /** Format 1 has the same fields, and belongs to a machine that is not migrated. */
+  formatVersion: z.literal([1, 2]),
   /** The id of the cluster. Missing until the machine has joined it. */
   cluster: z.uuid().optional(),
   machine: z.object({ id: z.uuid(), host: z.string(), firstPort: z.int() }),
@@ -46,7 +47,10 @@ export function readMemberFile(path: string): Member | undefined {
 
 /** Atomic, and durable on return. It writes nothing if the file has this content, so that a member can start on a full disk. */
 export async function writeMemberFile(path: string, member: Member): Promise<void> {
-  const content = memberSchema.parse({ ...member, format, formatVersion: 1 })
-  if (JSON.stringify(content) === JSON.stringify(readMemberFile(path))) return
+  const content = memberSchema.parse({ ...member, format, formatVersion: 2 })
+  const present = readMemberFile(path)
+  if (JSON.stringify(content) === JSON.stringify(present)) return
+  if (memberSchema.safeParse(present).data?.formatVersion === 1)
+    await replacePrivateFile(`${path}.before-upgrade`, readFileSync(path))
   await replacePrivateFile(path, `${JSON.stringify(content, undefined, 2)}\n`)
 }

@@ -16,7 +16,7 @@ import {
   type ShardAccess,
 } from '../cluster-snapshot.js'
 import type { ShardAclEntry, BucketEntry, BucketsMap } from '../schema/acl-schemas.js'
-import { bucketDigestLength, type Retention, unsupportedAmong, urlOf } from '@backpack/protocol'
+import { bucketDigestLength, type Retention, urlOf } from '@backpack/protocol'
 import { hash } from 'node:crypto'
 import {
   isRunByStart,
@@ -104,11 +104,7 @@ export function buildSnapshot(content: ModelContent): ClusterSnapshot {
     ...(metricsKeys && { metricsKeys }),
     requiresKeys: requiresKeys(content),
     ...(hasKeys(content) && { hasKeys: true }),
-    problems: Object.freeze([
-      ...content.problems,
-      ...findContradictions(content),
-      ...findUnsupported(content),
-    ]),
+    problems: Object.freeze([...content.problems, ...findContradictions(content)]),
   })
 }
 
@@ -175,7 +171,7 @@ export function programOfModel(content: KeyContent): 'backpack' | 'backpack-clus
   return hasLocalStores(content) ? 'backpack' : 'backpack-cluster'
 }
 
-/** Who may use a shard without a list. Versions before 1.2.0 add such shards even to a model that requires keys. */
+/** Who may use a shard without a list. The tools of 2013 add such shards even to a model that requires keys. */
 function unlistedAccessOf({ adminAcl }: ModelContent): ShardAccess {
   if (typeof adminAcl !== 'object' || adminAcl.requires_keys !== true) return 'open'
   return accessOf({ acl: adminAcl.acl.filter(({ user }) => user === reservedUser) }, 'closed')
@@ -186,7 +182,6 @@ function bucketOf(name: string, entry: BucketEntry, shards: ReadonlyMap<string, 
   return Object.freeze({
     name,
     namespace: entry.namespace ?? name,
-    unsupportedFeatures: Object.freeze(unsupportedAmong(entry.requires)),
     closingId: entry.closingId,
     shards: Object.freeze(entry.shards.flatMap(({ id }) => shards.get(id) ?? [])),
     writableAtMs: new Map(entry.shards.map(({ id, writableAtMs = 0 }) => [id, writableAtMs])),
@@ -249,14 +244,6 @@ export function findContradictions({
   return problems
 }
 
-function findUnsupported({ buckets }: ModelContent): string[] {
-  return [...(buckets ?? [])].flatMap(([name, { requires }]) =>
-    unsupportedAmong(requires).map(
-      (feature) => `Bucket ${name} requires the feature ${feature}, which this version lacks`,
-    ),
-  )
-}
-
 /** After a reconnection everything is read again, usually without a change. */
 export function sameSnapshot(one: ClusterSnapshot, other: ClusterSnapshot): boolean {
   return describe(one) === describe(other)
@@ -269,7 +256,7 @@ function describe({ servers, shards, buckets, adminAccess, ...rest }: ClusterSna
   return JSON.stringify([[...servers.values()], [...shards.values()], accesses, named, rest, keys])
 }
 
-/** Changes with every edit of the bucket that affects requests. It leaves out `grants`, because version 1.2.0 must get the same digest. */
+/** Changes with every edit of the bucket that affects requests. It leaves out `grants`, of which daemons enforce only the sum. */
 export function digestOfBucket(bucket: NamedBucket): string {
   return hash('sha256', JSON.stringify(describeBucket(bucket)), 'base64url').slice(0, bucketDigestLength)
 }

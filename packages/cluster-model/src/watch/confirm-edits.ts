@@ -4,11 +4,11 @@
 import { pollUntil, within } from '@backpack/system'
 import { randomBytes } from 'node:crypto'
 import { hostname } from 'node:os'
-import { isClusterError, supportedFeatures } from '@backpack/protocol'
+import { isClusterError } from '@backpack/protocol'
 import type { ClusterTree } from '../tree/cluster-tree.js'
 import { keepNode } from '../tree/keep-node.js'
 import type { LiveClusterWatch } from './watch-cluster.js'
-import { modelReaderCodec } from '../znode-codec.js'
+import { describeOwnProcess } from '../running-processes.js'
 import { treePaths } from '../znode-paths.js'
 
 const folder = treePaths.modelReaders
@@ -67,12 +67,7 @@ export async function serveConfirmations(
     // The request is gone already, or the tree is unreachable and calls again when it is back.
     confirm().catch(() => undefined)
   })
-  const data = modelReaderCodec.encode({
-    hostname: hostname(),
-    pid: process.pid,
-    features: [...supportedFeatures],
-  })
-  const node = keepNode(tree, `${folder}/${own}`, data)
+  const node = keepNode(tree, `${folder}/${own}`, describeOwnProcess())
   await node.tried()
   // An edit that ended before the node existed did not wait for this daemon.
   if (node.held()) await within(defaultTimeoutMs, watch.catchUp())

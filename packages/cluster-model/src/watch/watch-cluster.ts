@@ -342,7 +342,7 @@ class WatchedDaemons {
     const node = await this.#tree.get(path)
     if (node === undefined) return undefined
     try {
-      const { kind, hostname, pid, startedAtMs, url, packageVersion, machine } = daemonCodec.decode(
+      const { kind, hostname, pid, startedAtMs, url, packageVersion, protocol, machine } = daemonCodec.decode(
         path,
         node.data,
       )
@@ -356,6 +356,7 @@ class WatchedDaemons {
         startedAtMs,
         url: isHidden ? undefined : url,
         packageVersion,
+        protocol,
       }
       return Object.freeze(machine === undefined ? entry : { ...entry, machine })
     } catch (error) {

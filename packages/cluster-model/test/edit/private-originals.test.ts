@@ -57,19 +57,13 @@ test.each(Object.entries(exposures))('%s and public variants exclude each other'
   await expect(publishVariants()).rejects.toThrow('bucket deny photos')
 })
 
-test('a store without the feature blocks the setting', async () => {
-  await allow('app', aclFlags.write)
-  const storeFeatures = new Map([['1', []]])
-  await expect(
-    setBucketSettings(tree, { name, settings: { publicVariants }, storeFeatures }),
-  ).rejects.toThrow('public-variants')
-})
-
-test('the user * that an earlier version adds is ignored, and denying it ends all public access', async () => {
+test('the user * that a text editor adds is ignored, and denying it ends all public access', async () => {
   await allow('app', aclFlags.write)
   await publishVariants()
-  const map = JSON.parse(String((await tree.get('/buckets-map'))?.data)) as { photos: { acl: object[] } }
-  map.photos.acl.push({ user: '*', token: 'any', flags: aclFlags.unsigned })
+  const map = JSON.parse(String((await tree.get('/buckets-map'))?.data)) as {
+    buckets: { photos: { acl: object[] } }
+  }
+  map.buckets.photos.acl.push({ user: '*', token: 'any', flags: aclFlags.unsigned })
   await writeNode(tree, '/buckets-map', Buffer.from(JSON.stringify(map)))
   const { access } = await bucket()
   expect(typeof access === 'object' && access.users.get('*')?.flags).toBe(0)

@@ -61,7 +61,7 @@ test('a threshold leaves an earlier emptying in force, and needs format 2 only w
   expect(empty(limited, 8)).toEqual({ ...first, revision: first.revision + 4, emptied: { photos: 9 } })
 })
 
-test('the bytes of format 1 are read and written unchanged', () => {
+test('the bytes of format 1 are read, and written as format 2', () => {
   const golden =
     '{"format":1,"origin":"6f1c0a9be2d47358","revision":7,"keepDeletedMs":604800000,"yields":true,"emptied":{"photos":7}}'
   const plan = planRecordEmptied(
@@ -69,7 +69,9 @@ test('the bytes of format 1 are read and written unchanged', () => {
     { namespace: 'photos', atMs: 8 },
     8,
   )
-  expect(plan.writes[0]?.data.toString()).toBe(golden.replaceAll(':7', ':8'))
+  expect(plan.writes[0]?.data.toString()).toBe(
+    golden.replaceAll(':7', ':8').replace('"format":1', '"format":2'),
+  )
 })
 
 test('an entry with a threshold is never pruned', () => {

@@ -71,6 +71,7 @@ test('a registration round-trips', () => {
     pid: 1,
     startedAtMs: 2,
     packageVersion: '1.0.0',
+    protocol: 2,
   } as const
   expect(daemonCodec.decode(path, daemonCodec.encode(entry))).toEqual(entry)
 })

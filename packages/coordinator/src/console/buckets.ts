@@ -118,9 +118,8 @@ export async function changeSetting(call: ConsoleCall): Promise<Report> {
   const setting = call.query.get('name')
   const save = (edit: (options: EditOptions) => Promise<EditReport>) =>
     confirmed(call, edit, { change: 'bucket setting changed', bucket: name, setting })
-  const request = async () => ({ name, storeFeatures: await core.replicas.features(), leavesReserve: true })
   const set = (settings: Partial<BucketSettings>) =>
-    save(async (options) => setBucketSettings(core.tree, { ...(await request()), settings }, options))
+    save((options) => setBucketSettings(core.tree, { name, settings, leavesReserve: true }, options))
   // S3 can change only these two.
   if (setting !== 'allow' && setting !== 'cors') requireOwner(call)
   switch (setting) {

@@ -109,8 +109,7 @@ async function choose(
   const isReplacing = mayReplace && kind !== undefined && kind !== present
   const losses = isReplacing ? lossesOf(bucket, kind).filter((each) => !accepted.includes(each)) : []
   if (losses.length > 0) return { done: [], warnings: [], questions: losses }
-  const storeFeatures = await call.core.replicas.features()
-  const request = { name, storeFeatures, leavesReserve: true, replaces: isReplacing ? present : undefined }
+  const request = { name, leavesReserve: true, replaces: isReplacing ? present : undefined }
   const entry = { change: 'bucket setting changed', bucket: name, setting: call.query.get('name') }
   try {
     return await confirmed(call, (options) => edit(request, { ...options, accepted }), entry)

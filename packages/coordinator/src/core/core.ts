@@ -9,7 +9,7 @@ import {
   type RemovedBucket,
   type ServerNode,
 } from '@backpack/cluster-model'
-import { queryStoreFeatures, type ReadEnd, type StoredVariant } from '@backpack/store-client'
+import { type ReadEnd, type StoredVariant } from '@backpack/store-client'
 import type { Departures, Requester } from '@backpack/http-server'
 import { ClusterError, msOfVersion } from '@backpack/protocol'
 import type { DaemonLog } from '@backpack/system'
@@ -70,7 +70,7 @@ import {
   layoutOfPhoto,
   type PhotoLayout,
 } from './bucket/objects/read-photo.js'
-import { allowTags, retagObject, type RetagOptions, type TagChanges } from './bucket/objects/retag-object.js'
+import { retagObject, type RetagOptions, type TagChanges } from './bucket/objects/retag-object.js'
 import type { RewindCallbacks, RewindOptions, RewindReport } from './bucket/objects/rewind-types.js'
 import type { History, HistoryOptions, ObjectVersion } from './history/versions/history.js'
 import { readHistory } from './history/versions/read-history.js'
@@ -211,8 +211,6 @@ export interface Replicas {
   readonly inspect: (blob: ShardBlob) => Promise<ReplicaState[]>
   /** Requests the statistics of one node. Throws NODE_AWAY and NODE_REFUSED. */
   readonly stats: (node: ServerNode) => Promise<unknown>
-  /** For the feature gate: the features of the stores that respond, by server id. */
-  readonly features: () => Promise<ReadonlyMap<string, readonly string[]>>
 }
 
 /** Image variants are stored on the nodes of their original, under a key that the adapter chooses. */
@@ -272,7 +270,6 @@ export function coreOf(
       forward: (blob, attempt) => readReplicas(context, blob, attempt),
       locate: (blob) => locateBlob(context, blob),
       inspect: (blob) => inspectReplicas(context, blob),
-      features: () => queryStoreFeatures(nodes, [...watch.snapshot.servers.values()].filter(context.isUp)),
       stats: (node) =>
         queryNode(health, node, () =>
           nodes.getJson(node, '/-/stats', AbortSignal.timeout(limits.statsAnswerMs), 'full'),
@@ -327,7 +324,7 @@ class BucketPhotos implements CoreBucket {
   get uploads(): PartUploads<BucketBody, InternalOptions> {
     const scope = this.#scope
     return {
-      begin: (name, options = {}) => this.#create(options, () => beginUpload(scope, name, options)),
+      begin: (name, options = {}) => whileOpen(this.#scope, () => beginUpload(scope, name, options)),
       putPart: (part, body, options) => whileOpen(scope, () => putPart(scope, part, { ...options, body })),
       parts: (upload, options) => listParts(scope, upload, options),
       complete: (upload, wanted, options) =>
@@ -353,14 +350,8 @@ class BucketPhotos implements CoreBucket {
     options: PhotoOptions & BodyOptions & WriteConditions & InternalOptions = {},
   ) {
     return afterFetchIfConditional(this.#scope, name, options, () =>
-      this.#create(options, () => this.#put(name, body, options)),
+      whileOpen(this.#scope, () => this.#put(name, body, options)),
     )
-  }
-
-  #create<Result>({ attributes }: InternalOptions, write: () => Promise<Result>): Promise<Result> {
-    const scope = this.#scope
-    const isGated = (attributes?.tags ?? attributes?.etag ?? attributes?.modifiedAtMs) !== undefined
-    return whileOpen(scope, isGated ? () => allowTags(scope).then(write) : write)
   }
 
   retag(name: string, changes: TagChanges, options?: RetagOptions) {

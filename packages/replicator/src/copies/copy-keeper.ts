@@ -5,7 +5,6 @@ import {
   type ClusterSnapshot,
   type ClusterWatch,
   type CopyRecord,
-  hasOlderRelease,
   keepsCopyRecord,
   planRemovals,
   type QueueFigures,
@@ -123,7 +122,7 @@ export class CopyKeeper {
     return this.#attempt(async (signal) => {
       const planned = await readCopyRecord(tree)
       const join = joinOf(planned, shard)
-      if (join === undefined || (await hasOlderRelease(tree, watch.snapshot))) return undefined
+      if (join === undefined) return undefined
       const begun = epochs.begin()
       const finish = await beginJoins(this.#context, { joins: [join], planned, signal })
       return {
@@ -147,11 +146,8 @@ export class CopyKeeper {
     const { tree, watch } = this.#context
     this.#hasWork = keepsCopyRecord(watch.snapshot)
     if (!this.#hasWork) return
-    const isVoid = await hasOlderRelease(tree, watch.snapshot)
-    const planned = await changeCopyRecord(tree, (record) => (isVoid ? {} : this.#planRemovals(record)))
-    const joins = isVoid
-      ? []
-      : [...watch.snapshot.shards.values()].flatMap((shard) => this.#possibleJoins(planned, shard))
+    const planned = await changeCopyRecord(tree, (record) => this.#planRemovals(record))
+    const joins = [...watch.snapshot.shards.values()].flatMap((shard) => this.#possibleJoins(planned, shard))
     for (const id of this.#lags.keys())
       if (!joins.some((join) => firstIdOf(join) === id)) this.#lags.delete(id)
     this.#hasWork = joins.length > 0

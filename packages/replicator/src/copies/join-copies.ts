@@ -7,7 +7,6 @@ import {
   copyEntryOf,
   copyLeaseMsOf,
   type CopyRecord,
-  hasOlderRelease,
   planJoined,
   planJoining,
   readModelVersion,
@@ -54,7 +53,7 @@ export async function beginJoins(
     signal,
   }: { readonly joins: readonly Join[]; readonly planned: CopyRecord; readonly signal: AbortSignal },
 ): Promise<(succeeded: readonly Join[]) => Promise<void>> {
-  const { tree, watch, log } = context
+  const { tree, log } = context
   const begun = await changeCopyRecord(tree, (record) => {
     // A source may have ceased to be current.
     if (record.reducedIn === planned.reducedIn) return planJoining(record, joins)
@@ -62,7 +61,6 @@ export async function beginJoins(
   })
   if (copyLeaseMsOf(tree) > 0) await fence(context, new Set(joins.flatMap(({ sources }) => sources)), signal)
   return async (succeeded) => {
-    if (await hasOlderRelease(tree, watch.snapshot)) return
     const { stores } = await changeCopyRecord(tree, (record) => planJoined(record, begun, succeeded))
     const nodes = succeeded.flatMap((join) =>
       join.nodes.flatMap(({ id }) => (stores[id]?.state === 'current' ? id : [])),

@@ -8,6 +8,7 @@ import {
   FileTree,
   type Member,
   readCluster,
+  migratedText,
   readModelNodes,
   readRemovedBuckets,
   treePaths,
@@ -24,7 +25,8 @@ type MemberPlace = Pick<Member, 'machine' | 'zookeeper' | 'root'> & { readonly d
 
 /** The configuration as text, without what changes with every upload. */
 export async function describeModel(tree: ClusterTree): Promise<string> {
-  return JSON.stringify(Object.entries(await readModelNodes(tree)).filter(([path]) => isCompared(path)))
+  const nodes = Object.entries(await readModelNodes(tree)).filter(([path]) => isCompared(path))
+  return JSON.stringify(nodes.map(([path, text]) => [path, migratedText(path, text)]))
 }
 
 /** Throws START_REFUSED. `last` is as for detectOlderTree(). */

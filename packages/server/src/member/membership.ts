@@ -3,6 +3,7 @@
 import {
   type Checkpoint,
   type ClusterTree,
+  describeOwnProcess,
   type ClusterWatch,
   clusterIdOf,
   hasCheckpoint,
@@ -82,7 +83,7 @@ export class Membership {
       path,
       machineRecordCodec.encode({ ...record, ...(wasStopped && { restartedAtMs: Date.now() }) }),
     )
-    this.#presence ??= keepNode(tree, `${treePaths.runningMachines}/${machine.id}`, Buffer.alloc(0), {
+    this.#presence ??= keepNode(tree, `${treePaths.runningMachines}/${machine.id}`, describeOwnProcess(), {
       onTakenOver: () => {
         this.#wasAway = true
         this.#checkSoon()

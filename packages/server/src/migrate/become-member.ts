@@ -62,7 +62,6 @@ export async function becomeMember(
       format: 1,
       secrets: fingerprintsOfMachine(secret),
       options: {},
-      keepsCopies: true,
     } as const
     await writeNode(target, `${treePaths.machines}/${machine.id}`, machineRecordCodec.encode(record))
     if (startOptions !== undefined)

@@ -1,10 +1,9 @@
-// Before a start serves anything, it corrects the record of current copies for stores that were wiped, restored or run by an older release.
+// Before a start serves anything, it corrects the record of current copies for stores that were wiped or restored.
 import {
   changeCopyRecord,
   type ClusterSnapshot,
   type ClusterTree,
   epochRecordCodec,
-  hasOlderReleaseRun,
   judgeEpochs,
   type LocalQueue,
   planEarlyMiss,
@@ -23,7 +22,6 @@ export async function checkCopyRecord(tree: ClusterTree, stores: LocalStores): P
     const lost: string[] = []
     for (const id of Object.keys(record.stores)) {
       const epoch = await readIfValid(tree, `${treePaths.lineage}/${id}`, epochRecordCodec)
-      if (hasOlderReleaseRun(record, id, epoch)) return {}
       const report = stores.lineageOf(id)
       if (report !== undefined && (judgeEpochs(epoch, report, () => false) ?? 'new') !== 'new') lost.push(id)
     }
@@ -40,7 +38,7 @@ export async function noteLostTasks(tree: ClusterTree, queue: LocalQueue): Promi
     if (state === 'outdated' || lacksWritesOf !== undefined) await queue.requireRepair(id, sinceMs)
 }
 
-/** Before the first comparison of a shard, version 1.6.0 and earlier leave only a task for a write that a node has missed. */
+/** A task shows that a node has missed a write, also if the record of current copies was discarded or does not have the miss. */
 export async function noteQueuedMisses(
   tree: ClusterTree,
   queue: Pick<ReplicationQueue, 'figures' | 'parked'>,

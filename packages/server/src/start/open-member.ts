@@ -6,16 +6,16 @@ import {
   clusterIdOf,
   type ClusterSnapshot,
   type ClusterTree,
-  hasOlderRelease,
   initCluster,
   machineRecordCodec,
   type Member,
+  migrateConfiguration,
   openMemberTree,
   type OwnMachine,
   readCheckpoint,
   readCluster,
   readIfValid,
-  reduceCopyRecord,
+  refuseOtherProtocols,
   setQueue,
   type SharedOption,
   sharedOptionKeys,
@@ -150,7 +150,7 @@ function lockMember(directory: string): Promise<ProcessLock> {
   })
 }
 
-/** Only reads, except that it marks an older ZooKeeper. */
+/** Only reads, except that it marks an older ZooKeeper, and migrates the configuration after the last check. */
 async function checkStart(
   options: Options,
   { recorded, secret }: Pick<Start, 'recorded' | 'secret'>,
@@ -194,6 +194,9 @@ async function checkStart(
   const ofRedis = hasNewQueue ? await checkRedis(member) : []
   const ofModel =
     hasJoined && model ? await checkRestored(tree, model, { ...member, machine, directory }) : []
+  // The data directory is migrated after this. So a machine that is refused here can still run its former version.
+  if (model !== undefined) await migrateConfiguration(tree, { signal })
+  await refuseOtherProtocols(tree, { signal })
   return { start, warnings: [...ofRedis, ...ofModel] }
 }
 
@@ -227,11 +230,8 @@ async function setUpMember(
   const isFirst = await withMachinesLock(tree, signal, async () => {
     await checkJoining(tree, await readModelIfAny(tree), start)
     await initMachines(tree, options.member)
-    // The new record of this machine removes the trace of an older release.
-    if (await hasOlderRelease(tree, await readCluster(tree))) await reduceCopyRecord(tree, () => ({}))
     const record = {
       format: 1,
-      keepsCopies: true,
       secrets: fingerprintsOfMachine(secret),
       options: shared,
     } as const

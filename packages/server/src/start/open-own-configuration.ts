@@ -1,5 +1,11 @@
 // The start of a server: it locks its data directory, and opens the configuration and the queue in it.
-import { type Closer, FileTree, initCluster } from '@backpack/cluster-model'
+import {
+  type Closer,
+  FileTree,
+  initCluster,
+  judgeCopyRecord,
+  migrateConfiguration,
+} from '@backpack/cluster-model'
 import type { Ballast } from '@backpack/system'
 import { join } from 'node:path'
 import {
@@ -35,6 +41,8 @@ export async function openOwnConfiguration(
   const modelBallast = await ballast.upperHalf(ballastBytes)
   const tree = await FileTree.open({ path: join(directory, dataFiles.model), ballast: modelBallast })
   closers.push(() => tree.close())
+  // A command leaves the formats on disk as they are, until it edits the configuration.
+  await (isCommand ? judgeCopyRecord(tree) : migrateConfiguration(tree))
   await noteLostTasks(tree, queue)
   const knownSecret = options.clusterSecret ?? (await readDirectorySecret(directory))
   await refuseReplacedServer(tree, { directory, clusterSecret: knownSecret })

@@ -32,7 +32,7 @@ import { checkCopyRecord, noteQueuedMisses } from './check-copy-record.js'
 
 const catchUpMsMax = 10_000
 /** The process ends too soon to remove a compacted volume later. */
-const commandSettings = { maintenance: false, compactGraceMs: 0 }
+const commandSettings = { maintenance: false, compactGraceMs: 0, migrates: false }
 
 export interface ServerCopy extends Place {
   readonly shard: string

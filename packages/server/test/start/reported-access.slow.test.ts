@@ -75,7 +75,7 @@ test('a bucket that is open beside keys keeps serving, and fails the check until
   {
     await using tree = await FileTree.open({ path: join(directory, 'cluster.json') })
     const { data, version } = (await tree.get('/buckets-map'))!
-    const buckets = JSON.parse(String(data)) as { blog: { acl: unknown[] } }
+    const { buckets } = JSON.parse(String(data)) as { buckets: { blog: { acl: unknown[] } } }
     buckets.blog.acl = []
     await tree.set('/buckets-map', Buffer.from(JSON.stringify(buckets)), version)
   }

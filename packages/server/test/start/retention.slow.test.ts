@@ -217,7 +217,11 @@ test('no S3 key shortens retention, not even an admin key in the console', async
       version: undefined,
     }
     const signature = signDaemonRequest(new Secret(secret), request)
-    const headers = { 'Content-Type': 'text/plain', 'X-Backpack-Signature': signature }
+    const headers = {
+      'Content-Type': 'text/plain',
+      'X-Backpack-Protocol': '2',
+      'X-Backpack-Signature': signature,
+    }
     const response = await fetch(`${storeUrl}/-/retention`, { method: 'POST', headers, body })
     await response.arrayBuffer()
     return response.status

@@ -8,6 +8,8 @@ import {
   formatFence,
   identityTarget,
   metadataToSign,
+  protocolHeader,
+  protocolNumber,
   type Secret,
   signDaemonRequest,
   trimHeaderValue,
@@ -37,6 +39,7 @@ import { signingTimeFor } from './store-clocks.js'
 const targetPattern = /^\/[\u0021-\u007e]*$/
 
 const identityQuery = `${identityTarget}?`
+const ownProtocol = String(protocolNumber)
 const noop = () => undefined
 const unbound: StoreIdentity = {}
 
@@ -227,6 +230,7 @@ function withFence(
 ): StoreRequest {
   const fenced: Record<string, string> = Object.assign({}, headers)
   fenced[fenceHeader] = formatFence(fence)
+  fenced[protocolHeader] = ownProtocol
   return {
     method,
     path,
@@ -265,7 +269,11 @@ function signRequest(
     },
     signingTimeFor(storeUuid),
   )
-  const signed: Record<string, string> = { ...headers, [daemonSignatureHeader]: signature }
+  const signed: Record<string, string> = {
+    ...headers,
+    [protocolHeader]: ownProtocol,
+    [daemonSignatureHeader]: signature,
+  }
   if (trailing !== undefined) signed['Content-Length'] = String(trailing.sizeBytes)
   return { method, path, headers: signed, body, peer }
 }

@@ -1,29 +1,15 @@
-// Queries all stores of a cluster before its buckets change: which features they support, and which namespaces they hold.
+// Queries all stores of a cluster for the namespaces that they hold.
 import { detailOf, namespaceInName, photoNamespacesPrefix } from '@backpack/protocol'
 import { noteProgress, sleep } from '@backpack/system'
 import { text } from 'node:stream/consumers'
 import type { NodeClient, StoreNode } from '../node-client.js'
 
-const featuresTimeoutMs = 2_000
 const indexRetryMs = 250
 const pageLines = 1_000
 
 interface SurveyedStats {
   readonly keyMap?: { readonly names?: number }
   readonly nameIndex?: { readonly progress?: number }
-}
-
-/** By server id. A store that does not respond is left out. One of version 1.1.0 or earlier has no features. */
-export async function queryStoreFeatures(
-  client: Pick<NodeClient, 'getJson'>,
-  nodes: Iterable<StoreNode>,
-): Promise<Map<string, readonly string[]>> {
-  const { results } = await queryEach(nodes, async (node) => {
-    const stats = await client.getJson(node, '/-/stats', AbortSignal.timeout(featuresTimeoutMs))
-    const features = (stats as { readonly features?: unknown } | null)?.features
-    return Array.isArray(features) ? features.map(String) : []
-  })
-  return results
 }
 
 export interface StoredNamespaces {

@@ -2,11 +2,15 @@
 // has proved that it is the store. docs/design/formats/signatures.md has the exchange.
 import {
   daemonSignatureHeader,
+  describeOtherProtocol,
   identityTarget,
   isProofOf,
+  protocolHeader,
+  protocolNumber,
   type Secret,
   signDaemonRequest,
   storeUuidPattern,
+  unreportedProtocol,
 } from '@backpack/protocol'
 import { parseJson } from '@backpack/system'
 import { randomBytes } from 'node:crypto'
@@ -19,6 +23,7 @@ const identitySchema = z.object({
   proof: z.string(),
   otherProof: z.string().optional(),
 })
+const protocolSchema = z.object({ protocol: z.int() }).catch({ protocol: unreportedProtocol })
 
 export interface ExpectedPeer {
   readonly secret: Secret
@@ -28,6 +33,12 @@ export interface ExpectedPeer {
 
 /** The peer has proved nothing, so it counts as unreachable. But a command can tell its user to check the secret. */
 export class SecretRejected extends Error {}
+
+/** Takes the JSON of a store's identity or statistics. Returns why the store must not be used, if it has another protocol number. */
+export function protocolMismatchIn(json: unknown): string | undefined {
+  const { protocol } = protocolSchema.parse(json)
+  return protocol === protocolNumber ? undefined : describeOtherProtocol('it', protocol)
+}
 
 /** Requests may share a connection only if they have the same key. */
 export function connectionKeyOf(url: string, peer: ExpectedPeer | undefined): string {
@@ -51,7 +62,7 @@ export class PeerProof {
     const { target } = this
     const none = { sizeBytes: 0, checksum: undefined, version: undefined, contentType: undefined }
     const signature = signDaemonRequest(this.#peer.secret, { method: 'GET', target, ...none })
-    return `GET ${target} HTTP/1.1\r\nhost: ${new URL(url).host}\r\n${daemonSignatureHeader}: ${signature}\r\n\r\n`
+    return `GET ${target} HTTP/1.1\r\nhost: ${new URL(url).host}\r\n${protocolHeader}: ${protocolNumber}\r\n${daemonSignatureHeader}: ${signature}\r\n\r\n`
   }
 
   /** Takes the next bytes of the response. Returns whether it is complete, or an error if the connection must not be used. */
@@ -59,10 +70,13 @@ export class PeerProof {
     this.#received += bytes.toString('latin1')
     const body = this.#received.length > responseBytesMax ? '' : bodyOf(this.#received)
     if (body === undefined) return false
-    const proven = this.identityIn(parseJson(body))
+    const json = parseJson(body)
+    const proven = this.identityIn(json)
     if (this.#received.startsWith('HTTP/1.1 403')) return new SecretRejected('it rejects this cluster secret')
     if (proven === undefined)
       return new Error('the program at this address has not proved that it has the same cluster secret')
+    const mismatch = protocolMismatchIn(json)
+    if (mismatch !== undefined) return new Error(mismatch)
     const { storeUuid = proven.storeUuid } = this.#peer
     return storeUuid === proven.storeUuid || new Error('another store has this address')
   }

@@ -24,7 +24,7 @@ async function checkingNode(): Promise<{ node: ListeningNode; seen: string[] }> 
     clusterSecret,
     () => undefined,
     (request, response) => {
-      if (isIdentityQuery(request)) return void response.end('{"usedBytes":0}')
+      if (isIdentityQuery(request)) return void response.end('{"protocol":2,"usedBytes":0}')
       seen.push(signatureOf(request))
       request.resume().on('end', () => {
         response.setHeader('ETag', etag).setHeader('X-Backpack-Version', version)
@@ -99,8 +99,8 @@ describe('a client with the cluster secret', () => {
 
 describe('a store whose UUID is not in the model', () => {
   const uuid = '0a1b2c3d-0000-4000-8000-000000000001'
-  const old = { status: 200, body: '{"usedBytes":0}' }
-  const current = { status: 200, body: JSON.stringify({ usedBytes: 0, uuid }) }
+  const old = { status: 200, body: '{"protocol":2,"usedBytes":0}' }
+  const current = { status: 200, body: JSON.stringify({ protocol: 2, usedBytes: 0, uuid }) }
 
   /** `validAt` says for each DELETE where its signature is valid. Without a status, the statistics request hangs. */
   async function storeWith(stats: { status: number | undefined; body: string }) {
@@ -294,7 +294,7 @@ describe('a node that responds with another address', () => {
         clusterSecret,
         () => undefined,
         (request, response) => {
-          if (request.url === '/-/stats') return void response.end('{"usedBytes":0}')
+          if (request.url === '/-/stats') return void response.end('{"protocol":2,"usedBytes":0}')
           requested.push(`${request.method} ${request.url}`)
           request.resume().on('end', () => response.writeHead(status, { Location: `${other.url}/b` }).end())
         },
@@ -327,7 +327,7 @@ describe('a node that responds with another address', () => {
       () => undefined,
       (request, response) => {
         requested.push(request.url)
-        response.writeHead(request.url === '/-/stats' ? 200 : 404).end('{"usedBytes":0}')
+        response.writeHead(request.url === '/-/stats' ? 200 : 404).end('{"protocol":2,"usedBytes":0}')
       },
     )
     const target = targetOf(other.url)

@@ -116,6 +116,8 @@ export interface StoreOptions {
   threadLogBytesMin?: number | undefined
   /** @internal While that thread reads, an abort makes the opening fail with the signal's reason. */
   openingSignal?: AbortSignal | undefined
+  /** @internal False: a directory of an earlier format keeps its format number. Default: true. */
+  migrates?: boolean | undefined
   /** @internal Begins the count of removed-bytes.ts. A store that has such a count continues it anyway. */
   countsWrites?: boolean | undefined
   /** A logger with `info`, `warn` and `error`, such as pino. Default: no logging. */
@@ -173,6 +175,7 @@ const optionsSchema = z
     reserveBytes: z.int().min(0).optional(),
     ballast: z.boolean().default(false),
     maintenance: z.boolean().default(true),
+    migrates: z.boolean().default(true),
     sizesBytesMax: z.int().min(0).optional(),
     memoryBytesMax: z
       .int()

@@ -9,7 +9,7 @@ import {
 import { Sequence } from '@backpack/system'
 import { StoreError } from '../errors.js'
 
-/** Coordinators of 1.2.0 never send the setting, and the disk must not fill up because of that. */
+/** The setting may never arrive, and the disk must not fill up because of that. */
 const awaitedMsMax = 300_000
 
 export interface StoreRetentionContext {

@@ -15,6 +15,8 @@ import type { Server } from 'node:http'
 import { StoreError } from '../errors.js'
 import { formatVersion } from '../engine/volume/blob-version.js'
 import type { Store } from '../store.js'
+import { describeOtherProtocol, identityTarget } from '@backpack/protocol'
+import { otherProtocolOf } from './request-protocol.js'
 import { admitRequest, kindOfRequest, rejectionOf } from './admit-request.js'
 import { responseCatalogue, errorJson, errorResponseOf, sendCode, loggedOnce } from './response-codes.js'
 import { registerBatchRoute } from './routes/batch-route.js'
@@ -81,6 +83,14 @@ export function buildApp(context: AppContext): FastifyInstance<Server> {
   app.decorateRequest('permit')
   app.addHook('onRequest', (request, reply, done) => {
     const { method, originalUrl: target, raw } = request
+    const protocol = otherProtocolOf((name) => raw.headers[name])
+    // From these two responses, the sender learns the number of this store.
+    if (protocol !== undefined && target !== '/-/stats' && !target.startsWith(identityTarget))
+      return void sendCode(
+        reply,
+        'PROTOCOL_MISMATCH',
+        `The store refuses this request. ${describeOtherProtocol('Its sender', protocol)}`,
+      )
     const direct = raw instanceof CallRequest ? raw.direct : undefined
     const permit = access.permit({ method, target, headers: raw.headers, rawHeaders: raw.rawHeaders, direct })
     request.setDecorator<Permit>('permit', permit)

@@ -15,6 +15,8 @@ export const responseCatalogue = {
    * Remedy: Upload it again if you need it.
    */
   DELETED: 410,
+  /** A daemon with another protocol number has sent the request. Remedy: Install the same version on every machine. */
+  PROTOCOL_MISMATCH: 503,
   /** Backpack has a bug. The log contains the details. Remedy: Report it. */
   INTERNAL: 500,
 } as const

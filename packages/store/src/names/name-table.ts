@@ -31,7 +31,7 @@ interface TableState {
   readonly versionMax: string
   /** No entry among the expired ones has a later expiry. 0 if there are none. */
   readonly expiredToSeconds: number
-  /** See PendingRanges. Releases up to 1.5.0 do not write it. */
+  /** See PendingRanges. */
   readonly pendingTotal?: number
 }
 

@@ -70,10 +70,7 @@ export class PendingRanges {
     if (this.#ranges.size === 0) this.total = 0
   }
 
-  /**
-   * Releases up to 1.5.0 would list wrong ETags for pending entries. They take this key and its `identity` for the mark of a missing
-   * volume 0, and so they rebuild the index.
-   */
+  /** The key sorts among the marks of volume 0, which does not exist. */
   #set(batch: Batch, range: PendingRange): void {
     const { volumeId, entries } = range
     const key = Buffer.concat([markKey(0), markKey(volumeId).subarray(1)])
@@ -83,7 +80,7 @@ export class PendingRanges {
       batch.del(key, binary)
     } else {
       this.#ranges.set(volumeId, range)
-      batch.put(key, encodeJson(key, { ...range, identity: 'pending' }), binary)
+      batch.put(key, encodeJson(key, range), binary)
     }
   }
 }

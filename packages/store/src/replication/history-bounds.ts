@@ -4,12 +4,10 @@
 // trust its file claims nothing about the time before it was opened.
 import type { HistoryPeriod, HistoryReport } from '@backpack/protocol'
 import { Sequence } from '@backpack/system'
-import { existsSync } from 'node:fs'
-import { join } from 'node:path'
 import * as z from 'zod'
 import { writeError } from '../engine/disk/disk-errors.js'
 import { StateFile, type StateFileContext } from '../engine/disk/state-file.js'
-import { historyMarkerName, volumesDirectory } from '../engine/recovery/open-directory.js'
+import { hasStaleHistory } from '../engine/recovery/migrate-directory.js'
 import type { StoreClock } from '../engine/store-clock.js'
 import type { VolumeSet } from '../engine/volume/volume-set.js'
 import { StoreError } from '../errors.js'
@@ -72,7 +70,6 @@ export class HistoryBounds {
     else if (context.writable) {
       try {
         await history.#save()
-        await createMarker(context)
       } catch (err) {
         context.log.warn({ err }, 'the bounds of the history could not be saved, and will be lost on restart')
       }
@@ -93,7 +90,6 @@ export class HistoryBounds {
   ): Promise<void> {
     const restored = [...history.restored, { fromMs: backupMs, untilMs: Math.max(backupMs, Date.now()) }]
     await boundsFile(context).write({ format: 1, ...pruned({ ...history, missed: {}, restored }) })
-    await createMarker(context)
   }
 
   report(): HistoryReport {
@@ -187,25 +183,14 @@ function boundsFile(context: StateFileContext): BoundsFile {
   return new StateFile(context, 'history.json', fileSchema)
 }
 
-/** The file says nothing about volumes that 1.2.0 or older has had open since, or that were copied here. */
+/** The file says nothing about volumes that were copied here. */
 function readTrusted(context: StateFileContext, copiesNow: Record<string, string>) {
-  const state = existsSync(markerPath(context.path)) ? boundsFile(context).read() : undefined
+  const state = hasStaleHistory(context.path) ? undefined : boundsFile(context).read()
   if (state === undefined) return undefined
   const { keptSinceMs, missed, restored, copies } = state
   if (copies !== undefined && Object.entries(copiesNow).some(([name, copy]) => copies[name] !== copy))
     return undefined
   return { bounds: { keptSinceMs, missed, restored }, hasCopies: copies !== undefined }
-}
-
-function markerPath(path: string): string {
-  return join(volumesDirectory(path), historyMarkerName)
-}
-
-/** Call it after the bounds were saved, or a crash could make an outdated file look valid. */
-async function createMarker({ files, path }: StateFileContext): Promise<void> {
-  if (existsSync(markerPath(path))) return
-  await (await files.open(markerPath(path), 'wx+')).close()
-  await files.syncDirectory(volumesDirectory(path))
 }
 
 /** Omits the periods that `keptSinceMs` covers, and raises it if too many remain. */

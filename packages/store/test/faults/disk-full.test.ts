@@ -3,7 +3,6 @@
 // @module-tag linux
 import { incomingFiles } from '@backpack/test-cluster/incoming-files'
 import { erasureLogName } from '../../src/engine/volume/erasure-log.js'
-import { historyMarkerName } from '../../src/engine/recovery/open-directory.js'
 import { canMount, fillDisk, mountSmallDisk } from '@backpack/test-cluster/small-disk'
 import { readdirSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -109,7 +108,7 @@ test('a disk that is full when a volume is created rejects the put, and no files
     expect((await thrownBy(store.put('x', Buffer.alloc(500)))).code).toBe('DISK_FULL')
   }
   expect(openFilesBelow(path)).toEqual(openFiles)
-  expect(readdirSync(join(path, 'volumes'))).toEqual([erasureLogName, historyMarkerName])
+  expect(readdirSync(join(path, 'volumes'))).toEqual([erasureLogName])
   disk.spaceLeftBytes = Number.POSITIVE_INFINITY
   await store.put('x', Buffer.from('stored'))
   expect((await store.get('x'))?.data.toString()).toBe('stored')

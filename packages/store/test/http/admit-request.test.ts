@@ -104,6 +104,7 @@ describe('the routes, the fast path, batches and direct calls agree', () => {
   type Send = (daemon: RunningDaemon, request: Sent) => Promise<{ status: number; body: Buffer }>
 
   const headersOf = ({ body }: Sent) => ({
+    'x-backpack-protocol': '2',
     [fenceHeader]: formatFence({ model }),
     ...(body && { 'content-length': String(body.length) }),
   })

@@ -27,7 +27,7 @@ async function statsOf({ port }: RunningDaemon, ...headers: string[]): Promise<R
 function signature(secret: string): string {
   const request = { method: 'GET', target, sizeBytes: 0 }
   const nothing = { checksum: undefined, version: undefined, contentType: undefined }
-  return `X-Backpack-Signature: ${signDaemonRequest(new Secret(secret), { ...request, ...nothing }, Date.now())}`
+  return `X-Backpack-Protocol: 2\r\nX-Backpack-Signature: ${signDaemonRequest(new Secret(secret), { ...request, ...nothing }, Date.now())}`
 }
 
 test('an open store shows their names', async () => {

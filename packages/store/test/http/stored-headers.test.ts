@@ -149,7 +149,10 @@ describe.each(httpPaths)('in the $httpPath', ({ fastLane }) => {
     })
     const about = { sizeBytes: 0, checksum: undefined, version: undefined, contentType: undefined }
     const signature = signDaemonRequest(new Secret(clusterSecret), { method: 'GET', target: '/a', ...about })
-    const response = await requestOnce(daemon.port, get('/a', `X-Backpack-Signature: ${signature}`))
+    const response = await requestOnce(
+      daemon.port,
+      get('/a', `X-Backpack-Protocol: 2\r\nX-Backpack-Signature: ${signature}`),
+    )
     expect(headersOf(response)).toMatchObject({
       'cache-control': 'private, no-store',
       'x-backpack-cache-control': 'max-age=60',

@@ -1,6 +1,6 @@
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { until } from '@backpack/test-cluster/until'
-import { cpSync, existsSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import { cpSync, existsSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import type { StoreOptions } from '../../src/index.js'
@@ -57,13 +57,6 @@ test.each<[string, (path: string) => void]>([
     'its file has a later format',
     (path) =>
       writeFileSync(join(path, 'history.json'), '{"format":2,"keptSinceMs":0,"missed":{},"restored":[]}'),
-  ],
-  [
-    'version 1.2.0 has opened it, which removes temporary files',
-    (path) => {
-      for (const name of readdirSync(join(path, 'volumes')))
-        if (name.endsWith('.tmp')) rmSync(join(path, 'volumes', name))
-    },
   ],
 ])('a store is complete only from its next start if %s', async (_, change) => {
   const path = await usedStore()

@@ -16,7 +16,7 @@ import {
   parseFence,
   readBatch,
   type ReceivedRecord,
-  supportedFeatures,
+  protocolNumber,
 } from '../../../../packages/protocol/src/index.js'
 import { sleep } from '../../../../packages/system/src/index.js'
 import { digestOf, listGroups, listNames } from './store-listings.js'
@@ -236,6 +236,6 @@ function statsOf({ files, disk, fences }: StoreModel): object {
     retention: { yields: false, guaranteedMs: 0, revision: files.retentionRevision, isAwaited: false },
     diskLoad: disk.report(),
     fences: fences.report(),
-    features: supportedFeatures,
+    protocol: protocolNumber,
   })
 }

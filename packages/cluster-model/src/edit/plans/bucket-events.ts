@@ -1,16 +1,12 @@
 // Plans for the target of a bucket's events. Pure.
 import type { BucketEvents } from '../../cluster-snapshot.js'
-import { type GatedRequest, requireFeature } from '../feature-gate.js'
 import type { ClusterModel } from '../read-model.js'
 import { requireBucket, writeBuckets } from './buckets.js'
 import { type EditPlan, refuse } from './edit-plan.js'
 
-const feature = 'bucket-events'
-const authorizationFeature = 'event-authorization'
-
 type Settings = Pick<BucketEvents, 'prefix' | 'suffix' | 'kinds' | 'format'>
 
-export interface SetEventsRequest extends GatedRequest {
+export interface SetEventsRequest {
   readonly name: string
   /** Without these two, the present ones stay. */
   readonly url?: string | undefined
@@ -44,13 +40,7 @@ export function planSetEvents(model: ClusterModel, request: SetEventsRequest): E
     receiver,
     revision,
   }
-  const requires = present.requires?.filter((each) => each !== authorizationFeature)
-  const changed = requireFeature(
-    model,
-    { ...present, requires, events, eventTarget: { url, secret }, eventAuthorization: authorization },
-    { feature, action: 'A target for events' },
-  )
-  const gate = { feature: authorizationFeature, action: 'The header Authorization' } as const
+  const changed = { ...present, events, eventTarget: { url, secret }, eventAuthorization: authorization }
   const isLoopback = /^(localhost|127(\.\d+){3}|\[::1\])$/.test(hostname)
   const { prefix, suffix, kinds } = settings
   const names = [
@@ -59,9 +49,7 @@ export function planSetEvents(model: ClusterModel, request: SetEventsRequest): E
   ].filter(Boolean)
   const filter = names.length === 0 ? '' : `, if its name${names.join(' and')}`
   return {
-    writes: writeBuckets(model, [
-      [name, authorization === undefined ? changed : requireFeature(model, changed, gate)],
-    ]),
+    writes: writeBuckets(model, [[name, changed]]),
     done: [
       `Bucket ${name} sends an event to ${receiver} for each object that is ${kinds.join(' or ')}${filter}`,
       ...(present.events === undefined ? [] : describeChanges(present.events, settings)),
@@ -103,8 +91,7 @@ function warnOfFilters(bucket: string, { prefix, suffix }: Settings): string[] {
 
 export function planRemoveEvents(model: ClusterModel, { name }: { readonly name: string }): EditPlan {
   const { events, ...present } = requireBucket(model, name)
-  const requires = present.requires?.filter((each) => each !== feature && each !== authorizationFeature)
-  const entry = { ...present, requires, eventTarget: undefined, eventAuthorization: undefined }
+  const entry = { ...present, eventTarget: undefined, eventAuthorization: undefined }
   return {
     writes: events === undefined ? [] : writeBuckets(model, [[name, entry]]),
     done: [`Bucket ${name} sends no events`],

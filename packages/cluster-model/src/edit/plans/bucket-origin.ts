@@ -4,15 +4,10 @@ import { hasKeptOrigin } from '../../kept-public.js'
 import { accessOfEntry } from '../../public-grants.js'
 import type { BucketEntry } from '../../schema/acl-schemas.js'
 import { programOfModel } from '../../watch/build-snapshot.js'
-import { type GatedRequest, requireFeature } from '../feature-gate.js'
 import type { ClusterModel } from '../read-model.js'
 import { requireBucket, writeBuckets } from './buckets.js'
 import { type EditPlan, refuse } from './edit-plan.js'
 
-const feature = 'bucket-origin'
-const optionsFeature = 'origin-options'
-const publicFeature = 'origin-public'
-const features = [feature, optionsFeature, publicFeature]
 const renamingText =
   'Another prefix, layout or name encoding gives the files of the origin other names. What was copied also stays under its old name, and what was deleted returns under its new name'
 /** A write that is in flight while the origin is set, or is dated by a slower clock, must still outrank fetched copies. */
@@ -20,7 +15,7 @@ const versionLeadMs = 300_000
 
 export const defaultOriginBytesPerSecond = 20 * 1024 ** 2
 
-export interface SetOriginRequest extends GatedRequest {
+export interface SetOriginRequest {
   readonly name: string
   readonly origin: Omit<BucketOrigin, 'versionMs' | 'copiedAtMs'>
   readonly key: BucketEntry['originKey']
@@ -63,19 +58,12 @@ export function planSetOrigin(model: ClusterModel, request: SetOriginRequest): E
         : `Bucket ${name} is public, and has no object ACLs. First run: ${program} bucket object-acls ${name} --keep-public`,
     )
   }
-  const changed = {
+  const entry = {
     ...present,
-    requires: present.requires?.filter((each) => each !== optionsFeature && each !== publicFeature),
     originKey: key,
     originOptions: options && { ...options },
     origin: originAfter(before, origin),
   }
-  let entry = requireFeature(model, changed, { feature, action: 'An origin' })
-  // Version 1.4.0 also cannot tell whether a directory without a witness is mounted.
-  if (options !== undefined || (origin.endpoint ?? origin.witness) === undefined)
-    entry = requireFeature(model, entry, { feature: optionsFeature, action: 'This origin' })
-  if (options?.public === true)
-    entry = requireFeature(model, entry, { feature: publicFeature, action: 'A public origin' })
   const warnings = isRenaming ? [renamingText] : []
   if (before !== undefined && !isSame)
     warnings.push(
@@ -110,7 +98,6 @@ export function withoutAclOption(entry: BucketEntry): BucketEntry {
   const { public: _, acls: __, ...others } = entry.originOptions ?? {}
   return {
     ...entry,
-    requires: entry.requires?.filter((each) => each !== publicFeature),
     originOptions: Object.keys(others).length === 0 ? undefined : others,
   }
 }
@@ -155,10 +142,8 @@ export function planRemoveOrigin(
   if (origin === undefined) return { writes: [], done, warnings: [] }
   if (comparedWith !== undefined && comparedWith.changedAtMs !== origin.changedAtMs)
     refuse(`The origin of bucket ${name} was changed during the comparison. Repeat this command`)
-  const requires = present.requires?.filter((each) => !features.includes(each))
   const entry = {
     ...present,
-    requires,
     originKey: undefined,
     originOptions: undefined,
     movedUntilMs: origin.copiedAtMs ?? nowMs,

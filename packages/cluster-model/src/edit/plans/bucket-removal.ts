@@ -1,20 +1,19 @@
 // Plans the removal of a bucket, which leaves a record of it, and its recovery from that record. Pure, except for the time and tokens.
 import { encodeRemovedBuckets, type RemovedBucket } from '../../removed-buckets.js'
 import { treePaths } from '../../znode-paths.js'
-import { type GatedRequest, requireFeature } from '../feature-gate.js'
 import { type ClusterModel, type RemovalModel, requireInitialised } from '../read-model.js'
 import { type BucketRequest, newBucket, requireBucket, writeBuckets } from './buckets.js'
 import { type EditPlan, refuse } from './edit-plan.js'
 import { closedListOf, privacyOf, withPrivacy } from './recorded-privacy.js'
 
-export interface RecoverBucketRequest extends BucketRequest, GatedRequest {
+export interface RecoverBucketRequest extends BucketRequest {
   readonly removed: RemovedBucket
 }
 
 /** The record is written first, so that no kill leaves a removed bucket without one. Records that cannot be read stay as they are. */
 export function planRemoveBucket(model: RemovalModel, { name }: BucketRequest): EditPlan {
   const present = requireBucket(model, name)
-  const { namespace = name, shards, grows, etags, hasObjectTags, createdAtMs, origin, events } = present
+  const { namespace = name, shards, grows, etags, createdAtMs, origin, events } = present
   if (origin !== undefined) refuse(`Bucket ${name} has an origin: first run "bucket origin ${name} --off"`)
   if (events !== undefined) refuse(`Bucket ${name} sends events: first run "bucket notify ${name} --off"`)
   const removal = { writes: writeBuckets(model, [[name, undefined]]), done: [`Removed bucket ${name}`] }
@@ -27,7 +26,6 @@ export function planRemoveBucket(model: RemovalModel, { name }: BucketRequest): 
     shardIds,
     grows,
     etags,
-    hasObjectTags,
     stripsSlashes: present.stripsSlashes,
     privacy: privacyOf(present),
     createdAtMs,
@@ -38,16 +36,13 @@ export function planRemoveBucket(model: RemovalModel, { name }: BucketRequest): 
 }
 
 export function planRecoverBucket(model: ClusterModel, { name, removed }: RecoverBucketRequest): EditPlan {
-  const { namespace, grows, etags, hasObjectTags, createdAtMs } = removed
+  const { namespace, grows, etags, createdAtMs } = removed
   const { shards } = requireInitialised(model)
   const joined = grows ? [...shards].flatMap(([id, { read_only }]) => (read_only === true ? [] : id)) : []
   const { entry: created } = newBucket(model, { name, namespace, shardIds: [...removed.shardIds, ...joined] })
   // Not even the admin keys are added, as they are to a new bucket: this one has objects that they may never have had access to.
   const acl = closedListOf(model)
-  let entry = withPrivacy(model, { ...created, acl, grows, etags, hasObjectTags, createdAtMs }, removed)
-  const action = 'Recovering a bucket'
-  if (etags !== undefined) entry = requireFeature(model, entry, { feature: 'md5-etags', action })
-  if (hasObjectTags === true) entry = requireFeature(model, entry, { feature: 'object-tags', action })
+  const entry = withPrivacy(model, { ...created, acl, grows, etags, createdAtMs }, removed)
   const kind = entry.objectAcls === undefined ? 'private bucket' : 'bucket'
   return {
     writes: writeBuckets(model, [[name, entry]]),

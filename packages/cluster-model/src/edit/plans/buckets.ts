@@ -1,5 +1,5 @@
 // Plans the edits of named buckets. Pure, except for the time and random ids.
-import { bucketNameRule, isBucketName, isNamespace, newNamespace, unsupportedAmong } from '@backpack/protocol'
+import { bucketNameRule, isBucketName, isNamespace, newNamespace } from '@backpack/protocol'
 import { problemsOf } from '@backpack/system'
 import type { AnonymousAccess } from '../../anonymous-access.js'
 import { describeFlags, type AclEntry, aclFlags, type PublicGrants } from '../../cluster-snapshot.js'
@@ -18,7 +18,6 @@ import {
   refuseRevoked,
   withEntry,
 } from './access-lists.js'
-import { type GatedRequest, requireFeature } from '../feature-gate.js'
 import { type ClusterModel, type RemovalModel, requireInitialised } from '../read-model.js'
 import { type EditPlan, listIds, type PlannedWrite, refuse } from './edit-plan.js'
 import { closeOpenBuckets } from './first-key.js'
@@ -45,7 +44,7 @@ export interface GrowingRequest extends BucketRequest {
   readonly leavesReserve?: boolean | undefined
 }
 
-export interface AddBucketRequest extends GrowingRequest, GatedRequest {
+export interface AddBucketRequest extends GrowingRequest {
   /** A namespace that the stores already hold, to recover its photos. Default: a new one. */
   readonly namespace?: string | undefined
   /** Default: all that are enabled, now or later. */
@@ -58,12 +57,12 @@ export interface AddBucketRequest extends GrowingRequest, GatedRequest {
   readonly cannedAcl?: PublicGrants['acl']
 }
 
-export interface PublicGrantsRequest extends GrowingRequest, GatedRequest {
+export interface PublicGrantsRequest extends GrowingRequest {
   /** Returns the grants from now on. It is called again if another edit was faster. */
   readonly change: (present: PublicGrants) => PublicGrants
 }
 
-export interface AnonymousAccessRequest extends GrowingRequest, GatedRequest {
+export interface AnonymousAccessRequest extends GrowingRequest {
   /** Returns what anybody may do from now on. It is called again if another edit was faster. */
   readonly change: (present: AnonymousAccess) => AnonymousAccess
 }
@@ -131,12 +130,8 @@ export function newBucket(
     cors: [],
     createdAtMs: Date.now(),
   }
-  // A recovered bucket of 1.1.0 stays one that 1.1.0 can serve.
-  if (namespace === name) return { entry, warnings }
-  let gated: BucketEntry = { ...entry, namespace, etags: 'md5' }
-  for (const feature of ['bucket-namespaces', 'md5-etags'] as const)
-    gated = requireFeature(model, gated, { feature, action: 'Creating a bucket' })
-  return { entry: gated, warnings }
+  // The objects in a namespace that is a bare name have opaque ETags.
+  return { entry: namespace === name ? entry : { ...entry, namespace, etags: 'md5' }, warnings }
 }
 
 export function planGrowBucket(
@@ -263,10 +258,7 @@ function warnIfOpen(name: string, { acl }: BucketEntry): string[] {
 export function requireBucket(model: ClusterModel, name: string): BucketEntry {
   const { buckets } = requireInitialised(model)
   const known = listIds(buckets?.keys() ?? [])
-  const entry = buckets?.get(name) ?? refuse(`There is no bucket ${JSON.stringify(name)}; there are ${known}`)
-  const [feature] = unsupportedAmong(entry.requires)
-  if (feature !== undefined) refuse(`Bucket ${name} requires the feature ${feature}: use a newer version`)
-  return entry
+  return buckets?.get(name) ?? refuse(`There is no bucket ${JSON.stringify(name)}; there are ${known}`)
 }
 
 /** Returns warnings. */

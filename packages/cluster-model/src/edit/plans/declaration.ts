@@ -6,7 +6,6 @@ import { accessOfEntry } from '../../public-grants.js'
 import { compareRights } from '../../public-rights.js'
 import type { BucketEntry } from '../../schema/acl-schemas.js'
 import { bucketsMapCodec } from '../../znode-codec.js'
-import type { GatedRequest } from '../feature-gate.js'
 import type { RemovalModel } from '../read-model.js'
 import { planSetEvents, type SetEventsRequest } from './bucket-events.js'
 import { planSetSettings, type SettingsRequest } from './bucket-settings.js'
@@ -29,7 +28,7 @@ export interface DeclaredBucket {
   readonly webhook?: Omit<SetEventsRequest, 'name'> | false | undefined
 }
 
-export interface DeclarationRequest extends GatedRequest {
+export interface DeclarationRequest {
   readonly buckets: readonly DeclaredBucket[]
   /** For a start: it opens only the new buckets that it creates, and these. `advice` says how to open the others. */
   readonly opensOnly?: { readonly names: readonly string[]; readonly advice: string } | undefined

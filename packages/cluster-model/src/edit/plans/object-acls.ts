@@ -7,17 +7,13 @@ import { describeRights, rightsOfUsers } from '../../public-rights.js'
 import type { BucketEntry } from '../../schema/acl-schemas.js'
 import { bucketSettingsShape } from '../../schema/bucket-settings.js'
 import { programOfModel } from '../../watch/build-snapshot.js'
-import { type GatedRequest, requireFeature } from '../feature-gate.js'
 import type { ClusterModel } from '../read-model.js'
 import { withoutAclOption } from './bucket-origin.js'
 import { requireBucket, writeBuckets } from './buckets.js'
 import { type EditPlan, refuse } from './edit-plan.js'
 import { withGrants } from './public-access.js'
 
-const feature = 'object-acls'
-const keptFeature = 'kept-public'
-
-export interface ObjectAclsRequest extends GatedRequest {
+export interface ObjectAclsRequest {
   readonly name: string
   /** For a bucket that does not have the setting yet. Undefined turns it off. */
   readonly newId: string | undefined
@@ -45,7 +41,7 @@ export function planObjectAcls(model: ClusterModel, request: ObjectAclsRequest):
     if (isNew) done.push('From now on, an upload or overwrite is private unless it has the ACL public-read')
   }
   return {
-    writes: writeBuckets(model, [[name, requireFeature(model, entry, { feature, action: 'An object ACL' })]]),
+    writes: writeBuckets(model, [[name, entry]]),
     done,
     warnings: keptPrefixes === undefined ? [] : warningsOfKeeping(present, entry),
   }
@@ -57,9 +53,8 @@ function planOff(model: ClusterModel, { name, force }: ObjectAclsRequest): EditP
     refuse(
       `Every object of bucket ${name} would become private, and stay so if you turn ACLs on again. To accept that, run \`${programOfModel(model)} bucket object-acls ${name} --off --force\``,
     )
-  const requires = present.requires?.filter((each) => each !== feature && each !== keptFeature)
   return {
-    writes: writeBuckets(model, [[name, withoutAclOption({ ...present, requires })]]),
+    writes: writeBuckets(model, [[name, withoutAclOption(present)]]),
     done: [`The objects of bucket ${name} have the access of the bucket`],
     warnings:
       objectAcls === undefined
@@ -131,14 +126,10 @@ function withKeptPublic(
   if (!success) refuse(...problemsOf(error, 'public prefixes'))
   // Only the first edit is gated, so that access can be withdrawn while an old daemon runs.
   if (!isNew) return { ...entry, keptPublic }
-  // Version 1.5.0 leaves the option of a move in place when it turns ACLs off.
+  // An earlier move may have left its option.
   const closed = withGrants(model, withoutAclOption(entry), {})
   const acl = closed.acl.map((each) => ({ ...each, flags: each.flags & ~aclFlags.unsigned }))
-  return requireFeature(
-    model,
-    { ...closed, acl, keptPublic, keptOriginMs: entry.origin?.versionMs },
-    { feature: keptFeature, action: 'Keeping objects public' },
-  )
+  return { ...closed, acl, keptPublic, keptOriginMs: entry.origin?.versionMs }
 }
 
 function warningsOfKeeping(before: BucketEntry, after: BucketEntry): string[] {

@@ -5,14 +5,13 @@ import { aclFlags } from '../../cluster-snapshot.js'
 import { accessOfGrants, grantsOf, operatorAccessOf } from '../../public-grants.js'
 import { provisionedKeysMax } from '../../schema/acl-schemas.js'
 import { AccessLists, keyDigest, limitedNamesOf, withEntry } from './access-lists.js'
-import type { GatedRequest } from '../feature-gate.js'
 import { type BucketModel, requireInitialised } from '../read-model.js'
 import { type EditPlan, refuse } from './edit-plan.js'
 import { checkKey, warnOfOpenBuckets } from './keys.js'
 import { newBucket } from './buckets.js'
 import { describeAnonymousAccess, describeClosing, rightsOfEntry, withGrants } from './public-access.js'
 
-export interface ProvisionRequest extends GatedRequest {
+export interface ProvisionRequest {
   readonly key?: { readonly accessKey: string; readonly secretKey: Secret } | undefined
   /** Created if it is missing. */
   readonly bucket?: string | undefined

@@ -8,14 +8,11 @@ import { describeRights, type PublicRight, rightsOfUsers } from '../../public-ri
 import { accessOfGrants, recordOfGrants } from '../../public-grants.js'
 import type { BucketEntry } from '../../schema/acl-schemas.js'
 import { publicAccessSchema } from '../../schema/bucket-settings.js'
-import { requireFeature } from '../feature-gate.js'
 import type { ClusterModel } from '../read-model.js'
 import { type AccessList, generateToken, closingEntryOf, withEntry } from './access-lists.js'
 import { refuse } from './edit-plan.js'
 
-const feature = 'public-access'
-
-/** The model must come from withDaemons() if this can be the bucket's first `publicAccess`. Throws EDIT_REFUSED. */
+/** Throws EDIT_REFUSED. */
 export function withGrants(model: ClusterModel, entry: BucketEntry, wanted: PublicGrants): BucketEntry {
   // A first user would close an open bucket for writing. There, the setting holds the grants until the bucket has a key.
   const isOpen = entry.acl.length === 0
@@ -24,14 +21,7 @@ export function withGrants(model: ClusterModel, entry: BucketEntry, wanted: Publ
   const access = sumOfAccess(grants.policy?.access, accessOfAcl(grants.acl), grants.direct)
   const { success, data, error } = publicAccessSchema.safeParse(access)
   if (!success) refuse(...problemsOf(error, 'public access'))
-  let changed: BucketEntry = { ...entry, acl, publicAccess: data }
-  if (grantsNothing(access)) {
-    const requires = entry.requires?.filter((each) => each !== feature)
-    changed = { ...changed, publicAccess: undefined, requires: requires?.length === 0 ? undefined : requires }
-  } else if (entry.requires?.includes(feature) !== true) {
-    // Only the first grant is gated, so that access can be withdrawn while an old daemon runs.
-    changed = requireFeature(model, changed, { feature, action: 'Public access by policy, ACL or prefix' })
-  }
+  const changed: BucketEntry = { ...entry, acl, publicAccess: grantsNothing(access) ? undefined : data }
   return { ...changed, grants: recordOfGrants(changed, grants) }
 }
 

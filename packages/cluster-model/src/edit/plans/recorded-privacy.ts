@@ -2,18 +2,9 @@
 import { excludesPublicAccess } from '../../private-originals.js'
 import { keptPublicBytesMax, type RemovedBucket, recordedSettingsOf } from '../../removed-buckets.js'
 import type { BucketEntry } from '../../schema/acl-schemas.js'
-import { requireFeature } from '../feature-gate.js'
 import type { ClusterModel } from '../read-model.js'
 import { closingEntryOf } from './access-lists.js'
 import { rightsOfEntry } from './public-access.js'
-
-const features = [
-  ['objectAcls', 'object-acls'],
-  ['keptPublic', 'kept-public'],
-  ['publicVariants', 'public-variants'],
-  ['requiredMark', 'required-mark'],
-  ['stripsSlashes', 'stripped-slashes'],
-] as const
 
 export function privacyOf(entry: BucketEntry): RemovedBucket['privacy'] {
   const { objectAcls, keptPublic, publicVariants, requiredMark } = entry
@@ -28,15 +19,12 @@ export function privacyOf(entry: BucketEntry): RemovedBucket['privacy'] {
   }
 }
 
-/** For a new entry with the namespace of `removed`. Throws like requireFeature(). */
+/** For a new entry with the namespace of `removed`. */
 export function withPrivacy(model: ClusterModel, created: BucketEntry, removed: RemovedBucket): BucketEntry {
-  let entry: BucketEntry = { ...created, ...recordedSettingsOf(removed) }
+  const entry: BucketEntry = { ...created, ...recordedSettingsOf(removed) }
   // A start then takes --public-read for an option that it has applied already.
   if (removed.privacy?.wasPublic !== true) entry.publicRead = true
   if (entry.acl.length === 0 && excludesPublicAccess(entry)) entry.acl = closedListOf(model)
-  for (const [setting, feature] of features)
-    if (entry[setting] !== undefined)
-      entry = requireFeature(model, entry, { feature, action: 'Recovering a bucket' })
   return entry
 }
 

@@ -6,7 +6,6 @@ import {
   effectiveRetention,
   emptiedAtMs,
   fullyEmptiedAtMs,
-  type GarbageThreshold,
   isNamespace,
   type Retention,
   thresholdOf,
@@ -114,15 +113,11 @@ export function planRecordEmptied(
     refuse(
       `The trash of ${thresholdsMax} buckets was last emptied by \`backpack trash empty BUCKET --min-garbage\`, which is the limit. Empty this trash or one of those without the option`,
     )
-  const fields = { ...prune(present, emptied, nowMs), ...thresholdFields(thresholds) }
+  const fields = {
+    ...prune(present, emptied, nowMs),
+    thresholds: thresholds.length === 0 ? undefined : Object.fromEntries(thresholds),
+  }
   return { writes: [writeOf(revise(present, fields, nowMs))], ...report }
-}
-
-/** Without thresholds, the setting returns to the format that 1.5.0 reads. */
-function thresholdFields(entries: readonly (readonly [string, GarbageThreshold])[]): Partial<Retention> {
-  return entries.length === 0
-    ? { format: 1, thresholds: undefined }
-    : { format: 2, thresholds: Object.fromEntries(entries) }
 }
 
 /** Replaces the times after `afterMs`, which come from a clock that was ahead. */
@@ -143,7 +138,15 @@ export function planLowerEmptied(
     writes:
       ahead.length === 0
         ? []
-        : [writeOf(revise(present, { emptied, ...thresholdFields(thresholds) }, nowMs))],
+        : [
+            writeOf(
+              revise(
+                present,
+                { emptied, thresholds: thresholds.length === 0 ? undefined : Object.fromEntries(thresholds) },
+                nowMs,
+              ),
+            ),
+          ],
     done: [],
     warnings: [],
   }
@@ -186,9 +189,9 @@ export function planAdoptRetention(present: Retention | undefined, held: Retenti
 
 /** The revision follows the clock, so that a change made after a restore also outranks the changes that the restore has lost. */
 function revise(present: Retention | undefined, fields: Partial<Retention>, nowMs: number): Retention {
-  const base = present ?? { format: 1, origin: randomBytes(8).toString('hex'), yields: false, emptied: {} }
+  const base = present ?? { origin: randomBytes(8).toString('hex'), yields: false, emptied: {} }
   const revision = Math.max(nowMs, (present?.revision ?? 0) + 1)
-  const parsed = retentionSchema.safeParse({ ...base, ...fields, revision })
+  const parsed = retentionSchema.safeParse({ ...base, ...fields, format: 2, revision })
   if (parsed.success) return parsed.data
   refuse(...parsed.error.issues.map(({ path, message }) => `Retention ${path.join('.')}: ${message}`))
 }

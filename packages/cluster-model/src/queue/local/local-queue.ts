@@ -8,11 +8,12 @@ import {
   type Ballast,
   closeToOthers,
   privateDirectoryMode,
+  ProcessLock,
   silentLog,
   untilDiskResponds,
 } from '@backpack/system'
 import { type QueueLimitOptions, type QueueLimits, type QueueLog, resolveLimits } from '../queue-limits.js'
-import { DirectoryLock } from './directory-lock.js'
+import { formerQueueOwner } from './former-locks.js'
 import { LocalState } from './local-state.js'
 import type {
   Addressed,
@@ -47,7 +48,7 @@ export class LocalQueue<Item extends Addressed = Task> implements ReplicationQue
   readonly #options: LocalQueueOptions
   readonly #state: LocalState<Item>
   readonly #log: TaskLog
-  readonly #lock: DirectoryLock
+  readonly #lock: ProcessLock
   readonly #limits: QueueLimits
   /** The targets that fail, and since when. */
   readonly #failing = new Map<string, number>()
@@ -58,7 +59,7 @@ export class LocalQueue<Item extends Addressed = Task> implements ReplicationQue
     options: LocalQueueOptions
     state: LocalState<Item>
     log: TaskLog
-    lock: DirectoryLock
+    lock: ProcessLock
     limits: QueueLimits
   }) {
     this.#options = context.options
@@ -96,7 +97,14 @@ export class LocalQueue<Item extends Addressed = Task> implements ReplicationQue
     const resolved = resolveLimits(limits)
     await fs.mkdir(directory, { recursive: true, mode: privateDirectoryMode })
     await closeToOthers(directory)
-    const lock = await DirectoryLock.take(directory)
+    const lockedError = (pid: number): ClusterError =>
+      new ClusterError('QUEUE_LOCKED', `The queue in ${directory} is in use by process ${pid}`, {
+        pid,
+        directory,
+      })
+    const formerOwner = await formerQueueOwner(directory)
+    if (formerOwner !== undefined) throw lockedError(formerOwner)
+    const lock = await ProcessLock.take({ directory, prefix: 'writer', lockedError })
     try {
       const state = new LocalState(codec)
       const taskLog = await TaskLog.open({

@@ -4,14 +4,11 @@
 import fs from 'node:fs'
 import { ClusterError } from '@backpack/protocol'
 import { sleep } from '@backpack/system'
-import { pidOf } from './process-identity.js'
-import { createEmpty, identitiesIn, namesBeside, removeFile } from './side-files.js'
+import { createEmpty, identitiesIn, namesBeside, pidOf, removeFile } from './side-files.js'
 import type { TreeProcesses } from './tree-processes.js'
 
 const pollMs = 3
 const retryMsMax = 15
-/** Locks are held for milliseconds. A 1.0.0 holder on another host or container is presumed dead after this long. */
-const foreignStaleMs = 10_000
 
 export interface FileLock {
   /** A file beside the locked one, only for this holder. If the holder dies, the next one removes it. */
@@ -75,13 +72,8 @@ async function otherHolder(
 }
 
 async function isAlive(processes: TreeProcesses, identity: string): Promise<boolean> {
-  const liveness = processes.livenessOf(identity)
-  if (liveness === 'alive') return true
-  const path = lockPath(processes.path, identity)
-  const stat = fs.statSync(path, { throwIfNoEntry: false })
-  if (stat === undefined) return false
-  if (liveness === 'foreign' && Date.now() - stat.mtimeMs < foreignStaleMs) return true
-  await removeFile(path)
+  if (processes.isAlive(identity)) return true
+  await removeFile(lockPath(processes.path, identity))
   return false
 }
 

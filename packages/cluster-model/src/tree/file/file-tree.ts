@@ -27,7 +27,9 @@ import {
 import { closeSegmentsToOthers, segmentFiles } from './segment-files.js'
 import { TreeFile } from './tree-file.js'
 import { TreeListeners } from '../tree-listeners.js'
-import { isOwnerGone, removeGoneOwners, TreeOwner, TreeProcesses } from './tree-processes.js'
+import { formatVersion } from './format.js'
+import { inFormerFormat } from './former-format.js'
+import { TreeProcesses } from './tree-processes.js'
 import { checkData, checkPath, operationMs, treeErrors } from '../tree-rules.js'
 import { removeOwn } from '../write-node.js'
 
@@ -66,7 +68,8 @@ export class FileTree implements ClusterTree {
   #refreshed: TreeContent | undefined
   #pollsSinceRefresh = 0
   #state: TreeState = 'connected'
-  #owner: TreeOwner | undefined
+  /** The identity that owns this tree's ephemeral nodes. */
+  #owner: string | undefined
   #alive = { owners: new Set<string>(), untilMs: 0 }
   #timer: NodeJS.Timeout | undefined
   readonly #changes = new HangGuard({
@@ -81,12 +84,17 @@ export class FileTree implements ClusterTree {
     this.auditSegments = segmentFiles(path, ballast)
     this.#ballast = ballast
     this.#file = new TreeFile(path)
-    this.#processes = new TreeProcesses(path)
+    this.#processes = new TreeProcesses(path, () => this.#loseOwner())
   }
 
   /** The JSON file. */
   get path(): string {
     return this.#file.path
+  }
+
+  /** @internal */
+  get file(): ClusterTree['file'] {
+    return this.#file
   }
 
   get directory(): string {
@@ -121,24 +129,24 @@ export class FileTree implements ClusterTree {
     // A copy, because the caller may write into it.
     const found = { data: Buffer.from(data), version }
     if (owner === undefined) return found
-    return { ...found, ephemeral: owner === this.#owner?.identity ? 'own' : 'foreign' }
+    return { ...found, ephemeral: owner === this.#owner ? 'own' : 'foreign' }
   }
 
   async set(path: string, data: Buffer, version: number): Promise<number> {
     checkPath(path)
     checkData(path, data)
-    const copy = Buffer.from(data)
+    const copy = this.#copyOf(path, data)
     return this.#change((draft) => draft.set(path, { data: copy, version }))
   }
 
   async create(path: string, data: Buffer, options: { readonly ephemeral?: boolean } = {}): Promise<void> {
     checkPath(path)
     checkData(path, data)
-    const copy = Buffer.from(data)
+    const copy = this.#copyOf(path, data)
     if (options.ephemeral !== true)
       return this.#change((draft) => draft.create(path, { data: copy, owner: undefined }))
     return this.#change(
-      (draft) => draft.create(path, { data: copy, owner: (this.#owner as TreeOwner).identity }),
+      (draft) => draft.create(path, { data: copy, owner: this.#owner }),
       () => removeOwn(this, path, copy),
     )
   }
@@ -174,6 +182,10 @@ export class FileTree implements ClusterTree {
 
   async [Symbol.asyncDispose](): Promise<void> {
     await this.close()
+  }
+
+  #copyOf(path: string, data: Buffer): Buffer {
+    return Buffer.from(this.#file.formatVersion === formatVersion ? data : inFormerFormat(path, data))
   }
 
   async #start(): Promise<void> {
@@ -250,14 +262,14 @@ export class FileTree implements ClusterTree {
   }
 
   #visible(content: TreeContent): TreeContent {
-    return withoutOwners(content, (owner) => owner !== this.#owner?.identity && this.#isGone(owner))
+    return withoutOwners(content, (owner) => owner !== this.#owner && this.#isGone(owner))
   }
 
   #isGone(owner: string): boolean {
     const nowMs = performance.now()
     if (nowMs > this.#alive.untilMs) this.#alive = { owners: new Set(), untilMs: nowMs + aliveMs }
     if (this.#alive.owners.has(owner) && this.#isBusy) return false
-    const isGone = isOwnerGone(this.#processes, owner)
+    const isGone = !this.#processes.isAlive(owner)
     if (!isGone) this.#alive.owners.add(owner)
     return isGone
   }
@@ -303,7 +315,7 @@ export class FileTree implements ClusterTree {
     this.#changes.noteProgress()
     try {
       if ([...this.#waiting].some(({ undo }) => undo !== undefined))
-        this.#owner ??= await TreeOwner.create(this.#processes, () => this.#loseOwner())
+        this.#owner ??= await this.#processes.newIdentity()
       const before = this.#visible(this.#readFile())
       const draft = new TreeDraft(before)
       const changes = [...this.#waiting]
@@ -347,7 +359,6 @@ export class FileTree implements ClusterTree {
   async #replace(content: TreeContent, lock: FileLock): Promise<void> {
     await this.#file.replace(content, lock)
     try {
-      await removeGoneOwners(this.#processes, lock.names)
       await this.#processes.sweep(lock.names)
     } catch (error) {
       // The change is made, and must not be repeated with more room.
@@ -381,21 +392,19 @@ export class FileTree implements ClusterTree {
   async #releaseNodes(): Promise<void> {
     const owner = this.#owner
     if (owner === undefined) return
-    // From here on nobody sees the owner's nodes, even if the file cannot be written.
-    await owner.release()
-    this.#owner = undefined
+    // If the file cannot be written, the nodes end when the writer file is removed.
     try {
-      await this.#sweep()
+      await this.#sweep(owner)
     } catch (error) {
       if (!isClusterError(error) && !isDiskFull(error)) throw error
     }
   }
 
-  async #sweep(): Promise<void> {
+  async #sweep(owner: string): Promise<void> {
     const lock = await takeFileLock(this.#processes, performance.now() + operationMs)
     try {
       const content = this.#readFile()
-      const swept = this.#visible(content)
+      const swept = withoutOwners(this.#visible(content), (each) => each === owner)
       if (swept !== content) await this.#file.replace({ ...swept, revision: content.revision + 1 }, lock)
     } finally {
       await lock.release()

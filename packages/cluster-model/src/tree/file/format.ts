@@ -1,14 +1,16 @@
 // The file format of a FileTree: JSON that a person can read. Data that is UTF-8 is stored as text, other data as base64.
 import * as z from 'zod'
-import { ClusterError, hasPeriod } from '@backpack/protocol'
-import { decodeText, parseJson, retentionSchema } from '@backpack/system'
-import { treePaths } from '../../znode-paths.js'
+import { ClusterError } from '@backpack/protocol'
+import { decodeText } from '@backpack/system'
 import { emptyContent, type FileNode, type TreeContent } from './content.js'
-import { identityPattern } from './process-identity.js'
+import { identityPattern } from './side-files.js'
 import { nodeBytesMax, parentOf, isPath } from '../tree-rules.js'
 
 /** Far more than a cluster needs. A larger file is not a tree. */
 export const fileBytesMax = 64 * 1024 * 1024
+
+/** The formats 1 and 2 have the same layout, and hold a configuration that is not migrated. */
+export const formatVersion = 3
 
 const formatName = 'backpack-tree'
 const problemsShownMax = 3
@@ -37,13 +39,16 @@ const pathSchema = z.string().refine(isPath, 'is not a valid path')
 
 const fileSchema = z.strictObject({
   format: z.literal(formatName),
-  formatVersion: z.literal([1, 2]),
+  formatVersion: z.literal([1, 2, formatVersion]),
   revision: countSchema,
   nodes: z.record(pathSchema, nodeSchema),
 })
 
 /** Throws TREE_DAMAGED with the problems. `filePath` is for the message. */
-export function decodeTree(filePath: string, bytes: Buffer): TreeContent {
+export function decodeTree(
+  filePath: string,
+  bytes: Buffer,
+): TreeContent & { readonly formatVersion: number } {
   let json: unknown
   try {
     json = JSON.parse(textOf(bytes))
@@ -65,23 +70,23 @@ export function decodeTree(filePath: string, bytes: Buffer): TreeContent {
     if (path !== '/' && !nodes.has(parentOf(path))) throw damaged(filePath, `${path} has no parent`)
     if (data.length > nodeBytesMax) throw damaged(filePath, `${path} holds more than ${nodeBytesMax} bytes`)
   }
-  return { revision, nodes: new Map([...emptyContent.nodes, ...nodes]) }
+  return {
+    revision,
+    formatVersion: parsed.data.formatVersion,
+    nodes: new Map([...emptyContent.nodes, ...nodes]),
+  }
 }
 
-export function encodeTree({ revision, nodes }: TreeContent): Buffer {
+export function encodeTree({ revision, nodes }: TreeContent, version = formatVersion): Buffer {
   const entries = [...nodes].sort(([one], [other]) => (one < other ? -1 : 1))
   const shown = entries.map(([path, { data, ...node }]) => [path, { ...node, ...showData(data) }])
-  const formatVersion = formatVersionOf(nodes)
-  const file = { format: formatName, formatVersion, revision, nodes: Object.fromEntries(shown) as object }
+  const file = {
+    format: formatName,
+    formatVersion: version,
+    revision,
+    nodes: Object.fromEntries(shown) as object,
+  }
   return Buffer.from(`${JSON.stringify(file, null, 2)}\n`, 'utf8')
-}
-
-/** The versions differ only in that 1.2.0 refuses version 2. It would ignore a retention setting, and so must not run such a server. */
-function formatVersionOf(nodes: TreeContent['nodes']): 1 | 2 {
-  const text = nodes.get(treePaths.retention)?.data.toString()
-  if (text === undefined) return 1
-  const { success, data } = retentionSchema.safeParse(parseJson(text))
-  return success && !hasPeriod(data) ? 1 : 2
 }
 
 /** The message has the first reasons, and `details.reasons` has all. */

@@ -1,9 +1,18 @@
-// The files beside that of a tree: those of locks, owners and writers, and temporary ones.
-import { identityPattern } from './process-identity.js'
+// The files beside that of a tree: those of locks and writers, and temporary ones.
 import { ifMissing, privateFileMode } from '@backpack/system'
 import fs from 'node:fs'
 import { basename, dirname } from 'node:path'
 import { promisify } from 'node:util'
+
+/**
+ * Matches the name of a lock, or of the owner of an ephemeral node. It begins with the pid, and ends with the random part of the name of
+ * that process's writer file. The characters between only make it unique. It has no anchors.
+ */
+export const identityPattern = /\d{1,10}-\w+-[0-9a-f]{12}-[0-9a-f]{12}/
+
+export function pidOf(identity: string): number {
+  return Number.parseInt(identity, 10)
+}
 
 /** All names in the directory of `path`. */
 export function namesBeside(path: string): Promise<string[]> {

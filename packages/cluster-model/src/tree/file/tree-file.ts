@@ -9,7 +9,8 @@ import { ClusterError, isClusterError } from '@backpack/protocol'
 import { closedMode, privateFileMode, retryIfInUse, syncDirectory } from '@backpack/system'
 import type { FileLock } from './file-lock.js'
 import type { TreeContent } from './content.js'
-import { damaged, decodeTree, encodeTree, fileBytesMax } from './format.js'
+import { damaged, decodeTree, encodeTree, fileBytesMax, formatVersion } from './format.js'
+import { treePaths } from '../../znode-paths.js'
 import { removeFile } from './side-files.js'
 
 /** Longer than a tick of the clock for file times. */
@@ -20,12 +21,18 @@ export class TreeFile {
   #content: TreeContent | undefined
   /** The bytes that `#content` was read from. */
   #bytes: Buffer | undefined
+  #formatVersion = formatVersion
   #seen = ''
   /** False when the file was read right after a write. File times are too coarse to show the next write then. */
   #seenSettled = false
 
   constructor(path: string) {
     this.path = path
+  }
+
+  /** As last read or written. A file keeps its format until the configuration in it is migrated. */
+  get formatVersion(): number {
+    return this.#formatVersion
   }
 
   /** The current content. Undefined when there is no file. Throws TREE_DAMAGED, and TREE_AWAY when the file cannot be read. */
@@ -58,7 +65,8 @@ export class TreeFile {
    * that the file has the old or the new content.
    */
   async replace(content: TreeContent, lock: FileLock): Promise<void> {
-    const bytes = encodeTree(content)
+    const version = content.nodes.has(treePaths.format) ? formatVersion : this.#formatVersion
+    const bytes = encodeTree(content, version)
     if (bytes.length > fileBytesMax) {
       throw new ClusterError('NODE_TOO_LARGE', `${this.path} would grow to ${bytes.length} bytes`)
     }
@@ -71,6 +79,7 @@ export class TreeFile {
       })
       // The next read finds these bytes, and need not parse them.
       this.#content = content
+      this.#formatVersion = version
       this.#bytes = bytes
       this.#seenSettled = false
       // The change is visible by now. Without its code, the error is not taken for a full disk, after which the change is repeated.
@@ -87,7 +96,9 @@ export class TreeFile {
   #take(bytes: Buffer): void {
     if (this.#content !== undefined && this.#bytes?.equals(bytes) === true) return
     this.#content = undefined
-    this.#content = decodeTree(this.path, bytes)
+    const { formatVersion: version, ...content } = decodeTree(this.path, bytes)
+    this.#content = content
+    this.#formatVersion = version
     this.#bytes = bytes
   }
 

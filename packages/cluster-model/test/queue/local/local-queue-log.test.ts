@@ -5,7 +5,7 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import { thrownBy } from '@backpack/test-cluster/thrown-by'
-import { DirectoryLock } from '../../../src/queue/local/directory-lock.js'
+import { ProcessLock } from '@backpack/system'
 import { LocalQueue } from '../../../src/queue/local/local-queue.js'
 import type { QueueLog } from '../../../src/queue/queue-limits.js'
 import type { ReplicationQueue } from '../../../src/queue/replication-queue.js'
@@ -21,7 +21,7 @@ beforeEach(() => {
   backend = temporaryDirectory()
   opened = []
   // A real lock spawns flock(1), and these tests open a queue hundreds of times. local-queue-process.slow.test.ts covers the lock.
-  vi.spyOn(DirectoryLock, 'take').mockResolvedValue({ async release() {} } as DirectoryLock)
+  vi.spyOn(ProcessLock, 'take').mockResolvedValue({ async release() {} } as ProcessLock)
 })
 
 afterEach(async () => {

@@ -1,7 +1,8 @@
 // A local queue and other processes: exclusive access, and the state after a kill or a failed disk write.
 // @module-tag flock
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
-import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { cpSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { bootId, pidNamespace, startTicks } from '@backpack/system'
 import { join } from 'node:path'
 import { beforeEach, expect, test } from 'vitest'
 import { thrownBy } from '@backpack/test-cluster/thrown-by'
@@ -51,17 +52,13 @@ test('a queue that another container has open is refused, until that process end
   await (await LocalQueue.open({ directory: backend })).close()
 })
 
-test('a 1.0.0 queue and a current one exclude each other', async () => {
-  const queue = await LocalQueue.open({ directory: backend })
-  const former = readdirSync(backend).find((name) => name.startsWith('lock-'))!
-  const text = readFileSync(join(backend, former), 'utf8')
-  expect(text).toMatch(/^[0-9a-f-]{36} pid:\[\d+\] \d+$/)
-  await queue.close()
-  // What a 1.0.0 process leaves there while it runs.
-  writeFileSync(join(backend, former), text)
+test('the queue of a running 1.0.0 is not opened, and the lock of a dead one is removed', async () => {
+  const former = join(backend, `lock-${process.pid}-0123abcd`)
+  writeFileSync(former, `${bootId()} ${pidNamespace()} ${startTicks(process.pid)}`)
   expect((await thrownBy(LocalQueue.open({ directory: backend }))).code).toBe('QUEUE_LOCKED')
-  rmSync(join(backend, former))
+  writeFileSync(former, `${bootId()} ${pidNamespace()} 1`)
   await (await LocalQueue.open({ directory: backend })).close()
+  expect(readdirSync(backend)).toEqual(['tasks.log'])
 })
 
 test('a queue reports failed disk writes, and accepts tasks again once there is room', async () => {

@@ -13,7 +13,7 @@ import fs, {
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest'
 import { FileTree } from '../../../src/tree/file/file-tree.js'
-import { newIdentity } from '../../../src/tree/file/process-identity.js'
+import { TreeProcesses } from '../../../src/tree/file/tree-processes.js'
 import { operationMs } from '../../../src/tree/tree-rules.js'
 import { freezeClock } from '../../freeze-clock.js'
 import { bytes, counter, textOf } from '../tree-contract.js'
@@ -44,11 +44,22 @@ const filesBeside = () => {
   return names.sort()
 }
 
-/** Of this process, as if it ran in another container. */
-const foreignIdentity = () => newIdentity().replace(/-[0-9a-f]{12}-/, '-000000000000-')
+/** The identity of a process with this pid, whose writer file has these fields. */
+function identityWith(fields: object): string {
+  const writer = `${path}.writer-${process.pid}-0123abcd`
+  const own = readdirSync(join(path, '..')).find((name) => name.includes('.writer-')) ?? ''
+  const present = JSON.parse(readFileSync(join(path, '..', own), 'utf8')) as object
+  writeFileSync(writer, JSON.stringify({ ...present, file: undefined, ...fields }))
+  return `${process.pid}-0-000000000000-00000123abcd`
+}
+
+/** Of a process on another host. */
+const foreignIdentity = () => identityWith({ place: 'elsewhere another-boot pid:[1]' })
 
 /** Of an exited process that had the same pid. */
-const deadIdentity = () => newIdentity().replace(/^(\d+)-\w+-/, '$1-1-')
+const deadIdentity = () => identityWith({ startTicks: '1' })
+
+const ownerInFile = () => /"owner": "(.*?)"/.exec(readFileSync(path, 'utf8'))?.[1] ?? 'none'
 
 describe('the file of a FileTree', () => {
   test('is created owner-only, and keeps permissions set later', async () => {
@@ -66,12 +77,12 @@ describe('the file of a FileTree', () => {
     await tree.create('/servers-map', bytes('{"1":{"host":"one"}}'))
     await tree.create('/bytes', Buffer.from([0xff, 0x00]))
     await tree.create('/daemons', bytes(''), { ephemeral: true })
-    expect(filesBeside().length).toBe(2)
+    expect(readdirSync(join(path, '..'))).toHaveLength(2)
     await tree.close()
     expect(filesBeside()).toEqual(['cluster.json'])
     expect(JSON.parse(readFileSync(path, 'utf8'))).toMatchObject({
       format: 'backpack-tree',
-      formatVersion: 1,
+      formatVersion: 3,
       nodes: {
         '/servers-map': { text: '{"1":{"host":"one"}}', version: 0 },
         '/bytes': { base64: '/wA=', version: 0 },
@@ -155,7 +166,7 @@ describe('the file of a FileTree', () => {
       good.slice(0, good.length / 2),
       '[]',
       good.replace('"backpack-tree"', '"other"'),
-      good.replace('"formatVersion": 1', '"formatVersion": 3'),
+      good.replace('"formatVersion": 3', '"formatVersion": 4'),
       good.replace('"/queue"', '"/no-parent/queue"'),
       good.replace('"/queue"', '"queue"'),
       good.replace('"version": 0', '"version": -1'),
@@ -221,8 +232,7 @@ describe('leftovers of a killed process', () => {
   test('ephemeral nodes of a reused pid are ignored, and are removed at the next change', async () => {
     const tree = await open()
     await tree.create('/turn', bytes('dead'), { ephemeral: true })
-    const [owner = ''] = filesBeside().filter((name) => name.includes('.owner-'))
-    const identity = owner.slice('cluster.json.owner-'.length)
+    const identity = ownerInFile()
     const dead = deadIdentity()
     const text = readFileSync(path, 'utf8').replaceAll(identity, dead)
     writeFileSync(`${path}.owner-${dead}`, '')
@@ -272,7 +282,9 @@ describe('several processes on one file', () => {
 
   test('a lock with a live holder is waited for, and throws TREE_AWAY with the pid if it is not released', async () => {
     const tree = await open()
-    const lock = `${path}.lock-${newIdentity()}`
+    const holder = new TreeProcesses(path)
+    onTestFinished(() => holder.close())
+    const lock = `${path}.lock-${await holder.newIdentity()}`
     writeFileSync(lock, '')
     const clock = freezeClock()
     const refused = tree.create('/queue', bytes(''))
@@ -287,22 +299,19 @@ describe('several processes on one file', () => {
     expect(await tree.children('/')).toEqual(['queue'])
   })
 
-  test('a holder and an owner in another container are trusted while they are fresh', async () => {
+  test('a holder and an owner on another host are trusted while they are fresh', async () => {
     const tree = await open()
     await tree.create('/turn', bytes('x'), { ephemeral: true })
-    const [owner = ''] = filesBeside().filter((name) => name.includes('.owner-'))
     const foreign = foreignIdentity()
-    const text = readFileSync(path, 'utf8').replaceAll(owner.slice('cluster.json.owner-'.length), foreign)
+    const text = readFileSync(path, 'utf8').replaceAll(ownerInFile(), foreign)
     await tree.close()
     writeFileSync(path, text)
-    writeFileSync(`${path}.owner-${foreign}`, '')
     const other = await open()
     expect(await other.get('/turn')).toMatchObject({ ephemeral: 'foreign' })
     const longAgo = new Date(Date.now() - 60_000)
-    utimesSync(`${path}.owner-${foreign}`, longAgo, longAgo)
+    utimesSync(`${path}.writer-${process.pid}-0123abcd`, longAgo, longAgo)
     expect(await other.get('/turn')).toBeUndefined()
     writeFileSync(`${path}.lock-${foreign}`, '')
-    utimesSync(`${path}.lock-${foreign}`, longAgo, longAgo)
     await other.create('/queue', bytes(''))
     expect(filesBeside()).toEqual(['cluster.json'])
   })
@@ -325,7 +334,7 @@ describe('several processes on one file', () => {
     const statsOf = (matches: (file: string) => boolean) =>
       stat.mock.calls.filter(([file]) => matches(String(file))).length
     await until(() => statsOf((file) => file === path) >= 80, 'each tree has polled about ten times')
-    expect(statsOf((file) => file.startsWith(`${path}.owner-`))).toBeLessThan(
+    expect(statsOf((file) => file.startsWith(`${path}.writer-`))).toBeLessThan(
       2 * statsOf((file) => file === path),
     )
 

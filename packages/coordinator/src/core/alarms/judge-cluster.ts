@@ -10,6 +10,7 @@ import {
   type ServerNode,
   warnOfSharedHosts,
 } from '@backpack/cluster-model'
+import { describeOtherProtocol, protocolNumber } from '@backpack/protocol'
 import { countOf, formatBytes, formatCount, formatTime } from '@backpack/system'
 import { type Alarm, raise, type RaisedAlarm, sortAlarms } from './alarm.js'
 import { alarmsOfAccess } from './access-alarms.js'
@@ -254,6 +255,14 @@ function alarmsOfModel(facts: ClusterFacts): RaisedAlarm[] {
   return [
     ...(isTreeUnreachable ? [raise('ZOOKEEPER_AWAY', unreachable)] : []),
     ...model.problems.map((problem) => raise('MODEL_PROBLEM', problem)),
+    ...model.daemons.flatMap(({ kind, hostname, pid, protocol = protocolNumber }) =>
+      protocol === protocolNumber
+        ? []
+        : raise(
+            'MODEL_PROBLEM',
+            describeOtherProtocol(`The ${kind} on ${hostname} (process ${pid})`, protocol),
+          ),
+    ),
     ...alarmsOfAccess(facts),
     ...(facts.unreadableRecords ?? []).map(({ path, question }) =>
       raise('MODEL_PROBLEM', `The record ${path} cannot be read, so it is unknown ${question}`, {

@@ -14,7 +14,6 @@ import {
   removeClosedBucket,
 } from '@backpack/cluster-model'
 import { ClusterError, codeOf } from '@backpack/protocol'
-import { queryStoreFeatures } from '@backpack/store-client'
 import { pollUntil } from '@backpack/system'
 import { randomUUID } from 'node:crypto'
 import pMap from 'p-map'
@@ -25,6 +24,8 @@ import { reopenOrLog } from '../consistency/closed-buckets.js'
 import { listNames, type NameLine } from './objects/list-names.js'
 import { abortUpload, listUploads } from './multipart/upload-records.js'
 import { deleteBlob } from './objects/delete-object.js'
+
+const statsTimeoutMs = 2_000
 
 /**
  * After 'uploads left' and 'parts left' a later call can succeed: there were too many for one call. 'interrupted': the bucket was
@@ -79,13 +80,15 @@ export async function removeIfEmpty(scope: BucketWriteScope, actor?: Actor): Pro
 async function close(scope: BucketWriteScope): Promise<string | undefined> {
   const { context, bucketName: name } = scope
   const { namespace, shards } = bucketOf(scope)
-  const nodes = shards.flatMap((shard) => shard.nodes)
-  // The statistics also tell the client that a store checks fences.
-  const storeFeatures = await queryStoreFeatures(context.nodes, nodes)
-  if (storeFeatures.size < nodes.length)
-    throw new ClusterError('NODES_AWAY', 'Some nodes of the bucket are unreachable')
+  // A bucket that cannot be removed now must not be closed. The statistics also give the client each store's clock, for the fences.
+  const queries = shards.flatMap(({ nodes }) =>
+    nodes.map((node) => context.nodes.getJson(node, '/-/stats', AbortSignal.timeout(statsTimeoutMs))),
+  )
+  await Promise.all(queries).catch((cause: unknown) => {
+    throw new ClusterError('NODES_AWAY', 'Some nodes of the bucket are unreachable', { cause })
+  })
   const own = randomUUID()
-  const { changed } = await closeBucket(context.tree, { name, namespace, closingId: own, storeFeatures })
+  const { changed } = await closeBucket(context.tree, { name, namespace, closingId: own })
   const closingId = changed ? own : (await readCluster(context.tree)).buckets.get(name)?.closingId
   await untilSeen(scope, (bucket) => bucket === undefined || bucket.closingId === closingId)
   return bucketOf(scope).closingId === closingId ? closingId : undefined

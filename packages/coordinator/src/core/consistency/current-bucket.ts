@@ -17,10 +17,6 @@ export function bucketOf(scope: ConsistencyScope): NamedBucket {
   scope.namespace ??= bucket.namespace
   if (scope.namespace !== bucket.namespace)
     throw new ClusterError('BUCKET_UNKNOWN', `Bucket ${bucketName} was deleted during the request`)
-  if (bucket.unsupportedFeatures.length > 0) {
-    const message = `Bucket ${bucketName} requires the feature ${bucket.unsupportedFeatures[0]}: upgrade this daemon`
-    throw new ClusterError('MODEL_MISSING', message)
-  }
   if (bucket.shards.length < bucket.writableAtMs.size)
     throw new ClusterError(
       'MODEL_MISSING',

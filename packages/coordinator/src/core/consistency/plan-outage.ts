@@ -6,7 +6,6 @@
 // So the change of C1 covers shard 2 as well. A single failed disk says nothing about its machine, so the other nodes are probed first.
 import {
   type CopyPlan,
-  hasOlderRelease,
   planEarlyMiss,
   planMissedWrite,
   type ServerNode,
@@ -30,9 +29,7 @@ export function planOutage(context: OutageContext, written: ShardNodes): CopyPla
     const copies = shardCopiesOf(record, written.shard)
     let stores = planMissedWrite(record, written, nowMs)
     if (stores === undefined) throw noCurrentCopy(written.shard, copies)
-    // Beside an older release, no comparison would take the entries back.
-    if (copies === undefined && !(await hasOlderRelease(context.tree, context.watch.snapshot)))
-      return planEarlyMiss({ ...record, stores }, written)
+    if (copies === undefined) return planEarlyMiss({ ...record, stores }, written)
     const missed =
       copies?.current.filter((node) => node.machine && !written.nodes.some(({ id }) => id === node.id)) ?? []
     if (missed.length === 0 || others.length === 0) return stores

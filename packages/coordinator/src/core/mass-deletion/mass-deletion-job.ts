@@ -204,7 +204,7 @@ export class MassDeletionJob {
       await changeNode(tree, path, massDeletionCodec, async (record) => {
         judged = await this.#judge(bucket, record, signal)
         if (record === undefined && judged.change.found === undefined) return undefined
-        return { format: 1 as const, ...record, bucket: bucket.name, ...judged.change }
+        return { ...record, format: 2 as const, bucket: bucket.name, ...judged.change }
       })
       verdict = judged
       this.#dueSinceMs.delete(bucket.namespace)

@@ -100,12 +100,11 @@ test('a required mark is on public variants and presets, and nothing is served w
   const marks = { tiles: { file, size: 0.4, tile: true } }
   const { photos, get, made, tree, coordinator } = await smallImages({ marks, presets: ['w=40&fm=png'] })
   await allowUser(tree, { name: 'photos', user: 'app', flags: aclFlags.write, token: new Secret('a token') })
-  const requireMark = async (requiredMark: string, storeFeatures = new Map<string, string[]>()) => {
+  const requireMark = async (requiredMark: string) => {
     const settings = { publicVariants: { ...noPublicVariants, widths: [40] }, requiredMark }
-    await setBucketSettings(tree, { name: 'photos', settings, storeFeatures })
+    await setBucketSettings(tree, { name: 'photos', settings })
     await expect.poll(() => coordinator.snapshot.buckets.get('photos')?.requiredMark).toBe(requiredMark)
   }
-  await expect(requireMark('tiles', new Map([['1', ['public-variants']]]))).rejects.toThrow('required-mark')
   await requireMark('tiles')
   await photos.put('plain', plain)
   await until(async () => (await made()) === 1, 'the preset is stored')

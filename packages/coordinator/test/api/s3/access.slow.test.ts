@@ -91,9 +91,9 @@ test('writers can create buckets for themselves until there are admins', async (
 /** Writes buckets into the map directly, as copies of `photos`. */
 async function plantBuckets({ tree, coordinator }: Awaited<ReturnType<typeof smallS3>>, names: string[]) {
   const { data, version } = (await tree.get(treePaths.bucketsMap))!
-  const map = JSON.parse(data.toString()) as Record<string, unknown>
+  const { buckets: map } = JSON.parse(data.toString()) as { buckets: Record<string, unknown> }
   for (const name of names) map[name] = map['photos']
-  await tree.set(treePaths.bucketsMap, Buffer.from(JSON.stringify(map)), version)
+  await tree.set(treePaths.bucketsMap, Buffer.from(JSON.stringify({ format: 2, buckets: map })), version)
   await until(() => names.every((name) => coordinator.snapshot.buckets.has(name)), 'the buckets are known')
 }
 

@@ -45,9 +45,9 @@ export async function smallS3({ buckets = { photos: { wendy: 2 } }, fastLane = t
   /** Empties the list of a bucket. No edit does that while keys exist, but stored configurations have such buckets. */
   async function leaveOpen(name: string): Promise<void> {
     const { data, version } = (await tree.get(treePaths.bucketsMap))!
-    const map = JSON.parse(data.toString()) as Record<string, { acl: unknown[] }>
+    const { buckets: map } = JSON.parse(data.toString()) as { buckets: Record<string, { acl: unknown[] }> }
     map[name]!.acl = []
-    await tree.set(treePaths.bucketsMap, Buffer.from(JSON.stringify(map)), version)
+    await tree.set(treePaths.bucketsMap, Buffer.from(JSON.stringify({ format: 2, buckets: map })), version)
     await until(() => coordinator.snapshot.buckets.get(name)?.access === 'open', `bucket ${name} is open`)
   }
 

@@ -1,4 +1,4 @@
-import { addBucket, treePaths } from '@backpack/cluster-model'
+import { addBucket } from '@backpack/cluster-model'
 import { expect, test } from 'vitest'
 import { sharedFixture } from '../../helpers/shared-fixture.js'
 import { partXml } from './begin-upload.js'
@@ -137,27 +137,4 @@ test('a bucket has up to 50 tags', async () => {
     '204',
     '404 NoSuchTagSet',
   ])
-})
-
-test('a bucket of 1.1.0 gets tags and lifecycle rules only when every daemon supports them', async () => {
-  const { ask, outcome, tree, leaveOpen } = await sharedS3()
-  await addBucket(tree, { name: 'earlier', namespace: 'earlier' })
-  await leaveOpen('earlier')
-  await ask('PUT /earlier/a', { body })
-  const reader = `${treePaths.modelReaders}/old`
-  await tree.create(reader, Buffer.from('{"hostname":"two","pid":8,"features":[]}'), { ephemeral: true })
-  const rule = '<Rule><Status>Enabled</Status><Filter/><Expiration><Days>1</Days></Expiration></Rule>'
-  const send = async () => [
-    await ask('PUT /earlier/a?tagging', tagging(['a', 'b'])),
-    await ask('PUT /earlier/b', { body, headers: { 'x-amz-tagging': 'a=b' } }),
-    await ask('POST /earlier/c?uploads', { headers: { 'x-amz-tagging': 'a=b' } }),
-    await ask('PUT /earlier?lifecycle', { body: `<LifecycleConfiguration>${rule}</LifecycleConfiguration>` }),
-  ]
-  for (const { text } of await send()) expect(text).toContain('upgrade process 8 on two')
-  expect(await outcome('GET /earlier/b')).toBe('404 NoSuchKey')
-  await tree.remove(reader)
-  for (const response of await send()) expect(response.outcome).toBe('200')
-  expect(JSON.parse(String((await tree.get(treePaths.bucketsMap))?.data))).toMatchObject({
-    earlier: { requires: ['object-tags', 'bucket-lifecycle'] },
-  })
 })

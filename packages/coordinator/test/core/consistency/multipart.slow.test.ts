@@ -108,7 +108,7 @@ test('the sweep keeps the parts of objects whose shard is missing from an older 
   const { tree, coordinator, uploadSpread, sweeps, read } = await start({ limits: sweepingOften })
   await uploadSpread(keys)
   const { data, version } = (await tree.get(treePaths.bucketsMap))!
-  const { photos } = JSON.parse(String(data)) as { photos: object }
+  const { photos } = (JSON.parse(String(data)) as { buckets: { photos: object } }).buckets
   const earlier = { photos: { ...photos, grows: false, shards: [{ id: '1' }] } }
   await tree.set(treePaths.bucketsMap, Buffer.from(JSON.stringify(earlier)), version)
   const shardCount = () => coordinator.snapshot.buckets.get('photos')?.shards.length

@@ -31,7 +31,7 @@ export async function planRecovery(
   const name = wanted ?? freeName(removed.name, (each) => buckets.has(each))
   const replaces = buckets.has(name) && (name === removed.name || isNamespaceFor(name, removed.namespace))
   if (replaces && (await core.bucket(name).list({ limit: 1 })).photos.length > 0) throw notEmpty(name)
-  const request = { removed, storeFeatures: await core.replicas.features() }
+  const request = { removed }
   const tried = replaces ? freeName(name, (each) => buckets.has(each)) : name
   await recoverBucket(core.tree, { ...request, name: tried }, { dryRun: true })
   return { removed, name, replaces }
@@ -62,7 +62,7 @@ export async function recover(
 ): Promise<void> {
   const actor = processActor('command')
   if (replaces && (await core.bucket(name).remove(actor)) !== 'removed') throw notEmpty(name)
-  const request = { removed, name, storeFeatures: await core.replicas.features() }
+  const request = { removed, name }
   const { warnings } = await recoverBucket(core.tree, request, { signal, actor })
   for (const warning of [...warnings, ...(await confirmEdits(core.tree, { signal }))])
     printNote(`Warning: ${warning}.`)

@@ -2,7 +2,6 @@
 import {
   type ClusterTree,
   copyEntryOf,
-  hasOlderRelease,
   keepsCopyRecord,
   readCluster,
   readLatestCopyRecord,
@@ -22,7 +21,7 @@ export async function untilCurrent(
   let lags: string[] = []
   const areCurrent = async () => {
     const model = await readCluster(tree)
-    if (!keepsCopyRecord(model) || (await hasOlderRelease(tree, model))) return true
+    if (!keepsCopyRecord(model)) return true
     const record = await readLatestCopyRecord(tree)
     lags = [...model.shards.values()]
       .filter(({ id, nodes, isWaiting }) => shardIds.includes(id) && nodes.length > 1 && !isWaiting)

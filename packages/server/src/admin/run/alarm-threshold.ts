@@ -7,7 +7,6 @@ import {
   readIfValid,
   treePaths,
   withAudit,
-  withThreshold,
 } from '@backpack/cluster-model'
 import {
   CliError,
@@ -46,9 +45,13 @@ export function runAlarmThreshold(given: unknown): Promise<void> {
     const record = await (text === undefined
       ? readIfValid(tree, path, massDeletionCodec)
       : withAudit(tree, { actor: processActor('command'), events, onWarning }, () =>
-          changeNode(tree, path, massDeletionCodec, (present) =>
-            withThreshold({ ...present, bucket, isIgnored: undefined }, wanted),
-          ),
+          changeNode(tree, path, massDeletionCodec, (present) => ({
+            ...present,
+            format: 2 as const,
+            bucket,
+            isIgnored: undefined,
+            threshold: wanted,
+          })),
         ))
     const { threshold = { ratio: 0.2 }, isIgnored = false } = record ?? {}
     if (json)

@@ -12,7 +12,6 @@ import {
   readIfValid,
   treePaths,
   withAudit,
-  withThreshold,
   writeNode,
 } from '@backpack/cluster-model'
 import { CliError, parseArguments, printJson, printLine, printNote, showName } from '@backpack/command-line'
@@ -100,7 +99,7 @@ export function runAlarmDismiss(given: unknown): Promise<void> {
     await withAudit(tree, { actor: processActor('command'), events: [event], onWarning }, async () => {
       const settled = { bucket, settledUntilMs: Date.now(), isIgnored: always }
       for (const [namespace, record] of records) {
-        const data = massDeletionCodec.encode(withThreshold(settled, record?.threshold))
+        const data = massDeletionCodec.encode({ ...settled, format: 2, threshold: record?.threshold })
         await writeNode(tree, `${treePaths.massDeletions}/${namespace}`, data)
       }
     })

@@ -10,7 +10,6 @@ import { checkRequiredMark } from '../check-required-mark.js'
 import { refuseInDrill } from '../../directory/drill-marker.js'
 import { clusterSecretOf, dataDirectoryOf } from '../cluster-options.js'
 import { editShape, runEdits } from '../run-edit.js'
-import { gatedEdit } from './bucket-edits.js'
 
 const schema = z.object({
   declaration: pathArgument,
@@ -24,11 +23,6 @@ export async function runBucketApply(given: unknown, signal: AbortSignal): Promi
   if (declaration.buckets.some(({ webhook }) => webhook))
     refuseInDrill(dataDirectoryOf(args), 'sends no events')
   const clusterSecret = await clusterSecretOf(args)
-  const edit = gatedEdit(
-    (tree, request: object, options) => applyDeclaration(tree, declaration, request, options),
-    {},
-    clusterSecret,
-  )
   return runEdits(args, signal, [
     async (tree, options) => {
       const snapshot = await readCluster(tree)
@@ -47,7 +41,7 @@ export async function runBucketApply(given: unknown, signal: AbortSignal): Promi
           warnings.push(...(await checkRequiredMark(tree, mark, signal)))
         warnings.push(...(await variantsWarnings(snapshot, name, variants)))
       }
-      const report = await edit(tree, options)
+      const report = await applyDeclaration(tree, declaration, {}, options)
       if (!report.changed) return { ...report, done: ['The buckets match the declaration'] }
       return { ...report, warnings: [...new Set([...report.warnings, ...warnings])] }
     },

@@ -15,13 +15,9 @@ import {
   setBucketSettings,
   sumOfAccess,
   setObjectAcls,
-  type ClusterTree,
-  type EditOptions,
-  type EditReport,
 } from '@backpack/cluster-model'
 import { CliError, parseArguments, pathArgument, usageError, requireConsent } from '@backpack/command-line'
 import { isNamespaceFor, messageOf, Secret } from '@backpack/protocol'
-import { HttpNodeClient, queryStoreFeatures } from '@backpack/store-client'
 import {
   acceptSchema,
   acceptSettings,
@@ -60,12 +56,8 @@ export async function runBucketAdd(given: unknown, signal: AbortSignal): Promise
   return runEdits(args, signal, [
     async (tree, options) => {
       const snapshot = await readCluster(tree)
-      await using client = new HttpNodeClient({ clusterSecret })
-      const [storeFeatures, { namespaces }] = await Promise.all([
-        queryStoreFeatures(client, snapshot.servers.values()),
-        surveyNamespaces(snapshot, { clusterSecret }),
-      ])
-      const report = await addBucket(tree, { name, shardIds: shards, namespace, storeFeatures }, options)
+      const { namespaces } = await surveyNamespaces(snapshot, { clusterSecret })
+      const report = await addBucket(tree, { name, shardIds: shards, namespace }, options)
       const hidden = namespaces.filter(
         (each) =>
           each.bucket === undefined && each.namespace !== namespace && isNamespaceFor(name, each.namespace),
@@ -158,10 +150,10 @@ export async function runBucketCors(given: unknown, signal: AbortSignal): Promis
   ])
 }
 
-export const gatedSchema = bucketSchema.extend({ clusterSecretFile: pathArgument.optional() })
+export const settingSchema = bucketSchema.extend({ clusterSecretFile: pathArgument.optional() })
 
 export async function runBucketObjectAcls(given: unknown, signal: AbortSignal): Promise<void> {
-  const schema = gatedSchema.extend({
+  const schema = settingSchema.extend({
     ...coreShape,
     off: z.boolean(),
     force: z.boolean(),
@@ -174,7 +166,6 @@ export async function runBucketObjectAcls(given: unknown, signal: AbortSignal): 
   if (prefix.length > 0 && !keepPublic) throw usageError('prefix: only with --keep-public')
   const newId = off ? undefined : randomBytes(8).toString('hex')
   const request = { name, force, newId, keptPrefixes: keepPublic ? prefix : undefined }
-  const edit = gatedEdit(setObjectAcls, request, await clusterSecretOf(args))
   const announce = async (server: Server) =>
     (await server.stoppedDirectory()) === undefined
       ? (await server.core()).bucket(name).announceSettings()
@@ -189,7 +180,7 @@ export async function runBucketObjectAcls(given: unknown, signal: AbortSignal): 
   const unseen = await requireConsent(doubts, args, signal)
   return runEdits(args, signal, [
     async (tree, options) => {
-      const edited = await edit(tree, options)
+      const edited = await setObjectAcls(tree, request, options)
       const report = { ...edited, warnings: [...unseen, ...edited.warnings] }
       if (!keepPublic || options.dryRun === true) return report
       const warnings = await withServer(args, announce, { signal }).catch((error: unknown) => [
@@ -220,29 +211,21 @@ async function findEmptyPrefixes(
 }
 
 export async function runBucketEtags(given: unknown, signal: AbortSignal): Promise<void> {
-  const schema = gatedSchema.extend({ form: z.enum(['md5', 'opaque'], 'must be md5 or opaque') })
+  const schema = settingSchema.extend({ form: z.enum(['md5', 'opaque'], 'must be md5 or opaque') })
   const { name, form, ...args } = parseArguments(schema, given)
   const settings = { etags: form === 'md5' ? form : undefined }
-  return runEdits(args, signal, [
-    gatedEdit(setBucketSettings, { name, settings }, await clusterSecretOf(args)),
-  ])
+  return runEdits(args, signal, [(tree, options) => setBucketSettings(tree, { name, settings }, options)])
 }
 
 export async function runBucketAccept(given: unknown, signal: AbortSignal): Promise<void> {
-  const { name, ...args } = parseArguments(gatedSchema.extend(acceptSchema.shape), given)
+  const { name, ...args } = parseArguments(settingSchema.extend(acceptSchema.shape), given)
   const settings = acceptSettings(args)
-  return runEdits(args, signal, [
-    gatedEdit(setBucketSettings, { name, settings }, await clusterSecretOf(args)),
-  ])
+  return runEdits(args, signal, [(tree, options) => setBucketSettings(tree, { name, settings }, options)])
 }
 
 export async function runBucketVariants(given: unknown, signal: AbortSignal): Promise<void> {
-  const { name, ...args } = parseArguments(gatedSchema.extend(variantsSchema.shape), given)
-  const edit = gatedEdit(
-    setBucketSettings,
-    { name, settings: variantsSettings(args) },
-    await clusterSecretOf(args),
-  )
+  const { name, ...args } = parseArguments(settingSchema.extend(variantsSchema.shape), given)
+  const settings = variantsSettings(args)
   return runEdits(args, signal, [
     async (tree, options) => {
       const snapshot = await readCluster(tree)
@@ -250,21 +233,8 @@ export async function runBucketVariants(given: unknown, signal: AbortSignal): Pr
       const checks = marks.map((mark) => checkRequiredMark(tree, mark, signal))
       const warnings = (await Promise.all(checks)).flat()
       warnings.push(...(await variantsWarnings(snapshot, name, args)))
-      const report = await edit(tree, options)
+      const report = await setBucketSettings(tree, { name, settings }, options)
       return { ...report, warnings: [...report.warnings, ...warnings] }
     },
   ])
-}
-
-/** For settings that the feature gate guards: it queries the features of the stores first. */
-export function gatedEdit<Request>(
-  edit: (tree: ClusterTree, request: Request, options: EditOptions) => Promise<EditReport>,
-  request: NoInfer<Request>,
-  clusterSecret: Secret | undefined,
-): Parameters<typeof runEdits>[2][number] {
-  return async (tree, options) => {
-    await using client = new HttpNodeClient({ clusterSecret })
-    const storeFeatures = await queryStoreFeatures(client, (await readCluster(tree)).servers.values())
-    return await edit(tree, { ...request, storeFeatures }, options)
-  }
 }

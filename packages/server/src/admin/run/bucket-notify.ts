@@ -19,12 +19,12 @@ import {
 } from '@backpack/command-line'
 import { type EventTarget, readEventTarget, sendEvent, testMessageOf } from '@backpack/coordinator/core'
 import { eventKinds, generateWebhookSecret } from '@backpack/protocol'
-import { HttpNodeClient, queryStoreFeatures, WebhookError } from '@backpack/store-client'
+import { WebhookError } from '@backpack/store-client'
 import { countOf, isWebhookUrl, webhookUrlRule } from '@backpack/system'
 import { randomBytes } from 'node:crypto'
 import * as z from 'zod'
 import { refuseInDrill } from '../../directory/drill-marker.js'
-import { clusterSecretOf, dataDirectoryOf } from '../cluster-options.js'
+import { dataDirectoryOf } from '../cluster-options.js'
 import { editShape, runEdits } from '../run-edit.js'
 import { queryCondition } from '../status/query-condition.js'
 import { withServer } from '../with-server.js'
@@ -83,7 +83,6 @@ async function editToSet(url: string | undefined, args: Arguments) {
   const parsed = url === undefined ? undefined : new URL(url)
   if (parsed !== undefined && parsed.username + parsed.password !== '')
     throw usageError('url: leave out the user and the password; give the header with --authorization-file')
-  const clusterSecret = await clusterSecretOf(args)
   const request = {
     name,
     url,
@@ -94,9 +93,7 @@ async function editToSet(url: string | undefined, args: Arguments) {
     replacesSecret: args.newSecret,
   }
   return async (tree: ClusterTree, options: EditOptions): Promise<EditReport & { secret?: string }> => {
-    await using client = new HttpNodeClient({ clusterSecret })
-    const storeFeatures = await queryStoreFeatures(client, (await readCluster(tree)).servers.values())
-    const report = await setEvents(tree, { ...request, storeFeatures }, options)
+    const report = await setEvents(tree, request, options)
     const secret = args.dryRun ? undefined : (await readEventTarget(tree, name))?.secret.reveal()
     return secret === undefined ? report : { ...report, secret, done: [...report.done, `Secret: ${secret}`] }
   }

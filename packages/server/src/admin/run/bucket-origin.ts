@@ -25,7 +25,6 @@ import {
   wholeNumberArgument,
 } from '@backpack/command-line'
 import { describeOrigin, readOriginReports } from '@backpack/coordinator/core'
-import { HttpNodeClient, queryStoreFeatures } from '@backpack/store-client'
 import { countOf, formatBytes } from '@backpack/system'
 import * as z from 'zod'
 import { refuseInDrill } from '../../directory/drill-marker.js'
@@ -105,8 +104,6 @@ async function set({ server, args, options }: Run, source: string): Promise<void
   const snapshot = await readCluster(tree)
   const { key, isMinio, ...address } = await checkOrigin({ ...args, source }, snapshot, signal)
   const clusterSecret = await clusterSecretOf(args)
-  await using client = new HttpNodeClient({ clusterSecret })
-  const storeFeatures = await queryStoreFeatures(client, snapshot.servers.values())
   const bucket = snapshot.buckets.get(name)
   const isFirst = bucket !== undefined && bucket.origin === undefined
   const notes = isFirst ? await warnOfObjects(server, bucket, clusterSecret !== undefined) : []
@@ -126,7 +123,7 @@ async function set({ server, args, options }: Run, source: string): Promise<void
     // The versions of objects are compared with the beginning of the move, so it must not depend on the clock of this machine.
     changedAtMs: isFirst ? await (await server.core()).bucket(name).versionTimeMs() : Date.now(),
   }
-  const edit = await setOrigin(tree, { name, origin, key, force, storeFeatures }, options)
+  const edit = await setOrigin(tree, { name, origin, key, force }, options)
   const report = { ...edit, warnings: [...edit.warnings, ...notes] }
   if (!args.dryRun) return printReport(await withConfirmation(tree, report, options), args)
 

@@ -12,12 +12,11 @@ import {
 import { formatBytes } from '@backpack/system'
 import * as z from 'zod'
 import { describeSize, querySizes, sizeOptions } from '../bucket-sizes.js'
-import { clusterSecretOf } from '../cluster-options.js'
 import { runEdits } from '../run-edit.js'
 import { withServer } from '../with-server.js'
-import { gatedEdit, gatedSchema } from './bucket-edits.js'
+import { settingSchema } from './bucket-edits.js'
 
-const quotaSchema = gatedSchema.extend({ size: capacityArgument.optional(), off: z.boolean() })
+const quotaSchema = settingSchema.extend({ size: capacityArgument.optional(), off: z.boolean() })
 
 export async function runBucketQuota(given: unknown, signal: AbortSignal): Promise<void> {
   const { name, size: quotaBytes, off, ...args } = parseArguments(quotaSchema, given)
@@ -39,7 +38,6 @@ export async function runBucketQuota(given: unknown, signal: AbortSignal): Promi
       bucket.quotaBytes === undefined ? 'no quota' : `a quota of ${formatBytes(bucket.quotaBytes)}`
     return printLine(`Bucket ${name} has ${quota}. ${describeSize(size)}.`)
   }
-  const edit = gatedEdit(setBucketSettings, { name, settings: { quotaBytes } }, await clusterSecretOf(args))
   const isExceeded = size !== undefined && size.bytes >= (quotaBytes ?? Number.POSITIVE_INFINITY)
   const warning = isExceeded
     ? `Bucket ${name} is full, so uploads are refused from now on. ${describeSize(size)}`
@@ -47,7 +45,7 @@ export async function runBucketQuota(given: unknown, signal: AbortSignal): Promi
   const warnings = isExceeded || (size === undefined && !off) ? [warning] : []
   return runEdits(args, signal, [
     async (tree, options) => {
-      const report = await edit(tree, options)
+      const report = await setBucketSettings(tree, { name, settings: { quotaBytes } }, options)
       return { ...report, warnings: [...report.warnings, ...warnings] }
     },
   ])

@@ -6,10 +6,10 @@ import { coreShape } from '../cluster-options.js'
 import { commandText } from '../command-text.js'
 import { printReport, withConfirmation } from '../run-edit.js'
 import { type Server, withServer } from '../with-server.js'
-import { gatedSchema } from './bucket-edits.js'
+import { settingSchema } from './bucket-edits.js'
 
 export async function runBucketStripSlashes(given: unknown, signal: AbortSignal): Promise<void> {
-  const { name, ...args } = parseArguments(gatedSchema.extend(coreShape), given)
+  const { name, ...args } = parseArguments(settingSchema.extend(coreShape), given)
   const options = { dryRun: args.dryRun, signal, actor: processActor('command') }
   const refusal = (content: string) =>
     new CliError(`Bucket ${name} has ${content}, so stripping slashes could make objects unreachable.`, {
@@ -21,7 +21,7 @@ export async function runBucketStripSlashes(given: unknown, signal: AbortSignal)
     if (present === undefined) throw new CliError(`There is no bucket ${showName(name)}.`)
     const core = await server.core()
     const set = async (stripsSlashes: NamedBucket['stripsSlashes']) => {
-      const request = { name, settings: { stripsSlashes }, storeFeatures: await core.replicas.features() }
+      const request = { name, settings: { stripsSlashes } }
       return withConfirmation(tree, await setBucketSettings(tree, request, options), options)
     }
     if (present.stripsSlashes === 'repeated') return printReport(await set('repeated'), args)

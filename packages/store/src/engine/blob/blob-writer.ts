@@ -196,7 +196,7 @@ export class BlobWriter {
     const present = await this.#context.finder.present(name)
     checkPreconditions(present, options)
     if (present === undefined) {
-      // A 1.0.0 replicator would copy a tombstone that one store has dropped back from another, endlessly.
+      // A tombstone that this store has dropped must not be copied back from another.
       const isNeedless =
         options.version === undefined || this.#context.tombstones.isKnownToAll(options.version)
       if (isNeedless) return new Deletion('missing', undefined)

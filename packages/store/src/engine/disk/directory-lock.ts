@@ -2,7 +2,6 @@
 import { ProcessLock } from '@backpack/system'
 import { StoreError } from '../../errors.js'
 
-/** Version 1.0.0 looks for files of this name, too. */
 const prefix = 'lock'
 
 export const DirectoryLock = {

@@ -61,7 +61,7 @@ export function encodeLoad({ idleRatio, queueMs }: DiskLoad): string {
   return `1 ${field(1000 * idleRatio)} ${field(queueMs)}\n`
 }
 
-/** Any other text, such as the empty file of 1.5.0, stands for a disk that is never idle. */
+/** Any other text, also an empty one, stands for a disk that is never idle. */
 export function decodeLoad(text: string): DiskLoad {
   const [, idle = 0, queue = 0] = /^1 (\d{3}) (\d{3})\n$/.exec(text) ?? []
   return { idleRatio: Number(idle) / 1000, queueMs: Number(queue) }

@@ -5,7 +5,7 @@ import { existsSync } from 'node:fs'
 import fs from 'node:fs/promises'
 import { join } from 'node:path'
 import * as z from 'zod'
-import { hasPeriod, type Retention, storeUuidPattern } from '@backpack/protocol'
+import { type Retention, storeUuidPattern } from '@backpack/protocol'
 import { incomingDirectory } from '../blob/incoming/body-receiver.js'
 import type { DiskFiles } from '../disk/disk-files.js'
 import { replaceFile } from '../disk/replace-file.js'
@@ -26,12 +26,14 @@ import {
 import { LossRecorder } from './loss-recorder.js'
 import { readSeal, type RecoverOptions, type RecoveryReport, recoverVolume } from './recover-volume.js'
 
+export const directoryFormat = 3
+
 const identitySchema = z.object({
-  /** 2 while `retention` has a period. Version 1.2.0 would ignore that, and refuses this number. */
-  formatVersion: z.literal([1, 2]),
+  /** The lower numbers have the same fields, and belong to a directory that is not migrated. */
+  formatVersion: z.literal([1, 2, directoryFormat]),
   /** This becomes the low bits of the versions that this store assigns. */
   storeId: z.int().min(0).max(65_535),
-  /** Signatures name the store by it. A 1.0.0 store gets one when it is opened for writing. */
+  /** Signatures name the store by it. A store without one gets one when it is opened for writing. */
   uuid: z.string().regex(storeUuidPattern).optional(),
   hashKey: z.string().regex(/^[0-9a-f]{16}$/),
   createdAt: z.string(),
@@ -40,12 +42,6 @@ const identitySchema = z.object({
 })
 
 export type StoreIdentity = z.output<typeof identitySchema>
-
-/**
- * An empty file in `volumes/`. Version 1.2.0 and earlier drop versions without updating history.json, but they remove this file as a
- * leftover when they open the store. It has the name of a volume's temporary file, so that they do not take it for a user's.
- */
-export const historyMarkerName = '00000000.index.history.tmp'
 
 export function volumesDirectory(path: string): string {
   return join(path, 'volumes')
@@ -69,9 +65,13 @@ export async function readIdentity(path: string, options: RecoverOptions): Promi
       return await addUuid(path, { ...json, ...parsed.data }, options)
     }
     if (parsed.success) return parsed.data
-    throw new StoreError('FORMAT_UNKNOWN', `${identityPath} is not of format version 1 or 2`, {
-      cause: parsed.error,
-    })
+    throw new StoreError(
+      'FORMAT_UNKNOWN',
+      `${identityPath} is damaged, or was written by a later version of Backpack`,
+      {
+        cause: parsed.error,
+      },
+    )
   } catch (error) {
     if (error instanceof SyntaxError) {
       throw new StoreError(
@@ -91,7 +91,7 @@ export async function readIdentity(path: string, options: RecoverOptions): Promi
     throw new StoreError('FORMAT_UNKNOWN', `${path} is not a store: ${why}`, { path })
   }
   const identity: StoreIdentity = {
-    formatVersion: 1,
+    formatVersion: directoryFormat,
     storeId: randomInt(65_536),
     uuid: randomUUID(),
     hashKey: randomBytes(hashKeyBytes).toString('hex'),
@@ -101,7 +101,7 @@ export async function readIdentity(path: string, options: RecoverOptions): Promi
   return identity
 }
 
-/** A full disk must not prevent a store from being opened. Without a UUID, daemons sign their requests as before. */
+/** A full disk must not prevent a store from being opened. Without a UUID, daemons sign for any store. */
 async function addUuid(
   path: string,
   identity: StoreIdentity,
@@ -117,7 +117,7 @@ async function addUuid(
   }
 }
 
-/** One atomic write changes the setting and the format version together. Throws the errors of the disk. */
+/** Atomic. Throws the errors of the disk. */
 export async function writeRetention(
   path: string,
   { files, hashKey }: { files: DiskFiles; hashKey: string },
@@ -126,19 +126,19 @@ export async function writeRetention(
   // If the disk has gone, its mount point must stay empty, and another store that is mounted there must stay as it is.
   const identity = JSON.parse(await fs.readFile(join(path, 'store.json'), 'utf8')) as StoreIdentity
   if (identity.hashKey !== hashKey) throw new Error(`${path} now contains another store`)
-  await writeIdentity(path, { ...identity, formatVersion: hasPeriod(retention) ? 2 : 1, retention }, files)
+  await writeIdentity(path, { ...identity, retention }, files)
 }
 
-async function writeIdentity(path: string, identity: StoreIdentity, files: DiskFiles): Promise<void> {
+export async function writeIdentity(path: string, identity: StoreIdentity, files: DiskFiles): Promise<void> {
   const text = `${JSON.stringify(identity, undefined, 2)}\n`
   await replaceFile(files, { directory: path, path: join(path, 'store.json'), text })
 }
 
 /**
  * Makes the folders, denies other users access to everything, and empties `incoming/`, because nothing in there was ever acknowledged.
- * Removes leftover temporary files.
+ * Removes leftover temporary files, except those of `kept`.
  */
-export async function prepareFolders(path: string, files: DiskFiles): Promise<void> {
+export async function prepareFolders(path: string, files: DiskFiles, kept: readonly string[]): Promise<void> {
   const volumes = volumesDirectory(path)
   for (const folder of [volumes, incomingDirectory(path)]) {
     await fs.mkdir(folder, { recursive: true, mode: privateDirectoryMode })
@@ -148,7 +148,7 @@ export async function prepareFolders(path: string, files: DiskFiles): Promise<vo
   for (const name of await fs.readdir(path)) if (name.endsWith('.json')) await closeToOthers(join(path, name))
   for (const name of await fs.readdir(volumes)) {
     // The process that was writing it has died.
-    if (name.endsWith('.tmp') && ![historyMarkerName, erasureLogName, removedBytesName].includes(name))
+    if (name.endsWith('.tmp') && ![erasureLogName, removedBytesName, ...kept].includes(name))
       await files.remove(join(volumes, name))
     else await closeToOthers(join(volumes, name))
   }

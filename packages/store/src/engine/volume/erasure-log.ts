@@ -10,7 +10,7 @@ import type { DiskFiles } from '../disk/disk-files.js'
 import { replaceFile } from '../disk/replace-file.js'
 import { readAt, writeFully } from '../disk/whole-io.js'
 
-/** Releases up to 1.5.0 erase without the log. They remove it at their start, because its name ends with .tmp. */
+/** In the folder of the volumes. */
 export const erasureLogName = '00000000.index.erasures.tmp'
 
 const header = 'erasures 1\n'

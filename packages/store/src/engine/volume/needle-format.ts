@@ -246,7 +246,7 @@ export function chunkChecksum(bytes: Buffer, at: number, header: NeedleHeader, c
   return bytes.readUInt32LE(at + header.prefixBytes - (chunkCount(header.dataLength) - chunk) * 4)
 }
 
-/** The checksum of the metadata, which 1.0.0 replicas do not store. 0 if there is none, and for a loss marker, which must outrank no copy. */
+/** The checksum of the metadata, which a needle of format 1 lacks. 0 if there is none, and for a loss marker, which must outrank no copy. */
 export function detailsChecksum(metadata: Uint8Array, expirySeconds: number, kind?: number): number {
   if (metadata.length === 0 && (expirySeconds === 0 || kind === needleKinds.lost)) return 0
   const expiry = Buffer.alloc(4)

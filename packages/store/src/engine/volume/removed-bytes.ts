@@ -6,7 +6,7 @@ import { dirname } from 'node:path'
 import * as z from 'zod'
 import { StateFile, type StateFileContext } from '../disk/state-file.js'
 
-/** Releases up to 1.6.0 do not count, and remove a file of this name when they open the store for writing. */
+/** In the folder of the volumes. */
 export const removedBytesName = '00000000.index.removed.tmp'
 
 export interface RemovedBytes {

@@ -25,7 +25,7 @@ export interface Superblock {
   readonly salt: Buffer
   readonly createdAtMs: number
   readonly storeId: number
-  /** Undefined if the volume was made before a writer needed it, or by 1.0.0. */
+  /** Undefined if the volume was made before a writer needed it, and in format 1. */
   readonly writer?: WriterName | undefined
 }
 

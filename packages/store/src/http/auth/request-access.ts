@@ -9,6 +9,7 @@ import {
   fenceHeader,
   followsBody,
   identityTarget,
+  protocolNumber,
   proveIdentity,
   type Secret,
   type SignatureCheck,
@@ -138,11 +139,13 @@ export class RequestAccess {
   }
 
   /** The identity of this store. It has a proof for each cluster secret, because during a rotation a daemon may know only one of the two. */
-  identity(challenge: string): Record<'uuid' | 'proof' | 'otherProof', string | undefined> {
+  identity(
+    challenge: string,
+  ): Record<'uuid' | 'proof' | 'otherProof', string | undefined> & { protocol: number } {
     const uuid = this.#storeUuid
     const secrets = this.#clusterSecret?.all ?? []
     const [proof, otherProof] = secrets.map((secret) => proveIdentity(secret, uuid ?? '', challenge))
-    return { uuid, proof, otherProof }
+    return { uuid, proof, otherProof, protocol: protocolNumber }
   }
 
   /** For a GET or HEAD of a blob on the fast path. Returns undefined if the request is refused or may be a link. */

@@ -7,8 +7,10 @@ import {
   fenceHeader,
   hasTrailingDeadline,
   parseFence,
+  protocolHeader,
 } from '@backpack/protocol'
 import { parseVersion } from '../../engine/volume/blob-version.js'
+import { otherProtocolOf } from '../request-protocol.js'
 
 const versionHeader = 'x-backpack-version'
 const signatureHeader = 'x-backpack-signature'
@@ -33,9 +35,10 @@ const attributeNames = [
 ]
 
 export const storeHeaders: OwnHeaders<StoreHeaders> = {
-  withBody: new Set([versionHeader, signatureHeader, fenceHeader, ...attributeNames]),
-  withoutBody: new Set([signatureHeader, fenceHeader]),
+  withBody: new Set([versionHeader, signatureHeader, fenceHeader, protocolHeader, ...attributeNames]),
+  withoutBody: new Set([signatureHeader, fenceHeader, protocolHeader]),
   read(values) {
+    if (otherProtocolOf((name) => values.get(name)) !== undefined) return undefined
     const text = values.get(versionHeader)
     const version = text === undefined ? undefined : parseVersion(text)
     if (text !== undefined && version === undefined) return undefined

@@ -1,6 +1,6 @@
 // Routes with information about the daemon itself: /stats as in 2013, and everything below /-/.
 import type { FastifyInstance } from 'fastify'
-import { challengePattern, identityTarget, supportedFeatures } from '@backpack/protocol'
+import { challengePattern, identityTarget, protocolNumber } from '@backpack/protocol'
 import { findShortage } from '@backpack/system'
 import type { Store } from '../../store.js'
 import { sendCode } from '../response-codes.js'
@@ -43,10 +43,6 @@ export function registerOwnRoutes(
     const { damagedBlobs, rolledBack, ...stats } = await store.stats()
     const { withoutNames = false } = request.getDecorator<Permit>('permit')
     const damaged = withoutNames ? { count: damagedBlobs.count } : damagedBlobs
-    const capabilities = {
-      features: supportedFeatures,
-      packageVersion: version,
-    }
     // Daemons poll every few seconds, and a large disk has thousands of volumes.
     const isShort = request.headers['prefer'] === 'return=minimal'
     return {
@@ -64,7 +60,8 @@ export function registerOwnRoutes(
       needsClusterTime: store.clock.needsConfirmation,
       retention: store.retention.stats,
       openTo: context.openTo,
-      ...capabilities,
+      protocol: protocolNumber,
+      packageVersion: version,
     }
   })
 

@@ -5,7 +5,6 @@ import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { erasureLogName } from '../../../src/engine/volume/erasure-log.js'
-import { historyMarkerName } from '../../../src/engine/recovery/open-directory.js'
 import { checkDirectory } from '../../../src/maintenance/check/check-directory.js'
 import { Store } from '../../../src/index.js'
 import { backpack } from '../../cli/backpack.js'
@@ -27,7 +26,7 @@ function oldVolumes(path: string): string[] {
 
 function magicsIn(path: string): string[] {
   const folder = join(path, 'volumes')
-  const names = readdirSync(folder).filter((name) => name !== historyMarkerName && name !== erasureLogName)
+  const names = readdirSync(folder).filter((name) => name !== erasureLogName)
   return names.sort().map((name) => {
     const bytes = readFileSync(join(folder, name))
     return name.endsWith('.index') ? bytes.toString('latin1', 0, 8) : `volume of format ${bytes[8]}`

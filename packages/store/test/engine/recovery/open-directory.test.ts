@@ -41,7 +41,7 @@ test('a lost store.json gives the store a new identity and keeps its blobs', asy
 
 test.each([
   ['no JSON', '{"formatVersion": 1'],
-  ['of a later format', '{"formatVersion": 3, "storeId": 1, "hashKey": "0011223344556677", "createdAt": ""}'],
+  ['of a later format', '{"formatVersion": 4, "storeId": 1, "hashKey": "0011223344556677", "createdAt": ""}'],
   ['of something else', '{"name": "@backpack/store"}'],
 ])('a store.json that is %s is FORMAT_UNKNOWN', async (_, text) => {
   const { path } = await fillStore()

@@ -162,7 +162,7 @@ describe.each(httpPaths)('in the $httpPath', ({ fastLane }) => {
         ...{ checksum: undefined, version: undefined, contentType: undefined },
       })
     const signed = (requested: string, method?: string) =>
-      `X-Backpack-Signature: ${signature(requested, method)}`
+      `X-Backpack-Protocol: 2\r\nX-Backpack-Signature: ${signature(requested, method)}`
     const required = { status: 403, said: { code: 'SIGNATURE_REQUIRED' } }
     for (const closed of [
       target,

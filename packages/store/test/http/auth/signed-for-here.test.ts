@@ -56,7 +56,7 @@ function daemonHeaders(as: SignedAs, target: string, sent: Buffer | undefined): 
     },
     Date.now() - as.ageMs,
   )
-  return [`X-Backpack-Version: ${version}`, `X-Backpack-Signature: ${signature}`]
+  return [`X-Backpack-Version: ${version}`, `X-Backpack-Protocol: 2\r\nX-Backpack-Signature: ${signature}`]
 }
 
 function link({ storeUuid, method, name: signed, ageMs, secret }: SignedAs): Sent {
@@ -186,7 +186,7 @@ describe.each(httpPaths)('in the $httpPath', ({ fastLane }) => {
           ...{ method, target, sizeBytes, version, storeUuid: store.uuid },
           ...{ seal: seal.nonce, checksum: undefined, contentType: undefined },
         })
-        const headers = `Content-Length: ${sizeBytes}\r\nX-Backpack-Version: ${version}\r\nX-Backpack-Signature: ${signature}`
+        const headers = `Content-Length: ${sizeBytes}\r\nX-Backpack-Version: ${version}\r\nX-Backpack-Protocol: 2\r\nX-Backpack-Signature: ${signature}`
         const head = `${method} ${target} HTTP/1.1\r\nHost: a\r\n${headers}\r\n\r\n`
         return (await requestOnce(port, Buffer.concat([Buffer.from(head), sent, Buffer.from(behind)]))).status
       }

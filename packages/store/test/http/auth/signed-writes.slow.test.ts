@@ -63,7 +63,7 @@ function send(
     ...(body === undefined ? [] : [`Content-Length: ${body.length}`]),
     ...(contentType === undefined ? [] : [`Content-Type: ${contentType}`]),
     ...(sentVersion === undefined ? [] : [`X-Backpack-Version: ${sentVersion}`]),
-    ...(signature === undefined ? [] : [`X-Backpack-Signature: ${signature}`]),
+    ...(signature === undefined ? [] : [`X-Backpack-Protocol: 2\r\nX-Backpack-Signature: ${signature}`]),
     ...more,
   ]
   const head = Buffer.from(`${lines.join('\r\n')}\r\n\r\n`, 'latin1')

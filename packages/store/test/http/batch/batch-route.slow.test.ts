@@ -159,7 +159,7 @@ describe.each(httpPaths)('$httpPath', ({ fastLane }) => {
     function signatureOf(body: Buffer, sum = checksum): string {
       const signed = { sizeBytes: body.length, checksum: sum.toString(16).padStart(8, '0') }
       const request = { method: 'POST', target, version: undefined, contentType: undefined, ...signed }
-      return `X-Backpack-Signature: ${signDaemonRequest(secret, request)}`
+      return `X-Backpack-Protocol: 2\r\nX-Backpack-Signature: ${signDaemonRequest(secret, request)}`
     }
 
     test('a signed batch is stored, and no other one', async () => {

@@ -20,26 +20,26 @@ const version = '0123456789abcdef'
 /** Both headers of it. */
 const signedPut = (target: string, signed = checksum) => {
   const requested = { method: 'PUT', target, sizeBytes: 4, checksum: signed, ...plain, version }
-  return `X-Backpack-Version: ${version}\r\nX-Backpack-Signature: ${signDaemonRequest(secret, requested)}`
+  return `X-Backpack-Version: ${version}\r\nX-Backpack-Protocol: 2\r\nX-Backpack-Signature: ${signDaemonRequest(secret, requested)}`
 }
 const attribute = `x-amz-meta-backpack-etag:${checksum} 4a4be40c96ac6314e91d93f38043a634`
-const signedWithAttribute = `X-Backpack-Version: ${version}\r\n${attribute}\r\nX-Backpack-Signature: ${signDaemonRequest(
+const signedWithAttribute = `X-Backpack-Version: ${version}\r\n${attribute}\r\nX-Backpack-Protocol: 2\r\nX-Backpack-Signature: ${signDaemonRequest(
   secret,
   { method: 'PUT', target: '/b', sizeBytes: 4, checksum, ...plain, version, metadata: attribute },
 )}`
 const unversionedPut = (target: string) => {
   const requested = { method: 'PUT', target, sizeBytes: 4, checksum, ...plain }
-  return `X-Backpack-Signature: ${signDaemonRequest(secret, requested)}`
+  return `X-Backpack-Protocol: 2\r\nX-Backpack-Signature: ${signDaemonRequest(secret, requested)}`
 }
 const signedRead = (target: string, { method = 'GET', atMs = Date.now() } = {}) => {
   const requested = { method, target, sizeBytes: 0, checksum: undefined, ...plain }
-  return `X-Backpack-Signature: ${signDaemonRequest(secret, requested, atMs)}`
+  return `X-Backpack-Protocol: 2\r\nX-Backpack-Signature: ${signDaemonRequest(secret, requested, atMs)}`
 }
 const signedGet = signedRead('/a')
 const object = '/-/b/photos/a'
 
 const listing = '/-/names?prefix=a&format=packed'
-const signedListing = `X-Backpack-Signature: ${signDaemonRequest(secret, {
+const signedListing = `X-Backpack-Protocol: 2\r\nX-Backpack-Signature: ${signDaemonRequest(secret, {
   ...{ method: 'GET', target: listing, sizeBytes: 0, checksum: undefined },
   ...plain,
 })}`

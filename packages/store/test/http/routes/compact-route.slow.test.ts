@@ -107,7 +107,11 @@ test('a signature is valid for the options that were signed', async () => {
       contentType: undefined,
     }
     const signature = signDaemonRequest(secret, { ...request, checksum, seal, storeUuid: store.uuid })
-    return fetch(`${url}-/compact`, { method: 'POST', body, headers: { 'X-Backpack-Signature': signature } })
+    return fetch(`${url}-/compact`, {
+      method: 'POST',
+      body,
+      headers: { 'X-Backpack-Protocol': '2', 'X-Backpack-Signature': signature },
+    })
   }
   const sums = { checksum: crc32(signed).toString(16).padStart(8, '0'), seal: macOfBody(secret, signed) }
   const rejections = [await post(other, sums), await post(other, {})]

@@ -45,7 +45,10 @@ test('only a client with write access can advance the cutoff time', async () => 
       ...{ method: 'POST', target, sizeBytes: 0, version: undefined, contentType: undefined },
       ...{ checksum: undefined, seal: undefined, storeUuid: store.uuid },
     })
-  const headers = { 'X-Backpack-Signature': signatureOf('/-/tombstones?safeBefore=5') }
+  const headers = {
+    'X-Backpack-Protocol': '2',
+    'X-Backpack-Signature': signatureOf('/-/tombstones?safeBefore=5'),
+  }
   expect((await post(5, {})).status).toBe(403)
   expect((await post(6, headers)).status).toBe(403)
   expect(store.tombstones.safeBeforeMs).toBe(0)

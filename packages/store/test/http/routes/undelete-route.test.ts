@@ -122,6 +122,7 @@ test('with a cluster secret it requires a signature over the name, the version a
       storeUuid: store.uuid,
     })
     const headers = {
+      'X-Backpack-Protocol': '2',
       'X-Backpack-Signature': signature,
       ...(version !== undefined && { 'X-Backpack-Version': version }),
     }

@@ -1,6 +1,5 @@
 // What a compaction must not treat as garbage, and how it must not affect concurrent readers and writers.
 import { erasureLogName } from '../../../src/engine/volume/erasure-log.js'
-import { historyMarkerName } from '../../../src/engine/recovery/open-directory.js'
 import { existsSync, readdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
@@ -255,5 +254,5 @@ test('a volume that could not be created leaves no index log behind', async () =
   const store = await openStore({ path, files: disk })
   disk.fails = (operation) => operation === 'syncDirectory' && existsSync(indexPath(path))
   await expect(store.addVolume()).rejects.toThrow('EIO')
-  expect(readdirSync(join(path, 'volumes'))).toEqual([erasureLogName, historyMarkerName])
+  expect(readdirSync(join(path, 'volumes'))).toEqual([erasureLogName])
 })

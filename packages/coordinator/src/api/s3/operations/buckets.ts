@@ -88,8 +88,7 @@ export async function createBucket(call: Call): Promise<ApiResponse> {
   const cannedAcl = storedAclOf(canned)
   let earlier: NamedBucket | undefined
   try {
-    const storeFeatures = await core.replicas.features()
-    const request = { name, ...acl, cannedAcl, storeFeatures, leavesReserve: true }
+    const request = { name, ...acl, cannedAcl, leavesReserve: true }
     await addBucket(core.tree, request, { actor: clientActor('s3', call), findOpenStores })
   } catch (error) {
     if (codeOf(error) === 'EDIT_REFUSED') earlier = (await readCluster(core.tree)).buckets.get(name)

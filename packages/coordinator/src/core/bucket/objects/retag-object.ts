@@ -1,7 +1,7 @@
 // Changes the tags or the ACL of an object, which are stored in its headers. The object is written again, conditionally, with a version just above
 // its own. So its date and age stay, and every upload or delete outranks it, even on nodes that have not seen that one yet.
 // See docs/design/formats/buckets.md.
-import { setBucketSettings, type Task } from '@backpack/cluster-model'
+import type { Task } from '@backpack/cluster-model'
 import {
   attributeHeaders,
   ClusterError,
@@ -13,7 +13,6 @@ import {
   sortedTags,
   taggedHeader,
 } from '@backpack/protocol'
-import { queryStoreFeatures } from '@backpack/store-client'
 import { isDeepStrictEqual } from 'node:util'
 import { ConditionalWrite } from '../../consistency/conditional-write.js'
 import { bucketOf } from '../../consistency/current-bucket.js'
@@ -67,7 +66,6 @@ export async function retagObject(scope: BucketWriteScope, retagging: Retagging)
       // Only the intents show that no other tags are on an unreachable node, or still in flight.
       const isApplied = hasChanges(scope, live, retagging) && guard.contestedShardId === undefined
       if (isApplied && isOnAllNodes(lookup, live)) return true
-      await allowTags(scope)
       await rewrite(scope, retagging, { live, guard }).catch(async (error: unknown) => {
         // A full copy may have missed the same change before. Repeating that change must not fail.
         const mayBeDone = isApplied && meaningOf(error).status === 507
@@ -82,18 +80,6 @@ export async function retagObject(scope: BucketWriteScope, retagging: Retagging)
       await guard.release()
     }
   }
-}
-
-/**
- * Call it before an object gets tags, or an imported ETag or date. To 1.1.0 they are metadata, which it shows to everybody. A bucket
- * with a namespace of its own is closed to that release already. Throws EDIT_REFUSED and TREE_AWAY.
- */
-export async function allowTags(scope: BucketWriteScope): Promise<void> {
-  const { name, namespace, hasObjectTags } = bucketOf(scope)
-  if (namespace !== name || hasObjectTags === true) return
-  const { tree, nodes, watch, isUp } = scope.context
-  const storeFeatures = await queryStoreFeatures(nodes, [...watch.snapshot.servers.values()].filter(isUp))
-  await setBucketSettings(tree, { name, settings: { hasObjectTags: true }, storeFeatures })
 }
 
 async function rewrite(

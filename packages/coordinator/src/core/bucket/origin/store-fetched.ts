@@ -13,7 +13,6 @@ import { type BucketWriteScope, storedNameOf } from '../objects/bucket-scope.js'
 import type { InternalOptions, ListedPhoto, PhotoOptions } from '../objects/bucket.js'
 import { listedPhotoOf, metadataOfPhoto } from '../objects/photo-of.js'
 import { removeOlderCopies } from '../objects/remove-replaced.js'
-import { allowTags } from '../objects/retag-object.js'
 import { type BucketBlob, uploadToBucket } from '../objects/upload-to-bucket.js'
 import { storableMetadata } from './storable-metadata.js'
 
@@ -69,7 +68,6 @@ export async function storeFetched(
   if (oversize !== undefined) throw originAway(new Error(oversize))
   try {
     checkAnnounced(scope, { sizeBytes, headers })
-    await allowTags(scope)
     if (sizeBytes > scope.context.limits.blobBytesMax)
       await storeInParts(scope, origin, item, { contentType, headers, attributes, expiresAtMs })
     else

@@ -9,7 +9,6 @@ import { bucketOf } from '../../consistency/current-bucket.js'
 import { holdTrash } from '../trash/hold-trash.js'
 import type { BucketWriteScope } from '../../bucket/objects/bucket-scope.js'
 import { textSchema } from '../../bucket/objects/list-names.js'
-import { allowTags } from '../../bucket/objects/retag-object.js'
 import type { RewindCallbacks, RewindOptions, RewindReport } from '../../bucket/objects/rewind-types.js'
 import { EventGuard } from '../../bucket/objects/event-guard.js'
 import { applyChanges } from './apply-changes.js'
@@ -77,7 +76,6 @@ export async function rewindBucket(
     const total = planned.restored + planned.reverted + planned.deleted
     await using guard = new EventGuard(scope)
     if (total > 0) await guard.begin()
-    if (planned.restored + planned.reverted > 0) await allowTags(scope)
     await untilAfter(scope, planned.startedAtMs)
     const changes = await readChanges(scope, rewind)
     const tally = new RewindTally(options)

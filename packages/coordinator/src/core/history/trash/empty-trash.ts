@@ -4,7 +4,6 @@
 // down empties its trash when it returns.
 import { type EditOptions, recordEmptied, type ServerNode } from '@backpack/cluster-model'
 import { ClusterError, codeOf, detailOf, msOfVersion } from '@backpack/protocol'
-import { queryStoreFeatures } from '@backpack/store-client'
 import { pMapIterable } from 'p-map'
 import * as z from 'zod'
 import { judgeUpload, type Verdict } from '../../bucket/multipart/judge-upload.js'
@@ -81,9 +80,8 @@ export async function emptyTrash(
   let target = `/-/trash?namespace=${namespace}`
   if (garbagePercentMin > 0) {
     target += `&minGarbage=${garbagePercentMin}`
-    // A refusal must come before any part is deleted. Every store receives the setting, not only those of the bucket.
-    const storeFeatures = await queryStoreFeatures(client, watch.snapshot.servers.values())
-    await recordEmptied(tree, { ...request, storeFeatures, atMs: Date.now() }, { ...options, dryRun: true })
+    // A refusal must come before any part is deleted.
+    await recordEmptied(tree, { ...request, atMs: Date.now() }, { ...options, dryRun: true })
   }
   const measure = (node: ServerNode) => reportOf(node, client.getJson(node, target, signal))
   let measured = await Promise.all(nodes.map(measure))

@@ -18,7 +18,6 @@ import { findIn, findName, isLive } from '../../consistency/find-name.js'
 import { ownSinceMs, readHistory } from '../versions/read-history.js'
 import { changeWithOrigin } from '../rewind/history-source.js'
 import { restoreObject } from '../rewind/restore-object.js'
-import { allowTags } from '../../bucket/objects/retag-object.js'
 import { listPrefix, readPartList } from '../../bucket/objects/part-list.js'
 import {
   listedPhotoOf,
@@ -124,7 +123,6 @@ async function undeleteUnfetched(
     const change = keepPrivate(bucket, await changeWithOrigin(scope, object, { times }))
     const { earlier } = change
     if (typeof earlier === 'string' || earlier.isInOrigin !== true) break
-    await allowTags(scope)
     const { shardId, version, etag, sizeBytes, nodes } = await restoreObject(scope, { ...change, earlier })
     const access = bucket.objectAcls && { isPublic: isPublicObject(bucket, earlier.photo) }
     return { shardId, version, etag, sizeBytes, nodes, ...access }

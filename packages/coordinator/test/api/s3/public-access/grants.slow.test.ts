@@ -78,7 +78,9 @@ async function newBucket() {
     /** Edits the entry as version 1.2.0 does, which keeps the fields that it does not know. */
     async editAs120(fields: object, flagsOfAnybody?: number) {
       const { data, version } = (await tree.get(treePaths.bucketsMap))!
-      const map = JSON.parse(String(data)) as Record<string, { acl: { user: string }[] }>
+      const { buckets: map } = JSON.parse(String(data)) as {
+        buckets: Record<string, { acl: { user: string }[] }>
+      }
       const acl = map[name]!.acl.filter(({ user }) => user !== '*')
       if (flagsOfAnybody !== undefined)
         acl.push({ user: '*', token: 'unused', flags: flagsOfAnybody } as never)

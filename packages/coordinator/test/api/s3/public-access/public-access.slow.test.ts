@@ -1,7 +1,7 @@
 // Bucket policies and ACLs, and what they let anybody do.
 import { addBucket, allowUser, createKey, treePaths } from '@backpack/cluster-model'
-import { Secret, supportedFeatures } from '@backpack/protocol'
-import { expect, onTestFinished, test } from 'vitest'
+import { Secret } from '@backpack/protocol'
+import { expect, test } from 'vitest'
 import { sharedFixture } from '../../../helpers/shared-fixture.js'
 import { anonymous, type Sent, smallS3 } from '../small-s3.js'
 import { allow, arn, downloadPolicy, policyOf } from './policies.js'
@@ -134,28 +134,6 @@ test.each([{}, { Condition: { StringEquals: { 's3:prefix': ['', 'public/'] } } }
     ])
   },
 )
-
-test('while a daemon lacks the feature, public access can be withdrawn but not granted', async () => {
-  const { ask, outcome, anybody, tree } = await withPolicy(downloadPolicy('public/'))
-  const requirements = async () =>
-    (JSON.parse(String((await tree.get(treePaths.bucketsMap))?.data)) as { photos: { requires: string[] } })
-      .photos.requires
-  expect(await requirements()).toContain('public-access')
-  const path = `${treePaths.modelReaders}/old`
-  const features = supportedFeatures.filter((feature) => feature !== 'public-access')
-  await tree.create(path, Buffer.from(JSON.stringify({ hostname: 'two', pid: 8, features })))
-  onTestFinished(async () => void (await tree.remove(path)))
-  expect(await outcome('PUT /photos?policy', { body: downloadPolicy('public/a') })).toBe('204')
-  expect(await outcome('DELETE /photos?policy')).toBe('204')
-  expect(await requirements()).not.toContain('public-access')
-  for (const refused of [
-    await ask('PUT /photos?policy', { body: downloadPolicy('public/') }),
-    await ask('PUT /photos?acl', acl('public-read')),
-    await ask('PUT /gated', acl('public-read')),
-  ])
-    expect(refused.text).toContain('public-access in every daemon. First upgrade process 8 on two')
-  expect([await anybody('GET /photos/public/a'), await outcome('HEAD /gated')]).toEqual([denied, '404'])
-})
 
 test('the first user of an open bucket is told what stays public', async () => {
   const { outcome, tree, leaveOpen } = await withPolicy()

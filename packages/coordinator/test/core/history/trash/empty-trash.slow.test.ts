@@ -1,4 +1,4 @@
-import { addBucket, readRetention, recordEmptied } from '@backpack/cluster-model'
+import { addBucket } from '@backpack/cluster-model'
 import { smallCluster } from '@backpack/test-cluster/small-cluster'
 import { expect, test } from 'vitest'
 import type { Core } from '../../../../src/core/index.js'
@@ -21,14 +21,4 @@ test('a node that missed a deletion does not offer the emptied photo after a lat
   await expect(core.bucket('photos').undelete('cat')).rejects.toMatchObject({
     details: { code: 'VERSION_GONE' },
   })
-})
-
-test('a store of an earlier release prevents a threshold, but not the emptying', async () => {
-  const { tree } = await smallCluster()
-  const request = { namespace: 'photos', atMs: 5, storeFeatures: new Map([['11', []]]) }
-  await expect(recordEmptied(tree, { ...request, garbagePercentMin: 10 })).rejects.toThrow(
-    'upgrade the store of server 11',
-  )
-  await recordEmptied(tree, request)
-  expect(await readRetention(tree)).toMatchObject({ format: 1, emptied: { photos: 5 } })
 })
