@@ -17,7 +17,11 @@ export function bundleSource(file: string): string {
     format: 'esm',
     target: 'node26',
     packages: 'external',
-    alias: sourcesByName(),
+    // Only `system` can import this library, although every package bundles the sources of `system`.
+    alias: {
+      ...sourcesByName(),
+      '@exodus/bytes': join(workspaceFolder(), 'packages/system/node_modules/@exodus/bytes'),
+    },
     logLevel: 'error',
   })
   // The file goes below node_modules, where its imports are found.
