@@ -9,19 +9,19 @@ import { realpath } from 'node:fs/promises'
 import { basename, dirname } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import { refuseInDrill } from '../directory/drill-marker.js'
-import { listFiles, refuse, refuseMissing } from './problems.js'
+import { listFiles, refuse } from './problems.js'
 import { readSource, type Source } from './backup-source.js'
 import { checkSameServer, copySource } from './copy-source.js'
 import { indexAndCompare, type LossContext, withoutReturned } from './find-losses.js'
 import { type Generation, generationOf, readEarlierGenerations } from './generations.js'
 import { defaultKeep, type Keep, keepsHistory, periodMsOf } from './keep-policy.js'
-import { type BackupContents, readManifest, segmentsOf, spareManifest, writeManifest } from './manifest.js'
+import { type BackupContents, readManifest, spareManifest, writeManifest } from './manifest.js'
 import { saveMarks } from './mark-files.js'
 import { NameIndex } from './names/name-index.js'
 import type { Target } from './open-target.js'
 import { Pruner } from './prune.js'
 import { reviewFindings } from './review-findings.js'
-import { needsSplit, SplitRun } from './split-run.js'
+import { isLargeSource, SplitRun } from './split-run.js'
 import { type References, referencesOf } from './unused-files.js'
 import { TargetSpace } from './target-space.js'
 import type { Claim } from './claim-directory.js'
@@ -37,8 +37,8 @@ export interface BackupOptions {
   /** The bytes to verify after the commit. */
   readonly verifyBudget: number | 'auto'
   readonly force: boolean
-  /** Uses the format for large backups, whatever the size. */
-  readonly splits: boolean
+  /** Treats the target as large from now on, whatever its size. */
+  readonly large: boolean
   /** Gives up the objects that have vanished from the server. */
   readonly release?: boolean
   /** Default: whether the server has recorded a successful backup to the target. */
@@ -92,7 +92,7 @@ interface Run extends BackupOptions {
   readonly segments: SegmentFiles
   readonly pruner: Pruner
   readonly verifier: Verifier
-  readonly split: SplitRun | undefined
+  readonly split: SplitRun
   readonly previous: BackupContents | undefined
 }
 
@@ -138,9 +138,10 @@ async function backUpOnce(target: Target, options: BackupOptions): Promise<Check
       inUse: () => writtenBy(run),
     })
     const { files } = space
-    const isLarge = options.splits || previous?.split !== undefined || (await needsSplit(source, files))
+    const wasLarge = previous?.split !== undefined && previous.split.isSmall !== true
+    const isLarge = options.large || wasLarge || (await isLargeSource(source))
     const segments = new SegmentFiles(files, { signal: claim.signal, bytesPerSecond, isLarge })
-    const split = isLarge ? new SplitRun({ segments, previous, verify: options.verify }) : undefined
+    const split = new SplitRun({ segments, previous, verify: options.verify, isLarge })
     const clocks = localStoresOf(source).map(readClockHistory)
     const dueUntilMs = (periodMs: number) => Math.min(...clocks.map((clock) => clock.lowestWithin(periodMs)))
     const pruner = new Pruner(await readEarlierGenerations(files), {
@@ -167,12 +168,8 @@ async function backUpOnce(target: Target, options: BackupOptions): Promise<Check
       previous,
     }
     const hasDamagedManifest = found?.isSpare === true || pruner.earlier.some(({ contents }) => !contents)
-    await (split?.prepare(hasDamagedManifest || verifier.state.damaged.length > 0) ?? segments.list())
-    pruner.sweeps = split?.surveys ?? true
-    if (split !== undefined && previous !== undefined && previous.split === undefined)
-      onNote(
-        'The target now gets the format for large backups, which releases up to 1.3.0 can neither use nor restore',
-      )
+    await split.prepare(hasDamagedManifest || verifier.state.damaged.length > 0)
+    pruner.sweeps = split.surveys
     if (isInFuture(previous && Date.parse(previous.createdAt), Date.now()))
       onNote(
         `The previous backup is dated ${formatLocalTime(Date.parse(previous?.createdAt ?? ''))}, which is in the future. Check the clock: generations are chosen by their dates`,
@@ -223,7 +220,7 @@ async function readTarget(run: Pick<Run, 'source' | 'target'>, options: BackupOp
   return manifest
 }
 
-/** Earlier releases kept only the latest state, and erasure relies on that. So only a new target of a server that does not erase has the default. */
+/** Erasure relies on a target that keeps only the latest state. So only a new target of a server that does not erase has the default. */
 function chooseKeep(
   { source, previous }: { source: Source; previous: BackupContents | undefined },
   { keep: given, onNote }: BackupOptions,
@@ -263,15 +260,15 @@ function localStoresOf({ shards }: Source): string[] {
 
 /** With the previous state. */
 function writtenBy({ previous, segments, split }: Run): References {
-  return referencesOf([previous], { volumes: split?.written ?? [], files: [...segments.added.values()] })
+  return referencesOf([previous], { volumes: split.written, files: [...segments.added.values()] })
 }
 
 async function copyAndCommit(run: Run): Promise<Committed> {
   const { space, claim, segments, pruner, split, previous, keep, progress } = run
   const { files } = segments
   const index = new NameIndex(segments)
-  await split?.saveCheckpoint()
-  run.onResume(split?.resumedBytes ?? 0)
+  await split.saveCheckpoint()
+  run.onResume(split.resumedBytes)
   let doneBytes = 0
   const { stores, problems, ...copied } = await copySource({
     ...run,
@@ -285,16 +282,13 @@ async function copyAndCommit(run: Run): Promise<Committed> {
       doneBytes += bytes
       progress.advance(bytes)
     },
-    onNeedles: (sha256, needles) => split?.addNeedles(sha256, needles) ?? index.add(sha256, needles),
   })
   // The total was an estimate. With bytes left, the steps after the copy would look like a stall.
   progress.setTotal(doneBytes)
-  const missing = segmentsOf(copied.contents).find((segment) => !segments.has(segment))
-  if (missing !== undefined) refuseMissing(segments.nameOf(missing.sha256))
   space.plannedBytes = 0
   const { marks, problems: ofMarks } = await saveMarks(copied.contents, run)
   const context = { ...run, index }
-  const indexed = await indexAndCompare(context, { ...copied.contents, keep, split: split?.facts })
+  const indexed = await indexAndCompare(context, { ...copied.contents, keep, split: split.facts })
   const unsettled = await reviewFindings(context, copied.findings, indexed)
   const createdAtMs = Date.parse(indexed.contents.createdAt)
   const reviewed = await reviewHeld(context, indexed.contents)
@@ -309,7 +303,7 @@ async function copyAndCommit(run: Run): Promise<Committed> {
   for (const generation of reviewed) if (kept.includes(generation)) await writeGeneration(run, generation)
   await pruner.removeAllBut(kept, contents, writtenBy(run))
   await writeManifest(files, { state: 'complete', contents }, spareManifest)
-  await split?.removeCheckpoint()
+  await split.removeCheckpoint()
   const repaired = [...segments.repaired].map((sha256) => segments.nameOf(sha256))
   if (repaired.length > 0) run.onNote(`Repaired ${listFiles(repaired)}`)
   if (keepsHistory(keep))
@@ -317,7 +311,7 @@ async function copyAndCommit(run: Run): Promise<Committed> {
   return {
     contents,
     stores,
-    isAllNew: previous === undefined && (split?.resumedBytes ?? 0) === 0,
+    isAllNew: previous === undefined && split.resumedBytes === 0,
     generations: pruner.earlier.length + 1,
     held: pruner.held,
     writtenBytes: segments.writtenBytes,
@@ -424,7 +418,9 @@ async function freeSpaceAndRefuse({ target, pruner, space, split }: Run): Promis
   const latest = (await readManifest(target.files))?.contents
   pruner.sweeps = true
   // A first run of many days resumes when there is room.
-  if (split === undefined || latest !== undefined) await pruner.removeUnused(referencesOf([latest]))
+  if (split.facts.isSmall || latest !== undefined) await pruner.removeUnused(referencesOf([latest]))
+  // A large target needs the checkpoint to ask for a survey.
+  if (split.facts.isSmall) await split.removeCheckpoint()
   const held = [
     space.obstacle,
     pruner.protected.length > 0 && 'It also keeps the state before a large loss, unless you pass --force.',

@@ -9,7 +9,6 @@ import { type Findings, refuseToReplace } from './review-findings.js'
 import type { SplitRun } from './split-run.js'
 import type { SourceProblem } from './volumes/copy-volume.js'
 import { segmentBytesOf, type SegmentFiles } from './volumes/segment-files.js'
-import type { SegmentNeedle } from './volumes/source-volume.js'
 import { StoreCopier } from './volumes/store-copier.js'
 import { readOwnHistory } from './store-facts.js'
 
@@ -20,7 +19,7 @@ export interface CopyOptions {
   readonly directory: string
   readonly segments: SegmentFiles
   readonly previous: BackupContents | undefined
-  readonly split: SplitRun | undefined
+  readonly split: SplitRun
   readonly verify: boolean
   readonly force: boolean
   readonly waitMs: number
@@ -32,7 +31,6 @@ export interface CopyOptions {
   /** Called before anything is copied from disks that are not known to be current. */
   readonly onUncertain: () => void
   readonly onBytes: (bytes: number) => void
-  readonly onNeedles: (sha256: string, needles: readonly SegmentNeedle[]) => Promise<void>
 }
 
 export interface Copied {
@@ -50,14 +48,12 @@ const consequences = {
 }
 
 export async function copySource(options: CopyOptions): Promise<Copied> {
-  const { directory, segments, previous, split, verify, onBytes, onNeedles } = options
-  const earlier = new Map(
-    previous?.shards.flatMap(({ stores }) => stores.map((store) => [store.uuid, store.volumes])),
-  )
+  const { directory, segments, previous, split, verify, onBytes } = options
+  const earlier = previous?.shards.flatMap(({ stores }) => stores.map(({ uuid }) => uuid))
   const copiers = new Map<string | undefined, StoreCopier>()
   const suspect = new Set<string | undefined>()
   for (let pass = 1; pass <= passesMax; pass++) {
-    const preferred = new Set(pass === 1 ? earlier.keys() : copiers.keys())
+    const preferred = new Set(pass === 1 ? earlier : copiers.keys())
     const snapshot = await snapshotSource(directory, {
       ...options,
       preferred,
@@ -77,11 +73,11 @@ export async function copySource(options: CopyOptions): Promise<Copied> {
             directory: place,
             files: yieldingToClients(nodeDiskFiles, place, options.signal),
             segments,
-            previous: split?.volumesOf(uuid) ?? earlier.get(uuid) ?? [],
-            withList: split && ((volume, facts) => split.withList(uuid, volume, facts)),
+            previous: split.volumesOf(uuid),
+            withList: (volume, facts) => split.withList(uuid, volume, facts),
             verify,
             onBytes,
-            onNeedles,
+            onNeedles: (sha256, needles) => split.addNeedles(sha256, needles),
           })
         copiers.set(uuid, copier)
         return { uuid, copier, volumes: snapshot.volumes.get(place) ?? [] }

@@ -29,40 +29,22 @@ export async function indexAndCompare(
   const known = previous?.indexes ?? []
   for (const file of verify ? indexesOf(previous) : known)
     if (!segments.has(file) || (verify && !(await segments.read(file)))) segments.noteDamage(file.sha256)
-  const hashes = (state: BackupContents | undefined) => String(segmentsOf(state).map(({ sha256 }) => sha256))
-  if (
-    !copied.split &&
-    previous?.indexes &&
-    known.every((file) => segments.has(file)) &&
-    hashes(previous) === hashes(copied)
-  )
-    return {
-      contents: {
-        ...copied,
-        indexes: known,
-        objects: previous.objects,
-        markedObjects: previous.markedObjects,
-        firstExpirySeconds: previous.firstExpirySeconds,
-      },
-      retired: previous,
-    }
   return index.repairing(async () => {
     const earlier = previous && (await index.complete(previous, known))
-    const later = await index.complete(copied, earlier?.indexes ?? known, { merges: true })
+    const later = await index.complete(copied, [])
     const dropped = filesWithDroppedTombstones(context.source, earlier)
     const mayBeDeleted = (needle: IndexedNeedle) =>
       dropped.has(needle.segment) || dropped.has(needle.file) || isInRemovedBucket(needle, context.source)
-    const comparesAll = verify || earlier?.markedObjects !== undefined
+    const comparesAll = earlier === undefined || verify || earlier.markedObjects !== undefined
+    const isSmall = later.split?.isSmall === true
     const estimate =
-      earlier && !comparesAll ? await ruleOutLosses(context, { earlier, later, mayBeDeleted }) : undefined
+      comparesAll || isSmall ? undefined : await ruleOutLosses(context, { earlier, later, mayBeDeleted })
     if (estimate !== undefined && later.split !== undefined) {
       const { objects, uncounted } = estimate
       return { contents: { ...later, objects, split: { ...later.split, uncounted } }, retired: earlier }
     }
     const ofChanges =
-      earlier && !comparesAll && !later.split
-        ? await compareChanges(context, { earlier, later, mayBeDeleted })
-        : undefined
+      !comparesAll && isSmall ? await compareChanges(context, { earlier, later, mayBeDeleted }) : undefined
     const { before, after, lost, marked, vanished, firstExpirySeconds } =
       ofChanges ?? (await compareStates(context, { earlier, later, mayBeDeleted }))
     const loss = isLargeLoss(lost, before) && !force ? { objects: lost, atMs: Date.now() } : undefined

@@ -6,7 +6,6 @@ import { text } from 'node:stream/consumers'
 import * as z from 'zod'
 import { dataFiles } from '../directory/data-directory.js'
 import { refuse } from './problems.js'
-import { keepsHistory } from './keep-policy.js'
 import { DecryptionError } from './off-site/encryption.js'
 import { writeJsonFile } from './state-file.js'
 import type { BackupFiles } from './volumes/backup-files.js'
@@ -18,11 +17,10 @@ import {
 } from './volumes/segment-files.js'
 import { segmentsSchema } from './volumes/segment-list.js'
 
-const format = 1
-/** The format of a generation with vanished objects. Version 1.3.0 would remove it, and refuses the target because of this number. */
-const heldFormat = 2
-/** The format of a state whose volumes have lists. Releases up to 1.3.0 would take it for empty, and remove its segments. */
-const splitFormat = 3
+/** A manifest without contents has never changed. */
+const emptyFormat = 1
+/** In the formats before it, the manifest itself lists the segments. */
+const format = 3
 /** Without a manifest the segments are useless, so there are two. */
 export const spareManifest = 'backup.spare.json'
 
@@ -34,7 +32,11 @@ const indexesSchema = z
   .array(storedSchema.extend({ headerBytes: count, deletionsBytes: count.optional() }))
   .readonly()
 
-const splitSchema = z.object({ runsSinceSurvey: count, uncounted: count })
+const splitSchema = z.object({
+  runsSinceSurvey: count,
+  uncounted: count,
+  isSmall: z.literal(true).optional(),
+})
 
 const lostSchema = z
   .array(
@@ -110,13 +112,13 @@ const choiceSchema = z.object({ createdAt: z.iso.datetime(), at: z.string().opti
 
 const fileSchema = z.union([
   z.object({
-    format: z.literal(format),
+    format: z.literal(emptyFormat),
     state: z.enum(['empty', 'restoring']),
     finished: z.array(z.string()).optional(),
     choice: choiceSchema.optional(),
   }),
   z.object({
-    format: z.literal([format, heldFormat, splitFormat]),
+    format: z.literal([1, 2, format]),
     state: z.literal('complete'),
     sha256: z.string(),
     contents: contentsSchema,
@@ -225,21 +227,14 @@ export function totalsOf(contents: Pick<BackupContents, 'shards'>): {
 
 function encode(manifest: Manifest): object {
   if (manifest.state !== 'complete')
-    return { format, state: manifest.state, finished: manifest.finished, choice: manifest.choice }
-  const { state, contents: given } = manifest
-  const hasGenerations = keepsHistory(given.keep) || (given.earlierCount ?? 0) > 0
-  const contents = hasGenerations ? { ...given, shards: given.shards.map(hideUuids) } : given
-  const wholeFormat = given.vanished === undefined ? format : heldFormat
-  const head = { format: given.split === undefined ? wholeFormat : splitFormat, state }
-  return { ...head, sha256: checksumOf(contents), contents }
-}
-
-/**
- * A backup by 1.2.0 would remove every segment that backup.json does not list, and so destroy the older generations. Without
- * `nodeUuids`, it takes the target for that of another server, and refuses. It can still restore the latest state.
- */
-function hideUuids({ nodeUuids, ...shard }: BackupContents['shards'][number]) {
-  return { ...shard, nodeUuids: [], ownerUuids: nodeUuids }
+    return {
+      format: emptyFormat,
+      state: manifest.state,
+      finished: manifest.finished,
+      choice: manifest.choice,
+    }
+  const { state, contents } = manifest
+  return { format, state, sha256: checksumOf(contents), contents }
 }
 
 export async function readManifestFile(
@@ -255,8 +250,7 @@ export async function readManifestFile(
     if (error instanceof SyntaxError || files.isUnreadable(error)) return 'damaged'
     throw error
   }
-  const isHeldLatest = json?.format === heldFormat && !path.startsWith('generations/')
-  if (typeof json?.format === 'number' && (json.format > splitFormat || isHeldLatest))
+  if (typeof json?.format === 'number' && json.format > format)
     refuse(
       `${files.nameOf(path)} has format ${json.format}, which this release cannot read`,
       'Install a newer release.',

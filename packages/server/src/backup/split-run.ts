@@ -1,5 +1,5 @@
-// What a run does differently in a split backup. It handles one volume at a time, notes the finished ones for the case that it is
-// interrupted, and lists the target only when it has a reason to. docs/design/formats/backup.md is the specification.
+// Splits the state that a run writes into one list and catalogue for each volume. It notes the finished volumes for the case that the run
+// is interrupted, and lists a large target only when it has a reason to. docs/design/formats/backup.md is the specification.
 import * as z from 'zod'
 import type { Source } from './backup-source.js'
 import { type BackupContents, volumeSchema, volumesOf } from './manifest.js'
@@ -16,11 +16,10 @@ import { listIdOf, namedFilesOf, segmentsIn, writeSegmentList } from './volumes/
 import { snapshotVolumes } from './volumes/snapshot-volumes.js'
 import type { SegmentNeedle } from './volumes/source-volume.js'
 import type { CopyFacts } from './volumes/store-copier.js'
-import type { BackupFiles } from './volumes/backup-files.js'
 
 const path = 'unfinished.json'
-/** Up to this size, it costs little to handle the whole state every night, and 1.3.0 can use the target. */
-const wholeBytesMax = 250 * 2 ** 30
+/** Up to this size, it costs little to survey the target and to count its objects in every run. */
+const smallBytesMax = 250 * 2 ** 30
 const runsPerSurvey = 30
 /** A volume adds about 600 bytes to the checkpoint, so checkpoints add a thousandth to what is written. */
 const checkpointEveryBytesPerVolume = 600_000
@@ -37,11 +36,11 @@ export interface SplitOptions {
   readonly segments: SegmentFiles
   readonly previous: BackupContents | undefined
   readonly verify: boolean
+  readonly isLarge: boolean
 }
 
-/** For a target that is not split yet. An interrupted run is continued in its format. Throws like snapshotVolumes(). */
-export async function needsSplit({ shards }: Source, files: BackupFiles): Promise<boolean> {
-  if ((await readStateFile(files, path, checkpointSchema)) !== undefined) return true
+/** Throws like snapshotVolumes(). */
+export async function isLargeSource({ shards }: Source): Promise<boolean> {
   let totalBytes = 0
   for (const { nodes } of shards) {
     const stores = await snapshotVolumes(
@@ -52,7 +51,7 @@ export async function needsSplit({ shards }: Source, files: BackupFiles): Promis
       ...stores.map((each) => each.reduce((sum, { sizeBytes = 0 }) => sum + sizeBytes, 0)),
     )
   }
-  return totalBytes > wholeBytesMax
+  return totalBytes > smallBytesMax
 }
 
 export class SplitRun {
@@ -82,14 +81,15 @@ export class SplitRun {
   /** For the new state. */
   get facts(): NonNullable<BackupContents['split']> {
     const runs = this.#options.previous?.split?.runsSinceSurvey ?? 0
-    return { runsSinceSurvey: this.surveys ? 0 : runs + 1, uncounted: 0 }
+    const isSmall = !this.#options.isLarge || undefined
+    return { runsSinceSurvey: this.surveys ? 0 : runs + 1, uncounted: 0, isSmall }
   }
 
   /** Only reads. `isSuspect`: the target is known to have damage. */
   async prepare(isSuspect: boolean): Promise<void> {
-    const { segments, previous, verify } = this.#options
+    const { segments, previous, verify, isLarge } = this.#options
     const checkpoint = await readStateFile(segments.files, path, checkpointSchema)
-    const isDue = (previous?.split?.runsSinceSurvey ?? Infinity) + 1 >= runsPerSurvey
+    const isDue = !isLarge || (previous?.split?.runsSinceSurvey ?? Infinity) + 1 >= runsPerSurvey
     // Whatever has removed files wholesale, such as a lifecycle rule, has probably removed this one.
     const oldest = volumesOf(previous).find(({ list }) => list !== undefined)
     const hasOldest = oldest === undefined || (await segmentsIn(segments, oldest)) !== undefined

@@ -2,12 +2,12 @@
 import { Store } from '@backpack/store'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { runHosted } from '@backpack/test-cluster/command-host'
-import { hash } from 'node:crypto'
 import { readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { startedCommand } from '../start/started.js'
 import { daysAgo, deleteAll, filesBelow, hashesBelow, Machine, photos, withFault } from './machine.js'
+import { readUnsplit, writeFormat1 } from './unsplit.js'
 
 const sizeOf = (path: string) => filesBelow(path).reduce((sum, file) => sum + statSync(file).size, 0)
 const at = (createdAt: string) => ({ args: ['--at', createdAt] })
@@ -132,14 +132,13 @@ test('a target of 1.2.0 keeps one state until it gets --keep', async () => {
   const machine = new Machine()
   await machine.put(photos(3))
   await machine.backUp({ args: ['--keep', '1'] })
-  const manifest = join(machine.target, 'backup.json')
-  const { contents } = JSON.parse(readFileSync(manifest, 'utf8')) as { contents: object }
-  const old = JSON.stringify({ ...contents, keep: undefined, indexes: undefined, objects: undefined })
-  const asOf120 = () =>
-    writeFileSync(
-      manifest,
-      `{"format":1,"state":"complete","sha256":"${hash('sha256', old)}","contents":${old}}`,
-    )
+  const old = {
+    ...(await readUnsplit(machine.target)),
+    keep: undefined,
+    indexes: undefined,
+    objects: undefined,
+  }
+  const asOf120 = () => writeFormat1(machine.target, old)
   asOf120()
   expect(await machine.backUp()).toMatchObject({
     generations: 1,
@@ -156,11 +155,6 @@ test('a target of 1.2.0 keeps one state until it gets --keep', async () => {
   expect(await machine.backUp({ args: ['--keep', '7d,4w'] })).toMatchObject({
     generations: 2,
     notes: [expect.stringMatching(/^3 of 3/)],
-  })
-  // 1.2.0 refuses a target with none of the server's stores.
-  expect(JSON.parse(readFileSync(manifest, 'utf8'))).toMatchObject({
-    format: 1,
-    contents: { shards: [{ nodeUuids: [] }] },
   })
 })
 

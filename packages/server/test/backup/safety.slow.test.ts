@@ -15,10 +15,10 @@ import {
 } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, onTestFinished, test } from 'vitest'
-import { ownFilesOf, readManifest, segmentsOf } from '../../src/backup/manifest.js'
+import { ownFilesOf, segmentsOf } from '../../src/backup/manifest.js'
 import { sharedFixture } from '../../../coordinator/test/helpers/shared-fixture.js'
 import { damage, filesBelow, hashesBelow, lost, Machine, serve, unmount, withFault } from './machine.js'
-import { directoryFiles } from '../../src/backup/volumes/directory-files.js'
+import { readUnsplit } from './unsplit.js'
 
 test('a backup that is killed at any step leaves a complete one, and the next run finishes', async () => {
   const machine = new Machine()
@@ -41,7 +41,7 @@ test('a backup that is killed at any step leaves a complete one, and the next ru
     rmSync(target, { recursive: true })
     cpSync(previous, target, { recursive: true })
     ;({ code } = await machine.run([], withFault({ KILL_AT_STEP: step })))
-    const contents = (await readManifest(directoryFiles(target)))?.contents
+    const contents = await readUnsplit(target)
     const wanted = [...segmentsOf(contents), ...ownFilesOf(contents)].map(({ sha256 }) => sha256)
     expect(Object.values(hashesBelow(target))).toEqual(expect.arrayContaining(wanted))
     if (!seen.has(String(wanted)))
@@ -178,8 +178,8 @@ describe('beside an existing backup', () => {
 
 test('a backup of a newer format is not overwritten', async () => {
   const machine = await backedUpMachine()
-  writeFileSync(join(machine.target, 'backup.json'), '{"format":2}')
-  await machine.expectRejection(/has format 2/)
+  writeFileSync(join(machine.target, 'backup.json'), '{"format":4}')
+  await machine.expectRejection(/has format 4/)
 })
 
 test('damage in the source is reported, and never replaces an intact copy', async () => {

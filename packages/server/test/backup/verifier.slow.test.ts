@@ -116,7 +116,7 @@ test('a failed run makes `status --check` fail until a run succeeds, unless its 
 
 test('a failed verification raises an alarm that a run without a verification does not end', async () => {
   const machine = await withThreeVolumes()
-  await machine.backUp({ args: ['--split', '--verify-budget', 'auto'] })
+  await machine.backUp({ args: ['--large', '--verify-budget', 'auto'] })
   const { path, putBack } = fileWith(machine, '<two>')
   rmSync(path)
   mkdirSync(path)
@@ -147,6 +147,9 @@ test('a pass downloads a sample of what the service vouches for, and a refused d
   await expect(sampling.verifyShare(states, budget)).rejects.toThrow('cap exceeded')
   expect(sampling.state.pass?.after.volume).toBe('0')
   isCapped = false
+  // The checks of the lists and catalogues take the budget of one run.
+  await sampling.verifyShare(states, budget)
+  sampling.spentBytes = 0
   await sampling.verifyShare(states, budget)
   expect(sampling.state).toMatchObject({ pass: undefined, isSampled: true })
   damage(machine.target, '<six>')

@@ -17,11 +17,8 @@ import { needlesInSegment } from '../volumes/needles-in-segment.js'
 /** About this much text makes a file, and is in memory until then. */
 const fileBytes = 12 * 1024 * 1024
 const needleBytes = 100
-/** Each run adds a small file, so they are merged when there are more than this. */
-const smallFilesMax = 16
-const smallNeedles = 10_000
-/** A split backup has thousands of volumes, so each should have only one file that is smaller than this. */
-const smallNeedlesOfVolume = 50_000
+/** A large backup has thousands of volumes, so each should have only one file that is smaller than this. */
+const smallNeedles = 50_000
 /** Shared by all files that are read at once. */
 const readBytesMax = 32 * 1024 * 1024
 const readBytesMin = 32 * 1024
@@ -40,7 +37,7 @@ interface Cursor {
 }
 
 export interface NameIndexOptions {
-  /** It writes the catalogue of one volume of a split backup. */
+  /** It writes the catalogue of one volume. */
   readonly isOfVolume?: boolean
   /** See InspectedRange. A stored catalogue must not have them, because the segment may be repaired later. */
   readonly listsDamaged?: boolean
@@ -75,13 +72,8 @@ export class NameIndex {
   }
 
   /** Returns the state with a catalogue that has no known damage. Of a split state, it reads only the volumes that need a new one. */
-  async complete(
-    state: BackupContents,
-    known: readonly IndexFile[],
-    { merges = false } = {},
-  ): Promise<BackupContents> {
-    if (state.split === undefined)
-      return { ...state, indexes: await this.cover(volumesOf(state), known, { merges }) }
+  async complete(state: BackupContents, known: readonly IndexFile[]): Promise<BackupContents> {
+    if (state.split === undefined) return { ...state, indexes: await this.cover(volumesOf(state), known) }
     const shards: BackupContents['shards'] = []
     for (const shard of state.shards) {
       const stores = []
@@ -107,11 +99,8 @@ export class NameIndex {
     await this.#flush()
     const uncovered = new Set(volumes.flatMap(({ segments }) => segments.map(({ sha256 }) => sha256)))
     const found = await this.#withHeaders([...known, ...this.#written])
-    const [needlesMax, filesMax] = this.#options.isOfVolume
-      ? [smallNeedlesOfVolume, 1]
-      : [smallNeedles, smallFilesMax]
-    const small = found.filter(({ header }) => header.needles < needlesMax)
-    const merged = new Set(merges && small.length > filesMax ? small : [])
+    const small = found.filter(({ header }) => header.needles < smallNeedles)
+    const merged = new Set(merges && small.length > 1 ? small : [])
     const files: IndexFile[] = []
     for (const each of found) {
       if (merged.has(each) || !each.header.segments.every((segment) => uncovered.has(segment))) continue

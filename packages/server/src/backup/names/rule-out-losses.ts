@@ -1,4 +1,4 @@
-// Spares most nights of a split backup the comparison of all names. An object can only have vanished if its needle is in a file of the
+// Spares most nights of a large backup the comparison of all names. An object can only have vanished if its needle is in a file of the
 // catalogue that the new state has dropped, and a loss can only be large if many needles have changed.
 import pMap from 'p-map'
 import { type BackupContents, volumesOf } from '../manifest.js'

@@ -144,7 +144,7 @@ async function indexLosses(
   shard: BackupContents['shards'][number],
 ): Promise<IndexFile | undefined> {
   const needles = lostVersionsOf(shard).map(withoutData)
-  // Releases up to 1.5.0 have left no list, so only the headers in the damaged segments can tell.
+  // If an old manifest has no such list, only the headers in the damaged segments can tell.
   for (const volume of volumesOf({ shards: [shard] })) {
     if (volume.lost !== undefined || !hasDamage(volume)) continue
     const listed = { ...volume, segments: (await segmentsIn(segments, volume)) ?? [] }

@@ -12,7 +12,7 @@ const heldBytesMax = 16 * 1024 * 1024
 const writesMax = 3
 const folder = 'segments'
 const subfolders = Array.from({ length: 256 }, (_, at) => `${folder}/${at.toString(16).padStart(2, '0')}`)
-/** With the temporary files of this release and of 1.2.0. */
+/** With temporary files, in both forms that a target may have. */
 const ownPath = /^segments\/(?:([0-9a-f]{2})\/\1[0-9a-f]{62}(?:\.tmp)?|segment\.tmp)$/
 
 export interface FileRange {

@@ -42,7 +42,7 @@ export interface StoreCopierOptions {
   readonly onBytes: (bytes: number) => void
   readonly onNeedles: OnNeedles
   readonly files?: DiskFiles | undefined
-  /** Only for a split backup: gives a volume its list. `isSound`: the source has shown no problem with it. */
+  /** Gives a volume its list. `isSound`: the source has shown no problem with it. */
   readonly withList?: ((volume: VolumeBackup, facts: CopyFacts) => Promise<VolumeBackup>) | undefined
 }
 
@@ -147,7 +147,7 @@ export class StoreCopier {
     const { segments, verify } = this.#options
     const old = this.#volumes.get(id)
     if (stamp === undefined || old?.stamp !== stamp) return false
-    // Releases up to 1.5.0 do not list what is lost, and drop that list.
+    // An old manifest may lack the list of what is lost.
     if (old.lost === undefined && hasDamage(old)) return false
     return this.#compared.has(id) || (!verify && old.segments.every((segment) => segments.has(segment)))
   }

@@ -67,11 +67,11 @@ export const backupCommand: Command = {
       describe:
         'The server raises an alarm when the backup is this old, or `never`; it is remembered; default: 36h',
     },
-    split: {
+    large: {
       type: 'boolean',
       default: false,
       describe:
-        'Change the target for good to the format for large backups, which 1.3.0 refuses; default: above 250gb',
+        'Make this run and all later ones cheaper, by listing the target only every 30th time; default: above 250gb',
     },
     forget: {
       type: 'boolean',
@@ -88,7 +88,7 @@ export const backupCommand: Command = {
     Verifying: ['verify', 'verify-budget'],
     'A backup on S3': ['s3-endpoint', 's3-region', 'backup-key-file'],
     Safeguards: ['require-existing', 'wait', 'force', 'release'],
-    'Large backups': ['rate', 'split'],
+    'Large backups': ['rate', 'large'],
   },
   examples: [
     ['$0 backup ./data /backup/photos', 'Copy what is new or changed since the last run'],

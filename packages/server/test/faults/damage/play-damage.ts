@@ -35,7 +35,7 @@ function outlineOf(seed: number) {
     restoresBeforeStart: seed % 2 === 0,
     harmsLog: seed % 3 === 0,
     firstHarm: (['remove', 'shorten', 'flip', 'shorten', 'zero'] as const)[seed % 5]!,
-    isSplit: seed % 7 >= 4,
+    isLarge: seed % 7 >= 4,
     hasLargePhotos: seed % 11 >= 8,
   }
 }
@@ -127,8 +127,8 @@ async function startAfterDamage({ server, harmsLog }: Play): Promise<void> {
 }
 
 /** With `--keep 1`, only a loss keeps an earlier generation. A source that cannot know what it has lost may need `--force`. */
-async function backUp({ server, target, isSplit, harmsLog }: Play): Promise<number | null> {
-  const words = ['backup', server.directory, target, '--keep', '1', ...(isSplit ? ['--split'] : [])]
+async function backUp({ server, target, isLarge, harmsLog }: Play): Promise<number | null> {
+  const words = ['backup', server.directory, target, '--keep', '1', ...(isLarge ? ['--large'] : [])]
   let { code } = await server.command(...words)
   if (code === 1 && harmsLog) ({ code } = await server.command(...words, '--force'))
   expect([0, 3], 'the exit code of the backup').toContain(code)
