@@ -2,7 +2,7 @@
 import { type BodyErrors, BodyReader, listen } from '@backpack/http-server'
 import { isReachable } from '@backpack/protocol'
 import type { DirectStore } from '@backpack/store-client'
-import { type DaemonLog, limitOverridesSchema, parseOptions } from '@backpack/system'
+import { type DaemonLog, limitOverridesSchema, parseOptions, silentLog } from '@backpack/system'
 import * as z from 'zod'
 import { StoreError } from '../errors.js'
 import type { Store } from '../store.js'
@@ -19,8 +19,8 @@ export interface DaemonOptions {
   readonly host: string
   /** 0 picks a free port. */
   readonly port: number
-  /** A pino logger fits. At its level `debug` it gets every request. */
-  readonly log: DaemonLog
+  /** A pino logger fits. At its level `debug` it gets every request. Default: none. */
+  readonly log?: DaemonLog | undefined
   readonly limits?: Partial<HttpLimits>
   /**
    * The cluster secret, 16 to 4,096 bytes. If it is set, every request except GET and HEAD must be signed with it. Coordinators
@@ -34,7 +34,7 @@ export interface DaemonOptions {
   readonly redirectToken?: string
   /** Serves blobs and digests only to signed requests and links. This needs one of the two options above. */
   readonly refuseUnsignedReads?: boolean
-  /** False sends every request through node:http, so that the two paths can be compared. */
+  /** @internal False sends every request through node:http, so that the two paths can be compared. */
   readonly fastLane?: boolean
   /** @internal For a member, which reports about itself to the other machines through the ports of its stores. */
   readonly describeMachine?: (query: Readonly<Record<string, unknown>>) => Promise<object>
@@ -64,7 +64,7 @@ const bodyErrors: BodyErrors = {
  * INVALID_OPTIONS if a secret or a limit is not valid, or a secret is missing.
  */
 export async function startDaemon(options: DaemonOptions): Promise<Daemon> {
-  const { store, host, port, log } = options
+  const { store, host, port, log = silentLog } = options
   const limits = { ...httpLimits, ...parseOptions(limitsSchema, options, StoreError).limits }
   if (options.redirectToken !== undefined && options.clusterSecret === undefined && isReachable(host)) {
     const why = 'redirected clients could overwrite and delete every blob'

@@ -1,13 +1,12 @@
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
-import { pino } from 'pino'
 import { expect, test } from 'vitest'
 import { startDaemon, Store } from '../../src/index.js'
 
 async function openAndClose(): Promise<WeakRef<Store>> {
   const store = await Store.open({ path: temporaryDirectory(), reserveBytes: 0 })
-  const daemon = await startDaemon({ store, host: '127.0.0.1', port: 0, log: pino({ level: 'silent' }) })
+  const daemon = await startDaemon({ store, host: '127.0.0.1', port: 0 })
   await daemon.drain()
   await store.close()
   return new WeakRef(store)
