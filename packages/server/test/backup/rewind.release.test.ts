@@ -142,7 +142,7 @@ test('the small index files of many runs are merged', async () => {
   const options = {
     verify: false,
     verifyBudget: 0,
-    splits: false,
+    large: false,
     force: false,
     requireExisting: false,
     waitMs: 0,
