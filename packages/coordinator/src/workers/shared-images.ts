@@ -137,8 +137,8 @@ export class BorrowedPool implements ImagePool {
 }
 
 /** Changes whenever the priority does, because waiters are only added, and none returns. */
-function stateOf({ isUrgent, waiters }: Priority): string {
-  return `${isUrgent} ${waiters.length} ${waiters.filter(({ isGone }) => isGone?.() === true).length}`
+function stateOf({ kind, waiters }: Priority): string {
+  return `${kind} ${waiters.length} ${waiters.filter(({ isGone }) => isGone?.() === true).length}`
 }
 
 function describe({ waiters, ...rest }: Priority): SentPriority {

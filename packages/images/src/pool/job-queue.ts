@@ -4,7 +4,7 @@
 // With one worker, suppose that A queues three jobs of 5 s, and B then queues three of 10 ms. The order is A1 B1 B2 B3 A2 A3: after
 // its first job A has used 5 s, so B is next until it has used as much.
 import type { Limits } from '../limits.js'
-import type { Priority, QueuedJob, Waiter } from './priority.js'
+import { isUrgent, type Priority, type QueuedJob, type Waiter } from './priority.js'
 import { type PlaceLimits, QueuePlaces } from './queue-places.js'
 
 export interface Turn {
@@ -52,7 +52,7 @@ export class JobQueue<Job extends QueuedJob> {
 
   /** Whether no other kind of job is waiting. */
   get hasOnlyBulk(): boolean {
-    for (const { priority } of this.#waiting.keys()) if (priority.isBulk !== true) return false
+    for (const { priority } of this.#waiting.keys()) if (priority.kind !== 'bulk') return false
     return true
   }
 
@@ -68,7 +68,7 @@ export class JobQueue<Job extends QueuedJob> {
   put(job: Job, nowMs: number): void {
     this.#places.give(job)
     this.#places.take(job)
-    this.#waiting.set(job, { sinceMs: nowMs, isUrgent: job.priority.isUrgent })
+    this.#waiting.set(job, { sinceMs: nowMs, isUrgent: isUrgent(job.priority) })
   }
 
   remove(job: Job): void {
@@ -91,12 +91,12 @@ export class JobQueue<Job extends QueuedJob> {
     const isAdvancing = ({ client }: Waiter) =>
       nowMs - (this.#servedAtMs.get(client) ?? -Infinity) < shortWaitMs
     const overdue: Job[] = []
-    for (const [job, { sinceMs, isUrgent }] of this.#waiting) {
+    for (const [job, { sinceMs, isUrgent: wasUrgent }] of this.#waiting) {
       const { priority } = job
-      if (priority.isUrgent !== isUrgent) this.put(job, nowMs)
-      else if (isUrgent && nowMs - sinceMs >= Math.min(shortWaitMs, waitMs)) {
+      if (isUrgent(priority) !== wasUrgent) this.put(job, nowMs)
+      else if (wasUrgent && nowMs - sinceMs >= Math.min(shortWaitMs, waitMs)) {
         const mayStay =
-          priority.isUpload !== true && nowMs - sinceMs < waitMs && priority.waiters.some(isAdvancing)
+          priority.kind !== 'upload' && nowMs - sinceMs < waitMs && priority.waiters.some(isAdvancing)
         if (!mayStay) overdue.push(job)
       }
     }
@@ -110,10 +110,10 @@ export class JobQueue<Job extends QueuedJob> {
     const { job, client, usedMs } = next
     this.#presentMs = Math.max(this.#presentMs, usedMs)
     this.#usedMs.set(client, usedMs)
-    if (job.priority.isUpload === true) this.#uploaders.add(client)
+    if (job.priority.kind === 'upload') this.#uploaders.add(client)
     else this.#uploaders.delete(client)
     this.remove(job)
-    this.running.set(job, { client, isUrgent: job.priority.isUrgent, begunAtMs: nowMs })
+    this.running.set(job, { client, isUrgent: isUrgent(job.priority), begunAtMs: nowMs })
     return job
   }
 
@@ -141,7 +141,7 @@ export class JobQueue<Job extends QueuedJob> {
    */
   findYielding(beforeMs: number, rankOf?: RankOf): Job | undefined {
     const next = this.#next(rankOf)
-    if (next?.job.priority.isUrgent !== true) return undefined
+    if (next === undefined || !isUrgent(next.job.priority)) return undefined
     const running = [...this.running]
     const candidates = running.filter(([, turn]) => turn.begunAtMs <= beforeMs)
     const hasAllWorkers = ({ photoId }: Priority) =>
@@ -151,7 +151,7 @@ export class JobQueue<Job extends QueuedJob> {
       running.every(([{ priority }]) => priority.photoId === photoId)
     const found =
       candidates.findLast(([job]) => isAbandoned(job)) ??
-      candidates.findLast(([job]) => job.priority.isBulk === true) ??
+      candidates.findLast(([job]) => job.priority.kind === 'bulk') ??
       candidates.findLast(
         ([job, { client }]) =>
           this.#countOf(client) > next.count + 1 || (next.count === 0 && hasAllWorkers(job.priority)),
@@ -174,20 +174,20 @@ export class JobQueue<Job extends QueuedJob> {
    */
   #next(rankOf: RankOf = () => 0) {
     const inBackground = [...this.running].filter(
-      ([{ priority }, { isUrgent }]) => !isUrgent && priority.isBulk !== true,
+      ([{ priority }, turn]) => !turn.isUrgent && priority.kind !== 'bulk',
     ).length
     const { hasOnlyBulk } = this
     const mayIdle =
       inBackground < Math.max(1, Math.floor(this.#limits.workers / 2)) &&
-      !this.waiting.some(({ priority }) => priority.isUrgent)
+      !this.waiting.some(({ priority }) => isUrgent(priority))
     let best: { job: Job; client: string; count: number; usedMs: number; rank: number } | undefined
     for (const [job, { sinceMs }] of this.#waiting) {
-      const isDue = job.priority.isBulk === true ? hasOnlyBulk : job.priority.isUrgent || mayIdle
+      const isDue = job.priority.kind === 'bulk' ? hasOnlyBulk : isUrgent(job.priority) || mayIdle
       const usualRank = isDue ? rankOf(job.priority, sinceMs) : Infinity
       if (usualRank === Infinity) continue
       for (const { client } of job.priority.waiters) {
         const rank =
-          job.priority.isUpload === true && this.#uploaders.has(client) ? Number.MAX_VALUE : usualRank
+          job.priority.kind === 'upload' && this.#uploaders.has(client) ? Number.MAX_VALUE : usualRank
         const count = this.#countOf(client)
         const usedMs = this.#usedMs.get(client) ?? this.#presentMs
         const isBetter =
@@ -203,11 +203,12 @@ export class JobQueue<Job extends QueuedJob> {
    * workers, three generate variants of a panorama, and the fourth stays free for other photos. Background jobs do not count against an
    * urgent one.
    */
-  #mayBegin({ photoId, isUrgent, isUpload }: Priority, client: string): boolean {
-    if (photoId === undefined || isUpload === true) return true
+  #mayBegin(own: Priority, client: string): boolean {
+    const { photoId } = own
+    if (photoId === undefined || own.kind === 'upload') return true
     const others = [...this.running].filter(
       ([{ priority }, turn]) =>
-        turn.client === client && priority.photoId === photoId && (priority.isUrgent || !isUrgent),
+        turn.client === client && priority.photoId === photoId && (isUrgent(priority) || !isUrgent(own)),
     )
     return others.length < Math.max(1, this.#limits.workers - 1)
   }

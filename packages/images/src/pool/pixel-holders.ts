@@ -2,7 +2,7 @@
 //
 // A job waits for a busy worker about as long as a decode of its own would take. So it loses at most that time again, even if that
 // worker is occupied with a slow image.
-import type { Priority } from './priority.js'
+import { isUrgent, type Priority } from './priority.js'
 import type { Worker } from './worker.js'
 
 /** A worker that is generating the variants of the same photo is soon ready for the next one. */
@@ -30,21 +30,21 @@ export function rankByPixels(
   for (const { worker, priority, begunAtMs } of busy) {
     if (worker.decodedAtMs < begunAtMs && nowMs - begunAtMs < patienceMsMax) decoding.add(priority.photoId)
     for (const [id, { keptAtMs, decodeMs }] of worker.kept) {
-      const isSibling = id === priority.photoId && priority.isUrgent
+      const isSibling = id === priority.photoId && isUrgent(priority)
       inBusy.set(id, {
         keptAtMs,
         patienceMs: Math.min(Math.max(decodeMs, isSibling ? siblingsMs : 0), patienceMsMax),
       })
     }
   }
-  return ({ photoId, isUrgent, isUpload }, sinceMs) => {
-    if (isUpload === true) return ranks.upload
+  return ({ photoId, kind }, sinceMs) => {
+    if (kind === 'upload') return ranks.upload
     if (photoId === undefined) return ranks.other
     if (inFree.has(photoId)) return ranks.keptInFreeWorker
     if (decoding.has(photoId)) return ranks.notNow
     const held = inBusy.get(photoId)
     if (held === undefined) return ranks.other
-    const isPatient = !isUrgent || nowMs < Math.max(sinceMs, held.keptAtMs) + held.patienceMs
+    const isPatient = kind !== 'read' || nowMs < Math.max(sinceMs, held.keptAtMs) + held.patienceMs
     return isPatient ? ranks.notNow : ranks.keptInBusyWorker
   }
 }

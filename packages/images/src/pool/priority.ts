@@ -9,18 +9,19 @@ export interface Waiter {
 }
 
 export interface Priority {
-  /** Whether a client waits for the result. After a change, call WorkerPool.schedule(). */
-  isUrgent: boolean
+  /**
+   * - `read`: a client waits for the result.
+   * - `upload`: its client waits with a body, so it has fewer places and less time. It gets every second turn of its client.
+   * - `background`: nobody waits yet. If it becomes a `read`, call WorkerPool.schedule().
+   * - `bulk`: one of very many background jobs. It can use any worker, but only while no other kind of job waits.
+   */
+  kind: 'read' | 'upload' | 'background' | 'bulk'
   /** Those for whom the job is done. More may be added, and those that are gone are removed. */
   waiters: Waiter[]
   /** The same for all variants of a photo, which are likely to be equally slow, and can share a decode. */
   readonly photoId?: string | undefined
   /** Without its watermark. An earlier job of the photo decodes enough pixels for it. */
   readonly variant?: Variant | undefined
-  /** An upload waits with its body, so it has fewer places and less time. It gets every second turn of its client. */
-  readonly isUpload?: boolean
-  /** One of very many background jobs. It can use any worker, but only while no other kind of job waits. */
-  readonly isBulk?: boolean
   /** The size of the original. A large one is not read until there is memory for it. */
   readonly originalBytes?: number
   /** How often the original is in memory at once. Default: twice, in this process and in the child. */
@@ -29,4 +30,9 @@ export interface Priority {
 
 export interface QueuedJob {
   readonly priority: Priority
+}
+
+/** Whether a client waits for the result. */
+export function isUrgent({ kind }: Priority): boolean {
+  return kind === 'read' || kind === 'upload'
 }

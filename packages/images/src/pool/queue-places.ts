@@ -1,7 +1,7 @@
 // Counts the places that waiting jobs take, and chooses the job that gets none. Refusing the job of a client that floods the queue
 // costs the same however long the queue is.
 import type { Limits } from '../limits.js'
-import type { Priority, QueuedJob } from './priority.js'
+import { isUrgent, type Priority, type QueuedJob } from './priority.js'
 
 export type PlaceLimits = Pick<Limits, 'waitingMax' | 'clientWaitingMax' | 'uploadsWaitingMax'>
 
@@ -87,13 +87,14 @@ export class QueuePlaces<Job extends QueuedJob> {
    */
   #groupsOf(priority: Priority): [name: string, places: number][] {
     const { waitingMax, clientWaitingMax, uploadsWaitingMax } = this.#limits
-    const { isUrgent, isUpload = false, photoId } = priority
+    const { kind, photoId } = priority
     const groups: [string, number][] = []
-    const photoPlaces = (isUrgent ? Math.min(clientWaitingMax, waitingMax) : backgroundWaitingMax) / 2
-    if (isUpload) groups.push(['uploads', uploadsWaitingMax])
-    else if (photoId !== undefined) groups.push([`photo ${isUrgent} ${photoId}`, photoPlaces])
-    if (isUrgent && !isUpload) groups.push([`client ${firstClientOf(priority)}`, clientWaitingMax])
-    groups.push(isUrgent ? ['urgent', waitingMax] : ['background', backgroundWaitingMax])
+    const photoPlaces =
+      (isUrgent(priority) ? Math.min(clientWaitingMax, waitingMax) : backgroundWaitingMax) / 2
+    if (kind === 'upload') groups.push(['uploads', uploadsWaitingMax])
+    else if (photoId !== undefined) groups.push([`photo ${isUrgent(priority)} ${photoId}`, photoPlaces])
+    if (kind === 'read') groups.push([`client ${firstClientOf(priority)}`, clientWaitingMax])
+    groups.push(isUrgent(priority) ? ['urgent', waitingMax] : ['background', backgroundWaitingMax])
     return groups
   }
 }

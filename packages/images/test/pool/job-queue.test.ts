@@ -12,7 +12,7 @@ interface Job {
 /** The letters of its name are its clients. */
 function jobOf(name: string, more: Partial<Priority> = {}): Job {
   const waiters = [...name.replace(/\d/g, '')].map((client) => ({ client }))
-  return { name, priority: { isUrgent: true, waiters, ...more } }
+  return { name, priority: { kind: 'read', waiters, ...more } }
 }
 
 function queueOf(names: string, limits: Partial<Limits> = {}, more?: Partial<Priority>) {
@@ -39,15 +39,15 @@ function orderOf(queue: JobQueue<Job>, costMsOf: (name: string) => number = () =
   return order.join(' ')
 }
 
-test.for([true, false])('clients take turns (urgent: %s)', (isUrgent) => {
-  expect(orderOf(queueOf('a1 a2 a3 b1 b2 c1', {}, { isUrgent }).queue)).toBe('a1 b1 c1 a2 b2 a3')
+test.for(['read', 'background'] as const)('clients take turns (%s)', (kind) => {
+  expect(orderOf(queueOf('a1 a2 a3 b1 b2 c1', {}, { kind }).queue)).toBe('a1 b1 c1 a2 b2 a3')
 })
 
 test('bulk jobs use every worker, wait for all other jobs, and make way for an urgent one', () => {
-  const { queue } = queueOf('g1 g2 g3 g4 g5', { workers: 4 }, { isUrgent: false, isBulk: true })
+  const { queue } = queueOf('g1 g2 g3 g4 g5', { workers: 4 }, { kind: 'bulk' })
   const begin = () => queue.begin(0)?.name
   expect([begin(), begin(), begin()]).toEqual(['g1', 'g2', 'g3'])
-  queue.add(jobOf('p1', { isUrgent: false }), 0)
+  queue.add(jobOf('p1', { kind: 'background' }), 0)
   expect([queue.hasOnlyBulk, queue.findYielding(0), begin()]).toEqual([false, undefined, 'p1'])
   queue.add(jobOf('v1'), 0)
   expect([queue.findYielding(0)?.name, begin(), begin()]).toEqual(['g3', 'v1', 'g4'])
@@ -108,7 +108,7 @@ test('one client and the uploads have fewer places than all together', () => {
   const limits = { waitingMax: 7, clientWaitingMax: 2, uploadsWaitingMax: 2 }
   const { queue, refused } = queueOf('a1 a2 a3 b1', limits)
   expect(refused).toEqual(['a3'])
-  const upload = (name: string) => queue.add(jobOf(name, { isUpload: true }), 0)?.name
+  const upload = (name: string) => queue.add(jobOf(name, { kind: 'upload' }), 0)?.name
   expect(['a4', 'a5', 'a6', 'c1'].map(upload)).toEqual([undefined, undefined, 'a6', 'a5'])
 })
 
@@ -157,8 +157,8 @@ test('places are given back, in whatever order jobs leave', async () => {
 
 test('a client waits for two minutes while its queue advances, but an upload or a stalled client only for 20 s', () => {
   const { queue } = queueOf('a1 a2 a3 b1', { shortWaitMs: 20_000 })
-  queue.add(jobOf('a4', { isUpload: true }), 0)
-  queue.add(jobOf('b2', { isUrgent: false }), 0)
+  queue.add(jobOf('a4', { kind: 'upload' }), 0)
+  queue.add(jobOf('b2', { kind: 'background' }), 0)
   const overdue = (nowMs: number) => queue.removeOverdue(nowMs).map(({ name }) => name)
   const first = queue.begin(0)!
   expect(overdue(19_999)).toEqual([])
@@ -169,19 +169,19 @@ test('a client waits for two minutes while its queue advances, but an upload or 
 })
 
 test('without a shorter limit, every job can wait for the whole time, from when a client wants it', () => {
-  const { queue } = queueOf('a1', {}, { isUpload: true })
-  const preset = jobOf('b1', { isUrgent: false })
+  const { queue } = queueOf('a1', {}, { kind: 'upload' })
+  const preset = jobOf('b1', { kind: 'background' })
   queue.add(preset, 0)
-  preset.priority.isUrgent = true
+  preset.priority.kind = 'read'
   const overdue = (nowMs: number) => queue.removeOverdue(nowMs).map(({ name }) => name)
   expect([119_999, 120_000, 239_998, 239_999].map(overdue)).toEqual([[], ['a1'], [], ['b1']])
 })
 
 test('the uploads and the variants of one client alternate, so that neither starves', () => {
   const { queue } = queueOf('a1 a2')
-  for (const name of ['a7', 'a8', 'a9']) queue.add(jobOf(name, { isUpload: true }), 0)
+  for (const name of ['a7', 'a8', 'a9']) queue.add(jobOf(name, { kind: 'upload' }), 0)
   const order = queue.waiting.map(() => {
-    const job = queue.begin(0, undefined, ({ isUpload }) => (isUpload === true ? 0 : 1))!
+    const job = queue.begin(0, undefined, ({ kind }) => (kind === 'upload' ? 0 : 1))!
     queue.end(job, 0)
     return job.name
   })

@@ -3,7 +3,7 @@ import { rankByPixels } from '../../src/pool/pixel-holders.js'
 import type { Priority } from '../../src/pool/priority.js'
 
 const of = (photoId: string, more: Partial<Priority> = {}) => ({
-  isUrgent: true,
+  kind: 'read' as const,
   waiters: [],
   photoId,
   ...more,
@@ -13,14 +13,14 @@ const holder = { kept: new Map([['a', { keptAtMs: 1_300, decodeMs: 300 }]]), dec
 
 test('an upload goes first, and then a variant whose pixels a free worker has', () => {
   const rankOf = rankByPixels([holder], [], 2_000)
-  const [upload, kept, other] = [of('c', { isUpload: true }), of('a'), of('b')].map((each) => rankOf(each, 0))
+  const [upload, kept, other] = [of('c', { kind: 'upload' }), of('a'), of('b')].map((each) => rankOf(each, 0))
   expect([upload! < kept!, kept! < other!]).toEqual([true, true])
 })
 
 test.for([
   ['decodes the photo', { kept: new Map(), decodedAtMs: 0 }, of('a'), 11_000],
   ['generates another variant of it', holder, of('a'), 3_300],
-  ['generates a preset of it', holder, of('a', { isUrgent: false }), 1_600],
+  ['generates a preset of it', holder, of('a', { kind: 'background' }), 1_600],
   ['works on another photo', holder, of('b'), 1_600],
   ['has kept nothing', { kept: new Map(), decodedAtMs: 1_001 }, of('a'), 0],
 ] as const)('a variant waits for a worker that %s, but not for long', ([, worker, priority, untilMs]) => {
@@ -31,5 +31,5 @@ test.for([
 
 test('a preset waits for as long as its pixels are kept', () => {
   const rankOf = rankByPixels([], [{ worker: holder, priority: of('b'), begunAtMs: 1_000 }], 60_000)
-  expect(rankOf(of('a', { isUrgent: false }), 0)).toBe(Infinity)
+  expect(rankOf(of('a', { kind: 'background' }), 0)).toBe(Infinity)
 })

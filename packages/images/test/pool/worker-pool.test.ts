@@ -15,7 +15,7 @@ const limits = {
   idleMs: 600_000,
 } as Limits
 const priorityOf = (mebibytes = 0) => ({
-  isUrgent: true,
+  kind: 'read' as const,
   waiters: [{ client: '' }],
   originalBytes: mebibytes * 2 ** 20,
 })
@@ -52,11 +52,11 @@ test('the newer job makes way, and a job fails only if it does not fit alone', a
 
 test('a bulk job learns that its worker is wanted for any job but another bulk job', async () => {
   const pool = poolWith(() => 200)
-  const bulk = () => ({ ...priorityOf(), isUrgent: false, isBulk: true })
+  const bulk = () => ({ ...priorityOf(), kind: 'bulk' as const })
   const seen: boolean[] = []
   const others: Promise<unknown>[] = []
   await pool.run(bulk(), (worker) => {
-    for (const priority of [bulk(), bulk(), { ...priorityOf(), isUrgent: false }]) {
+    for (const priority of [bulk(), bulk(), { ...priorityOf(), kind: 'background' as const }]) {
       others.push(pool.run(priority, () => Promise.resolve()))
       seen.push(worker.isWanted())
     }

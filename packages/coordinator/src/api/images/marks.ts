@@ -74,7 +74,7 @@ export async function unusableMarks(
     const output = withMark(marks, parseVariantText('w=16&h=16&fm=png'), name)
     const job = { original: image, output, limits }
     try {
-      await pool.run({ isUrgent: true, waiters: [{ client: '' }] }, (worker) => worker.run(job))
+      await pool.run({ kind: 'read', waiters: [{ client: '' }] }, (worker) => worker.run(job))
     } catch (error) {
       // A busy machine must still start. A mark that cannot be drawn then fails its requests.
       const isBlank = detailOf(error, 'isBlankMark') === true

@@ -10,8 +10,7 @@ export function priorityOfUpload({
   sizeBytes,
 }: Pick<UploadedImage, 'name' | 'client' | 'requester' | 'sizeBytes'>): Priority {
   return {
-    isUrgent: true,
-    isUpload: true,
+    kind: 'upload',
     photoId: name,
     waiters: [{ client, isGone: () => requester?.hasLeft() === true }],
     originalBytes: sizeBytes,

@@ -3,6 +3,7 @@
 import {
   type ImageFacts,
   type Picture,
+  type Priority,
   type Variant,
   type Waiter,
   withoutMark,
@@ -102,8 +103,8 @@ export class VariantMaker {
     let isOwnJob = false
     const join = () => {
       const { priority } = flight
-      const isPromoted = demand.isBackground !== true && !priority.isUrgent
-      if (isPromoted) priority.isUrgent = true
+      const isPromoted = demand.isBackground !== true && priority.kind === 'background'
+      if (isPromoted) priority.kind = 'read'
       isOwnJob = flight.made === undefined
       if (isPromoted && !isOwnJob) this.#pool.schedule()
       return (flight.made ??= this.#makeAndStore(original, variant, flight, demand))
@@ -155,7 +156,13 @@ export class VariantMaker {
 
   #beginFlight(original: Original, variant: Variant): Flight {
     const { name: photoId, sizeBytes: originalBytes } = original.photo
-    const priority = { isUrgent: false, waiters: [], photoId, variant: withoutMark(variant), originalBytes }
+    const priority: Priority = {
+      kind: 'background',
+      waiters: [],
+      photoId,
+      variant: withoutMark(variant),
+      originalBytes,
+    }
     const flight = { priority, hasBegun: false, found: this.find(original, variant) }
     this.#inFlight.set(idOf(original, variant), flight)
     return flight

@@ -9,7 +9,7 @@ test('a stop gives up only the variants that have not begun, so that the pool do
   }
   const waiting = new WaitingRequests(core as Core)
   const jobs = [true, false].map(
-    (hasBegun): AwaitedJob => ({ hasBegun, priority: { isUrgent: true, waiters: [] } }),
+    (hasBegun): AwaitedJob => ({ hasBegun, priority: { kind: 'read', waiters: [] } }),
   )
   const outcomes = jobs.map((job) => waiting.wait(job, { client: 'a' }, async () => 'made').catch(String))
   waiting.release()

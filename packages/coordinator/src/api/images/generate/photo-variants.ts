@@ -106,7 +106,12 @@ export async function renderVariants(
   while (pending.length > 0) {
     signal.throwIfAborted()
     const waiters = [{ client, isGone: () => signal.aborted }]
-    const priority: Priority = { isUrgent: !isBulk, isBulk, waiters, photoId: name, originalBytes: sizeBytes }
+    const priority: Priority = {
+      kind: isBulk ? 'bulk' : 'read',
+      waiters,
+      photoId: name,
+      originalBytes: sizeBytes,
+    }
     const turn = pool.run(priority, async (worker) => {
       const openedAtMs = performance.now()
       const body = await original.open()

@@ -78,7 +78,7 @@ export class ImageService {
     if (!config.marks.has(name)) return undefined
     const output = withMark(config.marks, parseVariantText('w=600&fm=webp'), name)
     const job = { original: Buffer.from(samplePicture), output, limits: config.limits }
-    return pool.run({ isUrgent: true, waiters: [{ client, isGone: hasEnded }] }, (worker) => worker.run(job))
+    return pool.run({ kind: 'read', waiters: [{ client, isGone: hasEnded }] }, (worker) => worker.run(job))
   }
 
   async #process<Result>(
@@ -91,7 +91,7 @@ export class ImageService {
     const { sizeBytes, name } = input.photo
     if (sizeBytes === 0 || sizeBytes > limits.originalBytesMax) return undefined
     const priority = {
-      isUrgent: true,
+      kind: 'read' as const,
       waiters: [{ client, isGone: hasEnded }],
       photoId: name,
       originalBytes: sizeBytes,
