@@ -4,19 +4,13 @@ import {
   aclFlags,
   type ClusterSnapshot,
   hasKeyExpired,
+  type LimitedKey,
   matchesPattern,
   type NamedBucket,
   type ShardAccess,
 } from '@backpack/cluster-model'
 import { ApiError } from '../common/api-error.js'
-import {
-  anyLimitedKeyOf,
-  type KeyUse,
-  limitedKeyAllows,
-  limitedKeyOf,
-  limitedKeysNamed,
-  refusalOf,
-} from './key-limits.js'
+import { anyLimitedKeyOf, type KeyUse, limitedKeyOf, limitedKeysNamed, refusalOf } from './key-limits.js'
 import { type Signature, signatureMismatch } from './signature.js'
 
 /**
@@ -37,6 +31,12 @@ export type Right =
 
 /** Undefined: anonymous. */
 type Sender = Signature | undefined
+
+/** The key whose token has signed a request, in any bucket. It has neither member if there is no such key. */
+interface Signer {
+  readonly verified?: Pick<AclEntry, 'user' | 'token'> | undefined
+  readonly expired?: LimitedKey
+}
 
 const anybody = '*'
 
@@ -59,15 +59,16 @@ export function checkRight(
   const mayByLists = () =>
     right === 'manage' ? mayManage(snapshot, sender, bucket) : may(bucket.access, sender, right)
   if (limited === undefined ? mayByLists() : refusal === undefined) return bucket
+  const signer = signerOf(snapshot, sender)
   // A wrong signature is reported even where none is needed.
   if (
     isPublic(bucket, right, subject) &&
     // The console's writes have no `use`. They move and restore objects, which would reveal them.
     (right !== 'write' || use !== undefined) &&
-    (sender === undefined || verifiedAnywhere(snapshot, sender) !== undefined)
+    (sender === undefined || signer.verified !== undefined)
   )
     return bucket
-  throw refusal === undefined ? denialOf(snapshot, sender) : new ApiError('AccessDenied', refusal)
+  throw refusal === undefined ? denialOf(snapshot, sender, signer) : new ApiError('AccessDenied', refusal)
 }
 
 /** The right by which the sender reads objects. With `getPublicObject`, the caller must read from Core.publicObjects(). */
@@ -78,10 +79,27 @@ export function readingRight(
 ): Right {
   const bucket = buckets.get(name)
   return bucket?.objectAcls === undefined ||
-    may(bucket.access, sender, 'getObject') ||
-    limitedKeyAllows(bucket, sender, 'read', key)
+    mayUse(bucket, sender, { right: 'getObject', use: 'read', subject: key })
     ? 'getObject'
     : 'getPublicObject'
+}
+
+/**
+ * Whether the sender's own key allows a request, whatever is public. The signer is either a limited key, which is judged by `use`, or a
+ * user of the access list, who needs `right`. `subject` is as for isPublic(). Default: the prefix of the limited key.
+ */
+export function mayUse(
+  bucket: NamedBucket,
+  sender: Sender,
+  {
+    right,
+    use,
+    subject,
+  }: { readonly right: Exclude<Right, 'manage'>; readonly use: KeyUse; readonly subject?: string },
+): boolean {
+  const limited = limitedKeyOf(bucket, sender)
+  if (limited === undefined) return may(bucket.access, sender, right)
+  return refusalOf(limited, use, subject ?? limited.prefix) === undefined
 }
 
 /** Whether the bucket's public access grants the right. `subject` is the key of an object, or the prefix of a listing. */
@@ -156,9 +174,14 @@ export function verifiedAnywhere(
   snapshot: ClusterSnapshot,
   sender: Sender,
 ): Pick<AclEntry, 'user' | 'token'> | undefined {
+  return signerOf(snapshot, sender).verified
+}
+
+function signerOf(snapshot: ClusterSnapshot, sender: Sender): Signer {
   const limited = anyLimitedKeyOf(snapshot, sender)
-  if (limited !== undefined) return hasKeyExpired(limited, Date.now()) ? undefined : limited
-  return entriesOf(listsOf(snapshot), sender).find(({ token }) => sender?.isMadeWith(token))
+  if (limited !== undefined)
+    return hasKeyExpired(limited, Date.now()) ? { expired: limited } : { verified: limited }
+  return { verified: entriesOf(listsOf(snapshot), sender).find(({ token }) => sender?.isMadeWith(token)) }
 }
 
 export function isKnownKey(snapshot: ClusterSnapshot, user: string): boolean {
@@ -169,10 +192,12 @@ export function isKnownKey(snapshot: ClusterSnapshot, user: string): boolean {
 }
 
 /** Why a sender is refused: InvalidAccessKeyId, SignatureDoesNotMatch or AccessDenied. */
-export function denialOf(snapshot: ClusterSnapshot, sender: Sender): ApiError {
-  if (sender === undefined || verifiedAnywhere(snapshot, sender) !== undefined)
-    return new ApiError('AccessDenied', 'Access Denied')
-  const expired = anyLimitedKeyOf(snapshot, sender)
+export function denialOf(
+  snapshot: ClusterSnapshot,
+  sender: Sender,
+  { verified, expired } = signerOf(snapshot, sender),
+): ApiError {
+  if (sender === undefined || verified !== undefined) return new ApiError('AccessDenied', 'Access Denied')
   if (expired !== undefined) return new ApiError('AccessDenied', refusalOf(expired, undefined, '') as string)
   if (sender.claim.user !== anybody && isKnownKey(snapshot, sender.claim.user))
     return signatureMismatch(sender)

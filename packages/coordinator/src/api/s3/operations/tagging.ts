@@ -1,8 +1,7 @@
 // The operations on the tags of objects and buckets.
 import { bucketTagsMax, sortedTags, type Tags } from '@backpack/protocol'
 import type { CoreBucket } from '../../../core/index.js'
-import { may } from '../../auth/bucket-rights.js'
-import { limitedKeyAllows } from '../../auth/key-limits.js'
+import { mayUse } from '../../auth/bucket-rights.js'
 import { ApiError, noSuchKey } from '../../common/api-error.js'
 import type { ApiResponse } from '../../common/messages.js'
 import { documentOf } from '../body/payload.js'
@@ -18,7 +17,7 @@ const documentBytesMax = 256 * 1024
 export function maySeeTags({ core, signature, target }: Call, object = target): boolean {
   const bucket = core.snapshot().buckets.get(object.bucket)
   if (bucket === undefined) return false
-  return may(bucket.access, signature, 'list') || limitedKeyAllows(bucket, signature, 'read', object.key)
+  return mayUse(bucket, signature, { right: 'list', use: 'read', subject: object.key })
 }
 
 export async function getObjectTagging(call: Call): Promise<ApiResponse> {
