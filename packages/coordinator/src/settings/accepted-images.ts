@@ -1,8 +1,9 @@
 // The arguments of `bucket accept`, which the console sends too.
 import { acceptedImageLimits, type BucketSettings, formatSize } from '@backpack/cluster-model'
-import { sizeArgument, usageError, wholeNumberArgument } from '@backpack/command-line'
+import { sizeArgument, wholeNumberArgument } from '@backpack/command-line'
 import * as z from 'zod'
 import { imageLimits } from '../core/index.js'
+import { invalidSetting } from './invalid-setting.js'
 
 /** The formats that the image workers decode. */
 const mediaTypes: ReadonlyMap<string, string> = new Map([
@@ -35,7 +36,7 @@ export const acceptSchema = z.object({
   anything: z.boolean(),
 })
 
-/** Throws CliError. */
+/** Throws INVALID_OPTIONS. */
 export function acceptSettings({
   types,
   maxSize,
@@ -43,9 +44,9 @@ export function acceptSettings({
   anything,
 }: z.output<typeof acceptSchema>): Pick<BucketSettings, 'acceptedImages'> {
   if (anything && (types.length > 0 || (maxSize ?? maxPixels) !== undefined))
-    throw usageError('anything: cannot be combined with types or limits')
+    throw invalidSetting('anything: cannot be combined with types or limits')
   if (!anything && types.length === 0)
-    throw usageError('types: list at least one, such as jpeg, or use --anything')
+    throw invalidSetting('types: list at least one, such as jpeg, or use --anything')
   const accepted = {
     types: [...new Set(types.flatMap((list) => list.split(',')).map(mediaTypeOf))],
     bytesMax: maxSize ?? imageLimits.originalBytesMax,
@@ -61,5 +62,5 @@ function mediaTypeOf(text: string): string {
     .replace(/^image\//, '')
   const type = mediaTypes.get(synonyms.get(name) ?? name)
   if (type !== undefined) return type
-  throw usageError(`types: ${JSON.stringify(text)} is not one of ${[...mediaTypes.keys()].join(', ')}`)
+  throw invalidSetting(`types: ${JSON.stringify(text)} is not one of ${[...mediaTypes.keys()].join(', ')}`)
 }

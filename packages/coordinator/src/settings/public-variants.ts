@@ -1,11 +1,11 @@
 // The arguments of `bucket variants`, which the console sends too.
 import type { BucketSettings, ClusterSnapshot } from '@backpack/cluster-model'
-import { usageError } from '@backpack/command-line'
 import { sideMax } from '@backpack/images'
 import * as z from 'zod'
 import { readRatio } from '../api/common/image-parameters.js'
 import { parseVariantText } from '../api/images/parse-variant.js'
 import { examineSecret } from './examine-secret.js'
+import { invalidSetting } from './invalid-setting.js'
 import { variantArgument } from './variant-argument.js'
 import { prefixesArgument } from './public-prefixes.js'
 
@@ -51,19 +51,20 @@ export const variantsSchema = z.object({
 
 type VariantsArguments = z.output<typeof variantsSchema>
 
-/** Throws CliError. */
+/** Throws INVALID_OPTIONS. */
 export function variantsSettings(
   args: VariantsArguments,
 ): Pick<BucketSettings, 'publicVariants' | 'requiredMark'> {
   const { variants, widths, qualities, ratios, prefix, mark, signedOnly, off } = args
   const isListing = variants.length + widths.length > 0
   if ([isListing, signedOnly, off].filter(Boolean).length !== 1)
-    throw usageError('variants: list some or give --widths; otherwise use either --signed-only or --off')
+    throw invalidSetting('variants: list some or give --widths; otherwise use either --signed-only or --off')
   if (widths.length === 0 && qualities.length + ratios.length > 0)
-    throw usageError('widths: is required, because qualities and ratios apply only to the listed widths')
-  if (!isListing && prefix.length > 0) throw usageError('prefix: applies only to listed variants and widths')
+    throw invalidSetting('widths: is required, because qualities and ratios apply only to the listed widths')
+  if (!isListing && prefix.length > 0)
+    throw invalidSetting('prefix: applies only to listed variants and widths')
   if (!isListing && typeof mark === 'string')
-    throw usageError('mark: applies only to listed variants and widths')
+    throw invalidSetting('mark: applies only to listed variants and widths')
   return {
     publicVariants: off ? undefined : { variants, widths, qualities, ratios, prefixes: prefix },
     // Somebody who only adds a width must not publish the photos without their mark.

@@ -9,7 +9,7 @@ import { requestJson } from './request-json.js'
 const timeoutMs = 10_000
 const responseSchema = z.object({ marks: z.array(z.string()) })
 
-/** Asks the running coordinators, or else goes by the last start. Throws CliError. Returns a warning if it cannot tell. */
+/** Asks the running coordinators, or else goes by the last start. Throws INVALID_OPTIONS. Returns a warning if it cannot tell. */
 export async function checkRequiredMark(
   tree: ClusterTree,
   mark: string,

@@ -1,6 +1,7 @@
 // The code of the commands of `backpack` that act on a server, and of those that `backpack-cluster` shares with it. The store's package
 // has only their descriptions, and loads this entry of the coordinator's build at run time.
-import type { Work } from '@backpack/command-line'
+import { usageError, type Work } from '@backpack/command-line'
+import { codeOf, messageOf } from '@backpack/protocol'
 
 /** By the words that select the command. */
 export const serverWork = {
@@ -30,12 +31,14 @@ export const serverWork = {
   'bucket cors': async () => (await import('../admin/run/bucket-edits.js')).runBucketCors,
   'bucket object-acls': async () => (await import('../admin/run/bucket-edits.js')).runBucketObjectAcls,
   'bucket etags': async () => (await import('../admin/run/bucket-edits.js')).runBucketEtags,
-  'bucket variants': async () => (await import('../admin/run/bucket-edits.js')).runBucketVariants,
+  'bucket variants': async () =>
+    withUsageErrors((await import('../admin/run/bucket-edits.js')).runBucketVariants),
   'bucket apply': async () => (await import('../admin/run/bucket-apply.js')).runBucketApply,
   'bucket remove': async () => (await import('../admin/run/bucket-remove.js')).runBucketRemove,
   'bucket quota': async () => (await import('../admin/run/bucket-quota.js')).runBucketQuota,
   'bucket strip-slashes': async () => (await import('../admin/run/bucket-slashes.js')).runBucketStripSlashes,
-  'bucket accept': async () => (await import('../admin/run/bucket-edits.js')).runBucketAccept,
+  'bucket accept': async () =>
+    withUsageErrors((await import('../admin/run/bucket-edits.js')).runBucketAccept),
   'bucket origin': async () => (await import('../admin/run/bucket-origin.js')).runBucketOrigin,
   'bucket notify': async () => (await import('../admin/run/bucket-notify.js')).runBucketNotify,
   'bucket orphans': async () => (await import('../admin/run/bucket-orphans.js')).runBucketOrphans,
@@ -78,3 +81,11 @@ export const serverWork = {
 } satisfies Record<string, () => Promise<Work>>
 
 export type WorkName = keyof typeof serverWork
+
+/** For a command whose settings the console and a declaration take too. Here an invalid one is a mistake in the command line. */
+function withUsageErrors(work: (given: unknown, signal: AbortSignal) => Promise<void>): Work {
+  return (given, signal) =>
+    work(given, signal).catch((error: unknown) => {
+      throw codeOf(error) === 'INVALID_OPTIONS' ? usageError(messageOf(error)) : error
+    })
+}

@@ -1,6 +1,6 @@
 // Checks a declaration of buckets, and translates it into the settings of the single commands. Pure.
 import type { DeclaredBucket, ShapeOf } from '@backpack/cluster-model'
-import { CliError, sizeArgument } from '@backpack/command-line'
+import { sizeArgument } from '@backpack/command-line'
 import {
   acceptSchema,
   acceptSettings,
@@ -141,8 +141,8 @@ function parseBucket(checker: Checker, name: string, value: unknown): ParsedBuck
     try {
       return given[key] === undefined ? undefined : parse(given[key], own)
     } catch (error) {
-      if (!(error instanceof CliError)) throw error
-      return checker.note(own, error.message)
+      if (codeOf(error) !== 'INVALID_OPTIONS') throw error
+      return checker.note(own, messageOf(error))
     }
   }
 
