@@ -1,4 +1,4 @@
-export { ClusterError, codeOf } from '@backpack/protocol'
+export { ClusterError } from '@backpack/protocol'
 export {
   type Fetched,
   GatewayClient,

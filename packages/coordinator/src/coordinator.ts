@@ -138,12 +138,12 @@ export class Coordinator implements AsyncDisposable {
     return this.#core.status.hasCluster
   }
 
-  /** The current model. Frozen. */
+  /** @internal The current model. Frozen. */
   get snapshot(): ClusterSnapshot {
     return this.#core.snapshot()
   }
 
-  /** Whether a listener serves image variants without an allow-list. */
+  /** @internal Whether a listener serves image variants without an allow-list. */
   get allowsAnyVariant(): boolean {
     return this.#core.served.allowsAnyVariant
   }

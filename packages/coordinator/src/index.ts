@@ -1,9 +1,3 @@
-import type { ClusterSnapshot as WholeSnapshot } from '@backpack/cluster-model'
-
-/** A program that makes one for scoreShards() may leave out the buckets and the setup. */
-export type ClusterSnapshot = Omit<WholeSnapshot, 'buckets' | 'setup'> &
-  Partial<Pick<WholeSnapshot, 'buckets' | 'setup'>>
-
 export {
   addBucket,
   addServer,
@@ -15,7 +9,6 @@ export {
   growBucket,
   initCluster,
   LocalQueue,
-  type NamedBucket,
   openTree,
   removeServer,
   type ReplicationQueue,
@@ -24,11 +17,10 @@ export {
   setMaxAge,
   setQueue,
   setShardWritable,
-  type Shard,
   type TreeAddress,
 } from '@backpack/cluster-model'
 export { type NodeBlob } from '@backpack/store-client'
-export { ClusterError, clusterErrorCatalogue, type ClusterErrorCode } from '@backpack/protocol'
+export { ClusterError, type ClusterErrorCode } from '@backpack/protocol'
 export type { DaemonLog as CoordinatorLog, JobStatus } from '@backpack/system'
 export { Coordinator, type PutBlobOptions, type NotifyOptions } from './coordinator.js'
 export type { GatewayDoor, GatewayListening } from './api/gateway/start-gateway.js'
@@ -39,24 +31,16 @@ export {
   type AlarmNews,
   type Bucket,
   type CoordinatorLimits,
-  coordinatorLimits,
   type CoordinatorOptions,
   type DeleteReceipt,
-  type ExcludedShard,
-  type Exclusion,
-  type ExclusionCode,
   type FreeSpaceLimits,
   type ImageFacts,
   type ImageLimits,
   type ImageOptions,
   type MarkOptions,
   type ListedPhoto,
-  type Measurements,
-  type NodeFigures,
-  type NodeMeasurement,
   type OpenBlob,
   type OpenPhoto,
-  orderNodes,
   type PageOptions,
   type PartPageOptions,
   type PartUploads,
@@ -64,9 +48,7 @@ export {
   type PhotoOptions,
   type PhotoPage,
   type PhotoRange,
-  pickShard,
   type PutReceipt,
-  type RatedShard,
   type RewindCallbacks,
   type RewindCounts,
   type RewindObject,
@@ -75,10 +57,7 @@ export {
   type RewindProgress,
   type RewindReport,
   type RewindSpace,
-  scoreShards,
   type Severity,
-  type ShardFactors,
-  type ShardScore,
   type ShardVersion,
   type ShardVersions,
   type TrashEntry,
@@ -86,5 +65,4 @@ export {
   type TrashOptions,
   type UndeleteReceipt,
   type WriteConditions,
-  type WriteMeasurement,
 } from './core/index.js'

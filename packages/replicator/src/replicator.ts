@@ -85,7 +85,7 @@ export class Replicator implements AsyncDisposable {
     return this.#context.copy.model.hasCluster
   }
 
-  /** The current model, frozen. */
+  /** @internal The current model, frozen. */
   get snapshot(): ClusterSnapshot {
     return this.#context.copy.model.snapshot
   }

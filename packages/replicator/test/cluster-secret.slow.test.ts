@@ -4,7 +4,7 @@ import { until } from '@backpack/test-cluster/until'
 import { hashOf, LocalCluster } from '@backpack/test-cluster/local-cluster'
 import { describe, expect, test } from 'vitest'
 import { patternBytes } from '@backpack/test-cluster/pattern-bytes'
-import { replicatorLimits } from '../src/index.js'
+import { replicatorLimits } from '../src/limits.js'
 
 const streamedBytes = replicatorLimits.memoryBodyBytesMax + 1
 const clusterSecret = 'the secret of this cluster'

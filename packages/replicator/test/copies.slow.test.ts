@@ -3,7 +3,7 @@ import { until } from '@backpack/test-cluster/until'
 import { hashOf, LocalCluster, versionOf } from '@backpack/test-cluster/local-cluster'
 import { expect, test } from 'vitest'
 import { patternBytes } from '@backpack/test-cluster/pattern-bytes'
-import { replicatorLimits } from '../src/index.js'
+import { replicatorLimits } from '../src/limits.js'
 
 const names = [
   'plain.jpg',

@@ -61,12 +61,12 @@ import type { StoreDisk } from './engine/disk/store-disk.js'
 let lastLookup: { name: string | undefined; bytes: Buffer } = { name: undefined, bytes: Buffer.alloc(0) }
 
 export class Store implements AsyncDisposable {
-  /** What recovery did to each volume when the store was opened. */
+  /** @internal What recovery did to each volume when the store was opened. */
   readonly recovery: readonly RecoveryReport[]
   /** @internal Reads blobs from the page cache without waiting. Undefined if the key map is not the embedded one. */
   readonly hotReader: HotReader | undefined
-  readonly gets = new OperationStats()
-  readonly puts = new OperationStats()
+  /** @internal */ readonly gets = new OperationStats()
+  /** @internal */ readonly puts = new OperationStats()
   /** @internal */
   readonly batches: StoreBatches
   /** @internal */
@@ -113,6 +113,7 @@ export class Store implements AsyncDisposable {
   readonly written: StoreContext['written']
   /** @internal */
   readonly variants: VariantsWithOriginals
+  /** @internal */
   deletes = 0
   readonly #context: StoreContext
   readonly #finder: BlobFinder
@@ -281,7 +282,7 @@ export class Store implements AsyncDisposable {
   }
 
   /**
-   * Returns a blob to read from, or undefined if there never was one. A deleted blob is returned too, with `deleted` set. Once
+   * @internal Returns a blob to read from, or undefined if there never was one. A deleted blob is returned too, with `deleted` set. Once
    * `isAbandoned` returns true, a read that still waits for the disk throws ABORTED.
    */
   async openBlob(
@@ -306,7 +307,7 @@ export class Store implements AsyncDisposable {
     return new BlobHandle(info, found, { memory: this.downloads, hot, disk, onDamage, find })
   }
 
-  /** The prefix of the newest needle, for lookups. It may be a tombstone, or of a later format. Throws like openBlob(). */
+  /** @internal The prefix of the newest needle, for lookups. It may be a tombstone, or of a later format. Throws like openBlob(). */
   findNeedle(name: string, isAbandoned?: () => boolean): FoundNeedle | Promise<FoundNeedle | undefined> {
     this.#state.requireReadable()
     const nameBytes = encodeName(name)
@@ -418,13 +419,13 @@ export class Store implements AsyncDisposable {
     return this.#writers.compact(options)
   }
 
-  /** Adds an empty volume for the next writer that needs one. Returns its id. Throws DISK_FULL and WRITE_FAILED. */
+  /** @internal Adds an empty volume for the next writer that needs one. Returns its id. Throws DISK_FULL and WRITE_FAILED. */
   async addVolume(): Promise<number> {
     this.#state.requireWritable()
     return (await this.#context.volumes.addSpare()).id
   }
 
-  /** The store's name in signatures. Undefined if the store was opened for reading and has none yet. */
+  /** @internal The store's name in signatures. Undefined if the store was opened for reading and has none yet. */
   get uuid(): string | undefined {
     return this.#context.uuid
   }
@@ -436,12 +437,12 @@ export class Store implements AsyncDisposable {
     return this.#context.resumedSum
   }
 
-  /** Whether a request would be served now; false while the key map is unreachable. */
+  /** @internal Whether a request would be served now; false while the key map is unreachable. */
   ready(): boolean {
     return this.#state.isOpen && this.#context.keyMap.ready()
   }
 
-  /** With `measured`, it first finds out how much garbage each volume has, which can take as long as an open. */
+  /** @internal With `measured`, it first finds out how much garbage each volume has, which can take as long as an open. */
   async stats({ measured = false } = {}): Promise<StoreStats> {
     if (measured) await this.#writers.maintenance.measure()
     return this.#stats.collect()

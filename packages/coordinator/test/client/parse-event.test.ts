@@ -10,7 +10,8 @@ import {
 import * as fc from 'fast-check'
 import { Webhook } from 'standardwebhooks'
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { codeOf, parseEvent } from '../../src/client.js'
+import { codeOf } from '@backpack/protocol'
+import { parseEvent } from '../../src/client.js'
 
 const secret = generateWebhookSecret()
 const time = '2026-05-01T12:00:00.000Z'

@@ -61,12 +61,9 @@ export function isRated(score: ShardScore): score is RatedShard {
   return 'weight' in score
 }
 
-/** Placement needs neither the buckets nor the setup. */
-type PlacementSnapshot = Omit<ClusterSnapshot, 'buckets' | 'setup'> & Partial<Pick<ClusterSnapshot, 'setup'>>
-
 /** Rates or excludes every shard of the model as the place of a new blob of `sizeBytes`. Pure. */
 export function scoreShards(
-  snapshot: PlacementSnapshot,
+  snapshot: Pick<ClusterSnapshot, 'shards'>,
   measurements: Measurements,
   sizeBytes: number,
 ): ShardScore[] {
@@ -78,7 +75,7 @@ export function scoreShards(
 
 /** Undefined if every shard is excluded. Pure, except for `measurements.random`. */
 export function pickShard(
-  snapshot: PlacementSnapshot,
+  snapshot: Pick<ClusterSnapshot, 'shards'>,
   measurements: Measurements,
   sizeBytes: number,
 ): Shard | undefined {

@@ -38,13 +38,11 @@ if (process.argv[2] === 'start') await shortenLimits(join(String(process.argv[1]
 /** Neither `backpack start` nor startBackpack() has options for them. @param {string} workspace */
 export async function shortenLimits(workspace) {
   const entry = pathToFileURL(join(workspace, 'packages/coordinator/dist/index.js'))
-  const { Coordinator, coordinatorLimits } = await import(entry.href)
-  // An earlier release refuses the limits that it does not know.
-  const known = Object.fromEntries(Object.entries(limits).filter(([name]) => name in coordinatorLimits))
+  const { Coordinator } = await import(entry.href)
   const open = Coordinator.open.bind(Coordinator)
   Coordinator.open = (/** @type {{ limits: object, spoolDirectory?: string }} */ options) => {
     hasHangingJob = fs.existsSync(join(options.spoolDirectory ?? '', '../.server-ballast.hangs'))
-    return open({ ...options, limits: { ...options.limits, ...known } })
+    return open({ ...options, limits: { ...options.limits, ...limits } })
   }
 }
 

@@ -277,11 +277,6 @@ export class IndexCursor {
     return this.versionHigh.toString(16).padStart(8, '0') + this.versionLow.toString(16).padStart(8, '0')
   }
 
-  /** Copies the version to `target`: eight bytes, little-endian. It is part of the released types. */
-  copyVersion(target: Buffer, at: number): void {
-    this.bytes.copy(target, at, this.at, this.at + 8)
-  }
-
   /** For damage in format 1, the length of the damaged part. */
   get dataLength(): number {
     return this.#view.getUint32(this.at + 12, true)

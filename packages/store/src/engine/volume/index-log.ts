@@ -44,8 +44,6 @@ export class IndexLog {
   #mayRewrite = true
   /** True once a reader did not reach the end, because some bytes of the log have changed. The next start repairs the log. */
   isDamaged = false
-  /** When the last rewrite() began, on the clock of performance.now(). It is part of the released types. */
-  rewrittenAtMs = Number.NEGATIVE_INFINITY
   /** How many records it has, flushed or not. */
   recordCount: number
   /** @internal */
@@ -130,7 +128,6 @@ export class IndexLog {
    * in use. Returns false if the volume is being removed.
    */
   rewrite(files: DiskFiles, path: string, change: RecordChange): Promise<boolean> {
-    this.rewrittenAtMs = performance.now()
     const rewritten = this.#flushing.then(() => this.#rewrite(files, path, change))
     this.#flushing = rewritten.then(
       () => undefined,
