@@ -11,7 +11,7 @@ import {
   variantsSchema,
   variantsSettings,
 } from '@backpack/coordinator/internal'
-import { bucketNameRule, eventKinds, isBucketName } from '@backpack/protocol'
+import { bucketNameRule, codeOf, eventKinds, isBucketName, messageOf } from '@backpack/protocol'
 import { isWebhookUrl, webhookUrlRule } from '@backpack/system'
 import * as z from 'zod'
 import type {
