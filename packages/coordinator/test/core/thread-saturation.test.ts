@@ -21,10 +21,10 @@ test('only a busy thread beside a core that it may use counts, and for an hour',
 })
 
 test('doctor suggests workers to a server that has none', () => {
-  expect(judgeLoad({ workers: 1, saturatedSeconds: 60 })).toMatchObject([
+  expect(judgeLoad({ workers: 1, saturatedSeconds: 60, cores: 8 })).toMatchObject([
     { remedy: 'Start the server with --workers auto' },
   ])
   expect(judgeLoad({ workers: 1, saturatedSeconds: 60, cores: 2 })[0]?.remedy).toContain('--workers 2')
-  expect(judgeLoad({ workers: 1, saturatedSeconds: 10 })).toEqual([])
-  expect(judgeLoad({ workers: 4, saturatedSeconds: 60 })).toEqual([])
+  expect(judgeLoad({ workers: 1, saturatedSeconds: 10, cores: 8 })).toEqual([])
+  expect(judgeLoad({ workers: 4, saturatedSeconds: 60, cores: 8 })).toEqual([])
 })

@@ -10,7 +10,7 @@ export const listName = 'escaped.ndjson'
 /** The name prefix of incomplete files in it. */
 export const partPrefix = 'part-'
 
-/** An empty file in it, while an export in the order of the disks is unfinished. With this prefix, every release skips it in an import. */
+/** An empty file in it, while an export in the order of the disks is unfinished. With this prefix, an import skips it. */
 export const scanMarkName = `${partPrefix}scan`
 
 /** The folder in it with files that were replaced, and that perhaps no export had written. */

@@ -117,7 +117,7 @@ export class ClusterClock {
     return nowMs + (nowMs + lowMs + clockAgreementMsMax < passedMs ? highMs : lowMs)
   }
 
-  /** `reading` is undefined if the node did not respond, or does not report its clock. */
+  /** `reading` is undefined if the node did not respond. */
   note(nodeId: string, reading: ClockReading | undefined): void {
     if (reading === undefined) this.#readings.delete(nodeId)
     else this.#readings.set(nodeId, { ...reading, originMs: systemOriginMs() })

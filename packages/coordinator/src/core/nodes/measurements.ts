@@ -30,7 +30,7 @@ export interface VariantFigures {
 export interface NodeFigures {
   /** The size of volumes and index logs, including uploads since the node was polled. */
   readonly usedBytes: number
-  /** How much the node's disk can take until its reserve is reached. Undefined if the node does not report it. */
+  /** How much the node's disk can take until its reserve is reached. Undefined if the node does not know that. */
   readonly availableBytes: number | undefined
   /** Undefined if the node cannot reach its directory. */
   readonly disk?: DiskIdentity | undefined

@@ -9,7 +9,7 @@ const path = '/-/cluster'
 const timeoutMs = 3_000
 const saturatedSecondsMin = 30
 const responseSchema = z.object({
-  load: z.object({ workers: z.number(), saturatedSeconds: z.number(), cores: z.number().optional() }),
+  load: z.object({ workers: z.number(), saturatedSeconds: z.number(), cores: z.number() }),
 })
 
 /** Never rejects. Another check reports the coordinators that do not respond. */
@@ -31,7 +31,7 @@ export function judgeLoad({
   const says = `One thread was fully busy for ${saturatedSeconds} s of the last hour while other cores were idle`
   // On two cores, `auto` starts no workers.
   const remedy =
-    cores !== undefined && cores <= 2
+    cores <= 2
       ? 'For HTTPS and large photos, try --workers 2. Otherwise give the server more than two cores, and start it with --workers auto'
       : 'Start the server with --workers auto'
   return [{ check: 'workers', state: 'warn', says, remedy }]

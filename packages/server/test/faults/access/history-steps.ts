@@ -9,7 +9,7 @@ import { type Intent, sentences } from './rules.js'
 
 /** A version may return as public if it was public when it was last seen. One from before the ACLs needs a name that was kept public. */
 function returning({ memory }: Owner, prefix: string): NonNullable<Intent['mayOpen']> {
-  return (probe, { contents, rights = [] }) =>
+  return (probe, { contents, rights }) =>
     objectsBelow(prefix)(probe) &&
     (memory.wasPublic.get(`${probe.name} ${contents.get(probe.name)}`) ??
       covers(
@@ -29,7 +29,7 @@ export async function undelete(owner: Owner): Promise<void> {
     mayOpen: returning(owner, name),
     mayClose: (probe) => saysPrivate && probe.name === name,
   })
-  if (wasPublic && !owner.isPublic(name) && !saysPrivate && owner.view.rights !== undefined)
+  if (wasPublic && !owner.isPublic(name) && !saysPrivate)
     owner.report(`Closing: the undelete does not say that ${name} is private now`)
 }
 
@@ -66,7 +66,7 @@ async function rewindTo(owner: Owner, then: View, { prefix = '', target = '' } =
     mayOpen: returning(owner, prefix),
     mayClose: ({ name }) => leftPrivate.includes(`"${name}`),
   })
-  for (const name of view.rights === undefined ? [] : owner.existing) {
+  for (const name of owner.existing) {
     const label = owner.view.contents.get(name)
     const isHidden =
       then.mode === 'acls' &&
@@ -149,6 +149,6 @@ export async function restore(owner: Owner): Promise<void> {
   })
   owner.views = [owner.view]
   const printed = rightsIn(outcome.output, sentences.isPublic)
-  if (view.rights !== undefined && [...view.open].some((probe) => !covers(printed, probe)))
+  if ([...view.open].some((probe) => !covers(printed, probe)))
     owner.report('Opening: the restore does not print all that is public')
 }

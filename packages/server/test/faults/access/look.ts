@@ -17,8 +17,8 @@ export interface View {
   readonly open: ReadonlySet<Probe>
   /** The label of each object that exists. */
   readonly contents: ReadonlyMap<string, string>
-  /** From `bucket show`. Version 1.5.0 has none. */
-  readonly rights: readonly PublicRight[] | undefined
+  /** From `bucket show`. */
+  readonly rights: readonly PublicRight[]
   /** From `backpack acl`. */
   readonly listed: ReadonlySet<string>
   readonly isMoving: boolean
@@ -35,8 +35,7 @@ export async function look(site: Site, movedKey: string): Promise<View> {
   const faults: string[] = []
   const machine = site.anyMachine
   const shown = await machine.run('bucket', 'show', 'photos', '--json')
-  const rights = (JSON.parse(shown) as { named: [{ public?: PublicRight[] }] }).named[0].public
-  if (process.env['BACKPACK_MODEL_BUILD'] === undefined) expect(rights).toBeDefined()
+  const rights = (JSON.parse(shown) as { named: [{ public: PublicRight[] }] }).named[0].public
 
   // The stranger comes first, because the owner's read would copy the file of the origin.
   const visits = await Promise.all(site.machines.map((each) => visit(site, each, keyOf, faults)))
@@ -48,7 +47,7 @@ export async function look(site: Site, movedKey: string): Promise<View> {
   const read = (path: string) => verdictOf(machine.url, { path, credentials: key })
   const bucket = jsonOf<Session>(await read('/-/ui/session')).buckets.find(({ name }) => name === 'photos')!
   const { hasObjectAcls, publicVariants, publicText, isMoving } = bucket
-  if (rights !== undefined && !publicText.endsWith(rights.map(({ text }) => text).join(' and ') || 'private'))
+  if (!publicText.endsWith(rights.map(({ text }) => text).join(' and ') || 'private'))
     faults.push(`Description: unlike \`bucket show\`, the console says: ${publicText}`)
 
   const [contents, flagged] = [new Map<string, string>(), new Set<string>()]
@@ -62,7 +61,7 @@ export async function look(site: Site, movedKey: string): Promise<View> {
   }
 
   const listed = new Set<string>()
-  if (hasObjectAcls && rights !== undefined) {
+  if (hasObjectAcls) {
     const { code, stdout, stderr } = await machine.attempt('acl', 'photos', '--json')
     // During a move, the command ends by saying that its list may be incomplete.
     if (!isMoving) expect(code, stderr).toBe(0)

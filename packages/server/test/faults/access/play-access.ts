@@ -79,7 +79,7 @@ async function adopt(owner: Owner): Promise<void> {
   await settings.allow(owner, '')
   await objects.uploadInParts(owner, () => settings.adoptAcls(owner, owner.random.pick(['', 'shop/'])))
   if (owner.view.mode === 'acls') return
-  // This is the only way in version 1.5.0.
+  // The adoption was refused, so the bucket becomes private first.
   await makePrivate(owner)
   await owner.check(await owner.site.command('bucket', 'object-acls', 'photos'), { isSetting: true })
 }

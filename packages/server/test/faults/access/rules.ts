@@ -44,9 +44,7 @@ export const sentences = {
 export function judge(change: Change): string[] {
   const { after, isDone, mayBeRefused } = change
   const faults = [...after.faults]
-  // Version 1.5.0 lacks some commands, and must not fail for that.
-  if (!isDone && mayBeRefused !== true && after.rights !== undefined)
-    faults.push('Intent: the step was refused')
+  if (!isDone && mayBeRefused !== true) faults.push('Intent: the step was refused')
   for (const rule of [judgeDescription, judgeOpening, judgeClosing, judgeIntent]) {
     const probe = probes.find((each) => rule(change, each) !== undefined)
     if (probe !== undefined) faults.push(`${rule(change, probe)}: the ${showProbe(probe)}`)
@@ -56,7 +54,7 @@ export function judge(change: Change): string[] {
 
 function judgeDescription({ after }: Change, probe: Probe): string | undefined {
   const { rights, listed, open, isMoving } = after
-  if (rights === undefined || !isObservable(after, probe)) return undefined
+  if (!isObservable(after, probe)) return undefined
   // The file of the origin was in no list when the stranger asked for it.
   const isUnfetched = isMoving && probe.name === movedName
   const applying = rights.filter((right) => {
@@ -74,16 +72,9 @@ function judgeOpening(change: Change, probe: Probe): string | undefined {
   if (!after.open.has(probe) || !isObservable(before, probe) || (before.open.has(probe) && !isNew))
     return undefined
   const isNamed = opens?.(probe) === true || mayOpen?.(probe, after) === true
-  // Version 1.5.0 has no fixed sentences, so any warning about access counts.
-  const isWarned =
-    after.rights === undefined ? warnsOfAccess(output) : covers(rightsIn(output, sentences.unnamed), probe)
+  const isWarned = covers(rightsIn(output, sentences.unnamed), probe)
   if (!isNamed && !isWarned) return 'Opening: neither named by the owner nor warned of'
-  if (
-    isSetting &&
-    after.rights !== undefined &&
-    !before.open.has(probe) &&
-    !covers(rightsIn(output, sentences.opens), probe)
-  )
+  if (isSetting && !before.open.has(probe) && !covers(rightsIn(output, sentences.opens), probe))
     return 'Opening: not printed'
   return undefined
 }
@@ -92,7 +83,7 @@ function judgeClosing(change: Change, probe: Probe): string | undefined {
   const { before, after, output, isSetting, closes, mayClose, keeps } = change
   if (!before.open.has(probe) || after.open.has(probe) || !exists(after, probe)) return undefined
   if (keeps?.(probe) === true) return 'Closing: had to stay public'
-  if (after.rights === undefined || mayClose?.(probe) === true) return undefined
+  if (mayClose?.(probe) === true) return undefined
   if (isSetting) return covers(rightsIn(output, sentences.closes), probe) ? undefined : 'Closing: not printed'
   return closes?.(probe) === true ? undefined : 'Closing: not named by the owner'
 }

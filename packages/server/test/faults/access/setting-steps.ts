@@ -185,15 +185,13 @@ export async function adoptAcls(owner: Owner, prefix = owner.random.pick(prefixe
     keeps: (probe) =>
       isKept(probe) && !(warnsOfEarlier && memory.everPrivate.has(view.contents.get(probe.name)!)),
     closes: (probe) => view.mode === 'grants' && !isKept(probe),
-    mayBeRefused:
-      view.rights?.some(({ kind, patterns }) => kind === 'read' && patterns.includes('*')) !== true,
+    mayBeRefused: !view.rights.some(({ kind, patterns }) => kind === 'read' && patterns.includes('*')),
   })
 }
 
 export async function askDoctor(owner: Owner): Promise<void> {
   const { stdout } = await owner.site.anyMachine.attempt('doctor', '--json')
   const { rights } = owner.view
-  if (rights === undefined) return
   const said = /"Bucket photos is public: anybody may ((?:\\.|[^"])*)"/.exec(stdout)?.[1] ?? ''
   if (JSON.parse(`"${said}"`) !== rights.map(({ text }) => text).join(' and '))
     owner.report(`Description: unlike \`bucket show\`, doctor says: ${said}`)

@@ -7,7 +7,7 @@ import { join } from 'node:path'
 import { expect } from 'vitest'
 import { findOperations } from '../growth/operations.js'
 import type { Work } from './requests.js'
-import { daemons, isOtherBuild, type Setup, Site } from './site.js'
+import { daemons, type Setup, Site } from './site.js'
 
 /** Kinds of work that are repeated equally often, and judged together. */
 export interface Stage {
@@ -96,7 +96,7 @@ export async function findLeaks(setup: Setup, stages: readonly Stage[]): Promise
     for (const [name, growths] of suspects ?? []) leaks[`${title}: ${name}`] = growths
   }
   console.log('Requests to peers:', site.peers.counts)
-  const unused = isOtherBuild ? [] : operationsOf(setup).filter((name) => !site.operationsUsed.has(name))
+  const unused = operationsOf(setup).filter((name) => !site.operationsUsed.has(name))
   expect.soft(unused, 'what the test does not repeat').toEqual([])
   return leaks
 }

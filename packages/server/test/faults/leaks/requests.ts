@@ -5,7 +5,7 @@ import { until } from '@backpack/test-cluster/until'
 import { hash } from 'node:crypto'
 import { routes } from '../../../../coordinator/src/console/index.js'
 import { behaviours } from './peers.js'
-import { daemons, isOtherBuild, largeBody, type Site } from './site.js'
+import { daemons, largeBody, type Site } from './site.js'
 
 export type Work = (site: Site, id: number) => Promise<unknown>
 
@@ -113,11 +113,7 @@ export const requests: Record<string, Work> = {
 
   async consolePages(site) {
     for (const route of routes.keys())
-      if (route.startsWith('GET'))
-        await site.request(
-          `GET /-/ui/${route.slice(4)}?bucket=photos&key=cat.png`,
-          isOtherBuild ? { status: 'any' } : {},
-        )
+      if (route.startsWith('GET')) await site.request(`GET /-/ui/${route.slice(4)}?bucket=photos&key=cat.png`)
     const selection = JSON.stringify({ folder: '', keys: ['cat.png'], prefixes: [] })
     const body = new URLSearchParams({ selection }).toString()
     await site.request(`POST /-/ui/archive?bucket=photos&sha256=${hash('sha256', selection)}`, {
@@ -199,7 +195,6 @@ export const configuration: Record<string, Work> = {
   },
 
   async generation(site) {
-    if (isOtherBuild) return
     const request = { prefix: 'cat.png', variants: ['w=8'] }
     await site.call('POST generation-plan', request)
     await site.call('POST generation', { ...request, objects: 1 })
@@ -222,7 +217,6 @@ export const background = {
   },
 
   async backup(site: Site) {
-    if (isOtherBuild) return
     const [wasMade] = (await site.order<boolean>(/^server/, 'backup')).values()
     if (wasMade !== true) throw new Error('No backup has begun')
   },

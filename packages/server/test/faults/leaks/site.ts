@@ -50,8 +50,6 @@ interface RequestOptions {
   readonly signature?: 'header' | 'query' | 'none'
 }
 
-/** An earlier release lacks some routes and jobs, and schedules its backups by another clock. */
-export const isOtherBuild = process.env['BACKPACK_MODEL_BUILD'] !== undefined
 /** It needs the spool, and several writes to a socket. */
 export const largeBody = Buffer.alloc(300_000)
 /** The names of the processes that serve requests and run jobs. */
