@@ -141,18 +141,14 @@ test('the commands sign with keys from the model, and find the cluster secret be
 test('the remedy for a stopped server is to start it, and it needs no other program', async () => {
   const { server, attempt } = await startServer({ disks: [temporaryDirectory(), temporaryDirectory()] })
   await server.close()
-  for (const words of [
-    'status',
-    'doctor',
-    'queue show',
-    'repair',
-    'why cat.jpg',
-    'undelete photos/cat.jpg',
-  ]) {
+  for (const words of ['status', 'doctor', 'queue show', 'why cat.jpg']) {
     const { stdout, stderr } = await attempt(words)
     expect(stdout + stderr, words).toContain('backpack start')
     expect(stdout + stderr, words).not.toMatch(/redis|zookeeper|backpack-replicator|npm start/i)
   }
+  // These commands open the stores themselves.
+  expect((await attempt('undelete photos/cat.jpg')).stderr).toContain('VERSION_GONE')
+  expect(await attempt('repair')).toMatchObject({ code: 0, stdout: 'Shard 1: its nodes are equal\n' })
 })
 
 test('a disk is replaced, drained and removed while the server runs', async () => {
