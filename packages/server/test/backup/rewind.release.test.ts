@@ -6,6 +6,8 @@ import { readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { backUp } from '../../src/backup/back-up.js'
+import { readManifest, volumesOf } from '../../src/backup/manifest.js'
+import { directoryFiles } from '../../src/backup/volumes/directory-files.js'
 import { withTarget } from '../../src/backup/open-target.js'
 import { damage, filesBelow, hashesBelow, Machine, serve } from './machine.js'
 
@@ -117,7 +119,10 @@ test('multipart objects and tags come back into another server, even if the cata
   )
   await fetch(`${url}/photos/cat`, { method: 'PUT', body: 'cat', headers: { 'x-amz-tagging': 'kind=pet' } })
   const { createdAt } = await machine.backUp()
-  const index = filesBelow(join(machine.target, 'segments')).find((path) => readFileSync(path)[0] === 0x1f)!
+  // The volume for small needles has the names of both objects.
+  const volumes = volumesOf((await readManifest(directoryFiles(machine.target)))?.contents)
+  const { sha256 } = volumes.find(({ list }) => list !== undefined && list.sizeBytes < 1e6)!.list!.indexes[0]!
+  const index = join(machine.target, 'segments', sha256.slice(0, 2), sha256)
   const bytes = readFileSync(index)
   writeFileSync(index, bytes.fill(0, bytes.length - 20))
 
@@ -161,7 +166,8 @@ test('the small index files of many runs are merged', async () => {
         backUp(target, { directory: machine.directory, ...options, ...quiet }),
       )
   })
-  expect(filesBelow(machine.target).filter((path) => readFileSync(path)[0] === 0x1f)).toHaveLength(2)
+  // The catalogue of the only volume, and the two copies of its list.
+  expect(filesBelow(machine.target).filter((path) => readFileSync(path)[0] === 0x1f)).toHaveLength(3)
   const time = await now()
   for (const key of ['0', '17']) await send('DELETE', key)
   expect(await rewind('photos', time)).toMatchObject({ restored: 2, unchanged: 16 })
