@@ -121,10 +121,12 @@ test('multipart objects and tags come back into another server, even if the cata
   const { createdAt } = await machine.backUp()
   // The volume for small needles has the names of both objects.
   const volumes = volumesOf((await readManifest(directoryFiles(machine.target)))?.contents)
-  const { sha256 } = volumes.find(({ list }) => list !== undefined && list.sizeBytes < 1e6)!.list!.indexes[0]!
+  const { sha256, deletionsBytes = 0 } = volumes.find(
+    ({ list }) => list !== undefined && list.sizeBytes < 1e6,
+  )!.list!.indexes[0]!
   const index = join(machine.target, 'segments', sha256.slice(0, 2), sha256)
   const bytes = readFileSync(index)
-  writeFileSync(index, bytes.fill(0, bytes.length - 20))
+  writeFileSync(index, bytes.fill(0, bytes.length - deletionsBytes - 20))
 
   const other = await running(Object.assign(new Machine(), { target: machine.target }))
   expect(await other.run('nothing', createdAt)).toMatchObject({

@@ -157,7 +157,8 @@ test('a file is checked without a download', async () => {
   await withTarget(target, { signal: new AbortController().signal }, async ({ files }) => {
     await files.write('new', { sizeBytes: 4, open: () => [Buffer.from('meow')] })
     await type('mc cp offsite/backups/photos/new offsite/backups/photos/moved')
-    const paths = ['backup.json', 'new', 'moved', 'missing']
+    await type('echo meow | mc pipe offsite/backups/photos/unmarked')
+    const paths = ['unmarked', 'new', 'moved', 'missing']
     const results = await Promise.all(paths.map(async (path) => files.checkWithoutReading?.(path)))
     expect(results).toEqual(['unknown', 'intact', 'damaged', 'damaged'])
   })
