@@ -40,7 +40,7 @@ export interface LocalQueueOptions {
   readonly directory: string
   readonly log?: QueueLog
   readonly limits?: QueueLimitOptions | undefined
-  /** Makes room for tasks on a full disk. */
+  /** @internal Makes room for tasks on a full disk. */
   readonly ballast?: Ballast | undefined
 }
 

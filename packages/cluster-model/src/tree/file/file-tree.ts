@@ -103,16 +103,14 @@ export class FileTree implements ClusterTree {
 
   /**
    * `path` is the JSON file. It and its directory are created when missing. Throws TREE_DAMAGED when the file is not a tree,
-   * TREE_AWAY when it cannot be read or written. Changes use `ballast` on a full disk.
+   * TREE_AWAY when it cannot be read or written.
    */
-  static async open({
-    path,
-    ballast,
-  }: {
+  static async open(options: {
     readonly path: string
+    /** @internal Makes room for changes on a full disk. */
     readonly ballast?: Ballast
   }): Promise<FileTree> {
-    const tree = new FileTree(resolve(path), ballast)
+    const tree = new FileTree(resolve(options.path), options.ballast)
     await tree.#start()
     return tree
   }

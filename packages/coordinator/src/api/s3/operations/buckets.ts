@@ -9,8 +9,7 @@ import {
 } from '@backpack/cluster-model'
 import { bucketNameRule, childrenOf, codeOf, isBucketName, type XmlElement } from '@backpack/protocol'
 import { findOpenStores } from '@backpack/store-client'
-import { creatorOf, denialOf, isAdmin, may, verifiedAnywhere } from '../../auth/bucket-rights.js'
-import { limitedKeyAllows, limitedKeyOf } from '../../auth/key-limits.js'
+import { creatorOf, denialOf, isAdmin, mayUse, verifiedAnywhere } from '../../auth/bucket-rights.js'
 import { clientActor } from '../../auth/client-actor.js'
 import { ApiError } from '../../common/api-error.js'
 import type { ApiResponse } from '../../common/messages.js'
@@ -30,8 +29,7 @@ export function listBuckets({ core, signature, target: { query } }: Call): ApiRe
   const snapshot = core.snapshot()
   const seesAll = isAdmin(snapshot, signature)
   const visible = [...snapshot.buckets.values()].filter(
-    (bucket) =>
-      seesAll || may(bucket.access, signature, 'list') || limitedKeyAllows(bucket, signature, 'visit'),
+    (bucket) => seesAll || mayUse(bucket, signature, { right: 'list', use: 'visit' }),
   )
   // Tools test their keys with this request. An empty list would suggest that a wrong key is valid.
   const isUnknownUser = () =>
@@ -100,8 +98,7 @@ export async function createBucket(call: Call): Promise<ApiResponse> {
 }
 
 function uploadsTo(bucket: NamedBucket, signature: Call['signature']): boolean {
-  const prefix = limitedKeyOf(bucket, signature)?.prefix
-  return may(bucket.access, signature, 'write') || limitedKeyAllows(bucket, signature, 'create', prefix)
+  return mayUse(bucket, signature, { right: 'write', use: 'create' })
 }
 
 function alreadyExists({ signature }: Call, bucket: NamedBucket): ApiError {

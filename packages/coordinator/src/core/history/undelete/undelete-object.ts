@@ -1,7 +1,7 @@
 // Restores a deleted or overwritten photo of a bucket: first its parts, if it has some, then its name. Then other shards drop theirs.
 //
-// The stores copy the needles themselves, because those before 1.3.0 cannot send a deleted one. So the part list is restored before it
-// can be read, whereas a rewind (restore-parts.ts) writes it last.
+// The stores copy the needles themselves, and the write is unconditional. So unlike a rewind, it also works while ZooKeeper is unreachable.
+// The part list is restored before it can be read, whereas a rewind (restore-parts.ts) writes it last.
 import type { Shard, TreeLock } from '@backpack/cluster-model'
 import { detailOf, msOfVersion, pathOfName, versionBefore } from '@backpack/protocol'
 import { chooseVersion, restoreVersion, versionsAt } from './handle-undelete.js'
