@@ -10,11 +10,13 @@ import {
   readCheckpoint,
   readCluster,
   readMemberFile,
+  refuseOtherProtocols,
   type TreeAddress,
   watchCluster,
 } from '@backpack/cluster-model'
 import { CliError } from '@backpack/command-line'
 import type { CoordinatorOptions, Core } from '@backpack/coordinator/core'
+import { protocolNumber } from '@backpack/protocol'
 import { existsSync } from 'node:fs'
 import { basename, dirname } from 'node:path'
 import { dataFiles } from '../directory/data-directory.js'
@@ -118,6 +120,13 @@ export class Server {
   watch(): Promise<ClusterWatch> {
     this.#watch ??= watchCluster(this.tree, { mustExist: true }).then((watch) => this.#closeLater(watch))
     return this.#watch
+  }
+
+  /** For a command that queries the daemons. A single one with another protocol number has an alarm instead. Throws PROTOCOL_MISMATCH. */
+  async refuseOtherProtocol(): Promise<void> {
+    const { daemons } = (await this.watch()).snapshot
+    if (!daemons.some(({ protocol }) => protocol === protocolNumber))
+      await refuseOtherProtocols(this.tree, { waitMs: 0 })
   }
 
   /** The data directory, as the user gave it, if this is a server that is not running. */

@@ -222,3 +222,29 @@ test.each([
     stderr: expect.stringContaining('cannot be combined') as string,
   })
 })
+
+test('compact refuses a server whose trash was only an option of its last start', async () => {
+  const { directory, server, backpack } = await serverWithTrash()
+  await server.close()
+  await withServer({ file: directory }, async ({ tree }) => {
+    for (const path of [treePaths.format, treePaths.retention])
+      if (await tree.get(path)) await tree.remove(path)
+  })
+  expect(await backpack('compact')).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining('Start it once') as string,
+  })
+})
+
+test('status and doctor name daemons that have another protocol number', async () => {
+  const { directory, server, backpack } = await serverWithTrash()
+  const former = { kind: 'replicator', hostname: 'two', pid: 8, startedAtMs: 1, packageVersion: '1.7.0' }
+  const message = expect.stringMatching(/(process 8\)|Process 8 on two) has protocol 1/) as string
+  await withServer({ file: directory }, async ({ tree }) => {
+    await tree.create(`${treePaths.daemons}/former`, Buffer.from(JSON.stringify(former)), { ephemeral: true })
+    await expect.poll(() => backpack('status --check')).toMatchObject({ code: 1, stdout: message })
+    await server.close()
+    for (const command of ['status', 'doctor'])
+      expect(await backpack(command)).toMatchObject({ code: 1, stderr: message })
+  })
+})

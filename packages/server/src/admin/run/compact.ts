@@ -1,5 +1,5 @@
 // Compacts the stores of a server or cluster, one after another, so that the other copies of a shard stay fast.
-import { type ClusterSnapshot, nameOfStore } from '@backpack/cluster-model'
+import { type ClusterSnapshot, nameOfStore, treePaths } from '@backpack/cluster-model'
 import {
   CliError,
   exitCodes,
@@ -46,6 +46,7 @@ export async function runCompact(given: unknown, signal: AbortSignal): Promise<n
   const args = parseArguments(schema, given)
   const secret = await clusterSecretOf(args)
   const compact = async (server: Server) => {
+    await requireKnownTrash(server)
     const isRunning = (await server.openIfStopped()) === undefined
     // Opening the stores may have changed their ports.
     const snapshot = await readConfiguration(args)
@@ -61,6 +62,18 @@ export async function runCompact(given: unknown, signal: AbortSignal): Promise<n
     return stores.every(({ ok }) => ok) ? exitCodes.done : exitCodes.failed
   }
   return withServer(args, compact, { signal })
+}
+
+/** A configuration that is not migrated may lack the period of the trash, which was then only an option of each start. */
+async function requireKnownTrash(server: Server): Promise<void> {
+  const directory = await server.stoppedDirectory()
+  const records = await Promise.all(
+    [treePaths.format, treePaths.retention].map((path) => server.tree.get(path)),
+  )
+  if (directory !== undefined && records.every((record) => record === undefined))
+    throw new CliError(`It is unknown for how long ${directory} keeps deleted photos.`, {
+      advice: 'Start it once with its usual options, and then repeat this command.',
+    })
 }
 
 /** Prints the result of each store unless `json` is set. A store that fails does not stop the others, but the signal does. */

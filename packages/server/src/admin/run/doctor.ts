@@ -45,6 +45,7 @@ export async function runDoctor(given: unknown, signal: AbortSignal): Promise<nu
   return withServer(args, async (server) => {
     const { tree, address } = server
     const { snapshot } = await server.watch()
+    await server.refuseOtherProtocol()
     const { queue } = snapshot
     const dataDirectory = 'file' in address ? dirname(address.file) : undefined
     // For `backpack-cluster`, which monitoring scripts call, a stopped server is a failure.

@@ -40,6 +40,7 @@ export async function runStatus(given: unknown, signal: AbortSignal): Promise<nu
   return withServer(args, async (server) => {
     const { address } = server
     const watch = await server.watch()
+    await server.refuseOtherProtocol()
     let hasProblems = false
     const show = async () => {
       const status = await collectStatus(server, signal)

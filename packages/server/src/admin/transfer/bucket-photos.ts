@@ -133,14 +133,11 @@ export class BucketPhotos implements PhotoService, BlobTarget {
   }
 
   adapt(metadata: ObjectMetadata): AdaptedMetadata {
-    const { name, namespace, acceptedImages, objectAcls } = this.#bucket.model()
-    // 1.1.0 can serve such a bucket, and would show the date of every imported file as metadata.
-    const isDateOnly = (metadata.attributes?.etag ?? metadata.attributes?.tags) === undefined
-    const attributes = namespace === name && isDateOnly ? undefined : metadata.attributes
+    const { acceptedImages, objectAcls } = this.#bucket.model()
     // The bucket finds the type itself. Another one at the source is no reason to store an image again.
     const contentType = acceptedImages === undefined ? metadata.contentType : undefined
     const target = { measures: this.#options.measures, hasAcls: objectAcls !== undefined }
-    const storable = storableMetadata({ ...metadata, contentType, attributes }, Date.now(), target)
+    const storable = storableMetadata({ ...metadata, contentType }, Date.now(), target)
     if (!this.#setsAcls) return storable
     const isPublic = this.#options.publishes === true || metadata.attributes?.isPublic === true
     return { ...storable, attributes: { ...storable.attributes, isPublic } }

@@ -45,7 +45,7 @@ export const compactCommand: Command = {
   epilogue: [
     'Compaction moves the live blobs of a volume to another volume and removes the old one, so the disk needs free space for the live blobs of one volume. Downloads and uploads continue meanwhile.',
     '',
-    'You can interrupt it and run it again without losing progress. It leaves the trash that `backpack retention` keeps. If a stopped server last ran 1.2.0 or earlier, its --keep-deleted is unknown: start it once first.',
+    'You can interrupt it and run it again without losing progress. It leaves the trash that `backpack retention` keeps.',
     '',
     'Exit code 1: damage was found, a volume was skipped for lack of disk space, or a store is unreachable.',
   ].join('\n'),
