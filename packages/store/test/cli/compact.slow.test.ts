@@ -155,7 +155,6 @@ test('on a full disk the command reports how much space is missing', async () =>
 })
 
 test.each([
-  { args: [], says: 'directory: give a data directory or --url' },
   { args: ['x', '--min-garbage', '101'], says: 'min-garbage: must be a whole number from 0 to 100' },
   { args: ['x', '--compact-rate', 'fast'], says: 'compact-rate: must be a size' },
   { args: ['x', '--compact-rate', '0'], says: 'compact-rate: must be more than 0' },

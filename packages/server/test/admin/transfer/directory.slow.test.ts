@@ -9,6 +9,7 @@ import { contentsOf, makeTree, movingCluster, putOddPhotos } from './moving-clus
 test('a tree is imported with all copies, and the map says where each file is', async () => {
   const { run, move, photos, node } = await movingCluster({ nodesPerShard: [2, 2] })
   const root = makeTree({ 'pets/cat.jpg': 'hello', stats: '', 'film.mp4': Buffer.alloc(3_000_000, 'film') })
+  fs.utimesSync(join(root, 'pets/cat.jpg'), 1e9, 1e9)
   const map = join(temporaryDirectory(), 'map.ndjson')
   const readMap = () =>
     fs
@@ -34,6 +35,8 @@ test('a tree is imported with all copies, and the map says where each file is', 
   expect(code).toBe(0)
   const cat = (await photos.head('old/pets/cat.jpg'))!
   expect(cat).toMatchObject({ contentType: 'image/jpeg', headers: { 'cache-control': 'max-age=9' } })
+  const stored = await node(`${cat.shardId}1`).store.head(`-/b/photos/${cat.name}`)
+  expect(stored?.headers?.['x-amz-meta-backpack-modified']).toMatch(/ 1000000000000$/)
   for (const id of [1, 2])
     expect(String(await node(cat.shardId + id).read(`-/b/photos/${cat.name}`))).toBe('hello')
   const line = {

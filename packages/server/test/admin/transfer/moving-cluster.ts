@@ -26,7 +26,7 @@ const awsVariables = [
 /** The user who runs the tests may have an account. */
 const noAccount = Object.fromEntries(awsVariables.map((name) => [`AWS_${name}`, '']))
 
-/** Unless `areNew` is set, the buckets are like those of 1.1.0. */
+/** Unless `areNew` is set, the buckets have no namespace of their own. */
 export async function movingCluster(plan: ClusterPlan = {}, { areNew = false } = {}) {
   const cluster = await smallCluster({
     limits: { probeAnswerMs: 60_000, probeFailedEveryMs: 500, nameIndexMs: 60_000 },
