@@ -35,7 +35,7 @@ night that touched one would fail. A request is a file of the target that is ope
     const usageFile = join(work, 'usage')
     /** @param {string[]} args */
     const backUp = async (...args) => {
-      const words = ['--require', usageHook, bin, 'backup', source, target, '--large', '--quiet', ...args]
+      const words = ['--require', usageHook, bin, 'backup', source, target, '--split', '--quiet', ...args]
       const startedMs = performance.now()
       await runProgram(process.execPath, words, timeoutMs, '.', {
         USAGE_FILE: usageFile,

@@ -24,7 +24,7 @@ export const backUp = (site) =>
     'backup',
     site.directory,
     targetOf(site),
-    '--large',
+    '--split',
     '--no-require-existing',
     '--late-after',
     'never',

@@ -44,7 +44,7 @@ const schema = z.object({
   wait: durationArgument,
   force: z.boolean(),
   release: z.boolean().default(false),
-  large: z.boolean().default(false),
+  split: z.boolean().default(false),
   forget: z.boolean().default(false),
   requireExisting: z.boolean().optional(),
   rate: rateArgument.optional(),
@@ -138,7 +138,7 @@ async function forget(args: Arguments): Promise<number> {
   if (
     verify ||
     release ||
-    args.large ||
+    args.split ||
     requireExisting ||
     (keep ?? verifyBudget ?? rate ?? lateAfter) !== undefined
   )
@@ -205,7 +205,7 @@ async function backUpAndRecord(
     verifyBudget: args.verifyBudget ?? 0,
     waitMs: args.wait,
     bytesPerSecond: args.rate || undefined,
-    large: args.large,
+    large: args.split,
     progress: {
       setTotal(bytes) {
         progress.setTotal(bytes)

@@ -51,7 +51,7 @@ test('a required mark must exist, and a restored server draws it although its fi
   const remote = await started({ accessKey: key.accessKeyId, secretKey: key.secretAccessKey })
   const offSite = Object.assign(new Machine(), { directory, target: 's3://photos/backup' })
   const env = { ...credentials, AWS_ENDPOINT_URL: remote.url, BACKPACK_BACKUP_KEY: newKey() }
-  await offSite.backUp({ env, args: ['--large'] })
+  await offSite.backUp({ env, args: ['--split'] })
   for (const file of [logo, config]) rmSync(file)
   expect((await offSite.backUp({ env })).notes.join()).toContain('keeps its earlier copy')
   damage(machine.target, 'crimson')

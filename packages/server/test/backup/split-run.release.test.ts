@@ -34,7 +34,7 @@ async function withPhotos(): Promise<Machine> {
 test('a small target becomes large without a new copy', async () => {
   const machine = await withPhotos()
   await machine.backUp()
-  expect(await machine.backUp(daysAgo(-1, '--large'))).toMatchObject({
+  expect(await machine.backUp(daysAgo(-1, '--split'))).toMatchObject({
     writtenBytes: 0,
     objects: 60,
     generations: 2,
@@ -46,7 +46,7 @@ test('a small target becomes large without a new copy', async () => {
 test('nights compare only what has changed, remove exactly what a survey would, and notice a lost volume', async () => {
   const machine = await withPhotos()
   const { directory, target } = machine
-  await machine.backUp({ args: ['--large', '--keep', '1'] })
+  await machine.backUp({ args: ['--split', '--keep', '1'] })
   {
     await using server = await serve({ directory, store })
     await server.send('DELETE', 'p0')
@@ -76,7 +76,7 @@ test('nights compare only what has changed, remove exactly what a survey would, 
 
 test('damaged lists, catalogues and segments are survived and repaired', async () => {
   const machine = await withPhotos()
-  await machine.backUp({ args: ['--large'] })
+  await machine.backUp({ args: ['--split'] })
   const before = hashesBelow(join(machine.target, 'segments'))
   const { files, indexes } = volumesOf(await latestOf(machine))[1]!.list!
   for (const file of [files[0], indexes[0]!]) writeFileSync(pathOf(machine, file), 'damage')
@@ -101,7 +101,7 @@ test('damaged lists, catalogues and segments are survived and repaired', async (
 test('a run that is killed at any step leaves a state that restores, and the next one leaves no waste', async () => {
   const machine = new Machine()
   await machine.put({ cat: 'old', dog: 'dog' })
-  await machine.backUp({ args: ['--large', '--keep', '1'] })
+  await machine.backUp({ args: ['--split', '--keep', '1'] })
   await machine.put({ cat: 'new' })
   await machine.compact()
   for (let step = 1, code: number | null = null; code === null; step += 3) {

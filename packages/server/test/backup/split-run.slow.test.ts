@@ -15,7 +15,7 @@ test('a first run shows its progress, and resumes after a kill without reading f
   const films = Object.fromEntries(['one', 'two', 'six'].map((name) => [name, name.repeat(400_000)]))
   await machine.put({ ...films, long: 'long'.repeat(1e7) }, { store: volumesOfSize(2e6) })
   settle(machine)
-  const command = startCommand('backpack', ['backup', directory, target, '--large', '--rate', '1mb'])
+  const command = startCommand('backpack', ['backup', directory, target, '--split', '--rate', '1mb'])
   const checkpoint = join(target, 'unfinished.json')
   await until(
     () => existsSync(checkpoint) && readFileSync(checkpoint, 'utf8').includes('"id":2'),

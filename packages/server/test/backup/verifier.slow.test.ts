@@ -116,7 +116,7 @@ test('a failed run makes `status --check` fail until a run succeeds, unless its 
 
 test('a failed verification raises an alarm that a run without a verification does not end', async () => {
   const machine = await withThreeVolumes()
-  await machine.backUp({ args: ['--large', '--verify-budget', 'auto'] })
+  await machine.backUp({ args: ['--split', '--verify-budget', 'auto'] })
   const { path, putBack } = fileWith(machine, '<two>')
   rmSync(path)
   mkdirSync(path)

@@ -67,7 +67,7 @@ export const backupCommand: Command = {
       describe:
         'The server raises an alarm when the backup is this old, or `never`; it is remembered; default: 36h',
     },
-    large: {
+    split: {
       type: 'boolean',
       default: false,
       describe:
@@ -88,7 +88,7 @@ export const backupCommand: Command = {
     Verifying: ['verify', 'verify-budget'],
     'A backup on S3': ['s3-endpoint', 's3-region', 'backup-key-file'],
     Safeguards: ['require-existing', 'wait', 'force', 'release'],
-    'Large backups': ['rate', 'large'],
+    'Large backups': ['rate', 'split'],
   },
   examples: [
     ['$0 backup ./data /backup/photos', 'Copy what is new or changed since the last run'],

@@ -128,7 +128,7 @@ async function startAfterDamage({ server, harmsLog }: Play): Promise<void> {
 
 /** With `--keep 1`, only a loss keeps an earlier generation. A source that cannot know what it has lost may need `--force`. */
 async function backUp({ server, target, isLarge, harmsLog }: Play): Promise<number | null> {
-  const words = ['backup', server.directory, target, '--keep', '1', ...(isLarge ? ['--large'] : [])]
+  const words = ['backup', server.directory, target, '--keep', '1', ...(isLarge ? ['--split'] : [])]
   let { code } = await server.command(...words)
   if (code === 1 && harmsLog) ({ code } = await server.command(...words, '--force'))
   expect([0, 3], 'the exit code of the backup').toContain(code)

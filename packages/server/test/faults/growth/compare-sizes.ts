@@ -80,7 +80,7 @@ export function compareSizes(shape: OldServerShape, stages: readonly Task['stage
       await site.run('backpack volumes disk-1')
       await site.run('backpack list photos')
       await site.run('backpack rewind photos/albums/ --to 1h')
-      await site.run(`backpack backup ${site.directory} ${site.root}/backup --large`)
+      await site.run(`backpack backup ${site.directory} ${site.root}/backup --split`)
     }
     const [small, large] = await onBoth((site) => site.measure(() => work(site)))
     expect(grownCounts(small, large)).toEqual([

@@ -344,7 +344,7 @@ export const startWithoutNames: Task = {
 }
 
 function backUp(site: Site): Promise<string> {
-  return site.run(`backpack backup ${site.directory} ${site.root}/backup --large`)
+  return site.run(`backpack backup ${site.directory} ${site.root}/backup --split`)
 }
 
 /** Erases all that was deleted so far. */

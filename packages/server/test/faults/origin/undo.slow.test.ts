@@ -54,7 +54,7 @@ async function mark(): Promise<string> {
   return new Date(markMs).toISOString()
 }
 
-test.each([[[]], [['--large']]])(
+test.each([[[]], [['--split']]])(
   'recovering a shard restores its deletions, also after a backup %j',
   async (options) => {
     const fetched = ['a', 'b', 'c', 'd']

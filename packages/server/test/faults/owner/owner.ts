@@ -240,7 +240,7 @@ export class Owner implements Record<StepName, (choice: number) => Promise<Permi
   async backup(choice: number) {
     const { site } = this
     const target = pick(site.currentTargets, choice)!
-    const options = choice % 2 === 0 ? [] : ['--large', '--verify-budget', '1mb']
+    const options = choice % 2 === 0 ? [] : ['--split', '--verify-budget', '1mb']
     const { code } = await site.run('backup', site.directory, target, '--wait', '2s', ...options)
     if (code !== 0 && code !== 3) return
     this.backedUpAtMs.set(target, site.realMs)
