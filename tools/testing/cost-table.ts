@@ -16,10 +16,13 @@ export interface StageCost {
 }
 
 /** Every line begins with `|`, by which .ci/run finds the tables. */
-export function costTable({ name, wallMs, otherCpuMs, files }: StageCost): string[] {
+export function costTable(
+  { name, wallMs, otherCpuMs, files }: StageCost,
+  filesMax = shownFilesMax,
+): string[] {
   const sum = (field: keyof Cost) => files.reduce((total, file) => total + file[field], 0)
   const total = { wallMs, cpuMs: otherCpuMs + sum('cpuMs'), processStarts: sum('processStarts') }
-  const expensive = files.toSorted((one, other) => other.cpuMs - one.cpuMs).slice(0, shownFilesMax)
+  const expensive = files.toSorted((one, other) => other.cpuMs - one.cpuMs).slice(0, filesMax)
   return [
     row(['Wall', 'CPU', 'Starts'], `Stage: ${name}`),
     row(cellsOf(total), files.length === 0 ? 'In total' : `In total, for ${files.length} files`),

@@ -79,6 +79,11 @@ export class RunRecord implements Reporter {
     this.#save()
   }
 
+  /** Appends the lines to `costs.txt` in the record. */
+  addCosts(lines: readonly string[]): void {
+    appendFileSync(join(this.#folder, 'costs.txt'), `${lines.join('\n')}\n`)
+  }
+
   #save(): void {
     this.#noteUnhandledErrors()
     const passed = this.#passedNow.filter(({ path }) => !this.#filesWithErrors.has(path))

@@ -67,6 +67,8 @@ export class SummaryReporter implements Reporter {
       ...resumed,
       ...modules.map((module) => ({ path: pathOf(module), shortfalls: shortfallsOf(module) })),
     ].flatMap(({ path, shortfalls }) => shortfalls.map((shortfall) => `${path} > ${shortfall}`))
+    const stages = this.#measureStages(modules)
+    this.#record?.addCosts(stages.flatMap((stage) => costTable(stage, Number.POSITIVE_INFINITY)))
     const lines = [
       ...skips.map(
         (test) => `Skipped without the tag ${maySkipTag}: ${pathOf(test.module)} > ${test.fullName}`,
@@ -74,7 +76,7 @@ export class SummaryReporter implements Reporter {
       ...describeSkipped(modules),
       // The error for a worker that has died names no file, and the later files of its stage may not run.
       ...(unhandledErrors.length > 0 ? [...this.#unfinished] : []).map((path) => `Did not finish: ${path}`),
-      ...this.#measureStages(modules).flatMap(costTable),
+      ...stages.flatMap((stage) => costTable(stage)),
       ...(resumedCount > 0 ? [`Tests that passed earlier and did not run again: ${resumedCount}`] : []),
       ...shortfalls.map((shortfall) => `Too little exercised, which does not fail this run: ${shortfall}`),
       ...modules.flatMap((module) => this.#describeFailures(module)),

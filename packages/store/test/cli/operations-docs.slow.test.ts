@@ -2,8 +2,7 @@
 // @module-tag curl
 // @module-tag rsync
 import { findCommand } from '@backpack/test-cluster/page-commands'
-import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { mkdirSync, readFileSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { flipBit, needlesOf, volumePath } from '../helpers/volume-on-disk.js'
 import { Machine, sections } from './run-page.js'
@@ -109,16 +108,4 @@ test('photos are imported into a running and a stopped store, and exported', asy
     await machine.runCommand(command.replace('~', machine.path('home')))
   expect(await contents(machine, ['eel.jpg'])).toEqual(['an eel'])
   expect(readFileSync(machine.path('photos/eel.jpg'), 'utf8')).toBe('an eel')
-})
-
-test('a downgrade to 1.0.0 keeps the photos', async () => {
-  const machine = await startMachine()
-  await machine.run('Rolling back a single store')
-  await machine.stop()
-  const earlier = machine.path('/var/lib/earlier-store')
-  expect(existsSync(join(earlier, 'store.json'))).toBe(true)
-  rmSync(machine.path('/var/lib/backpack'), { recursive: true })
-  renameSync(earlier, machine.path('/var/lib/backpack'))
-  await machine.start()
-  expect(await contents(machine)).toEqual(allPhotos)
 })

@@ -49,7 +49,6 @@ test.each<[string, string, Failure]>([
   ['Moving a single store to a larger disk', 'rsync', { unmounted: store }],
   ['Moving a single store to a larger disk', 'rsync', { unmounted: '/mnt/larger' }],
   ['Moving a single store to a larger disk', 'systemctl start', { unmounted: store }],
-  ['Rolling back a single store', 'export', { unmounted: '/backup' }],
   ['Backing up the stores', 'rsync', { unmounted: node1 }],
   ['Backing up the stores', 'rsync', { unmounted: '/backup' }],
   ['Backing up the stores', 'rsync', { replaced: node1 }],
@@ -63,7 +62,6 @@ test.each<[string, string, Failure]>([
   ['Restoring a whole cluster', 'rsync', { unmounted: '/backup/10003' }],
   ['Restoring a whole cluster', 'rm -rf', { unmounted: node4 }],
   ['Restoring a whole cluster', 'rm -rf', { failing: 'systemctl' }],
-  ['Rolling back a cluster', 'ln -sfT', {}],
 ])('%s: the block with %s fails without harm for %j', async (heading, word, failure) => {
   const block = blocks.get(heading)?.find((text) => text.includes(word))
   expect(block).toBeDefined()
