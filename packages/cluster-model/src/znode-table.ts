@@ -185,6 +185,7 @@ export const znodeTable = {
   format: {
     kind: 'working',
     ...survives.restart,
+    migration: 'rewrite',
     ifAbsent: 'The next start or edit migrates the configuration',
     ifUnreadable: 'repeat',
     unknownEnds: 'The next start or edit writes it',

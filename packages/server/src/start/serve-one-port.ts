@@ -72,6 +72,9 @@ export async function serveOnePort(given: OnePortOptions): Promise<OnePortServer
     if (isReachable(host)) refuseOpenServer(host, coordinator.snapshot)
     const guard = { localHostsOnly: true, localClientsOnly: options.allowForwarded !== true }
     const address = { host, port, ...guard, strictImages: true, ...(tls && { tls }) }
+    // The main port opens last, because a script that finds it ready may use the other one at once.
+    const plain =
+      plainPort === undefined ? undefined : await coordinator.listen({ host, port: plainPort, ...guard })
     const combined =
       workers === 1
         ? await coordinator.listenCombined(address)
@@ -79,8 +82,6 @@ export async function serveOnePort(given: OnePortOptions): Promise<OnePortServer
             ...server.workerSettings,
             combined: address,
           })
-    const plain =
-      plainPort === undefined ? undefined : await coordinator.listen({ host, port: plainPort, ...guard })
     if (plain === undefined) await coordinator.listenAdmin({ host: localHost, port: 0, ...guard })
     const warnings = [
       ...(isSilent ? [drillWarning] : []),
