@@ -85,7 +85,9 @@ async function newBucket() {
       if (flagsOfAnybody !== undefined)
         acl.push({ user: '*', token: 'unused', flags: flagsOfAnybody } as never)
       map[name] = { ...map[name], acl, ...fields }
-      await seen(tree.set(treePaths.bucketsMap, Buffer.from(JSON.stringify(map)), version))
+      await seen(
+        tree.set(treePaths.bucketsMap, Buffer.from(JSON.stringify({ format: 2, buckets: map })), version),
+      )
     },
   }
 }
