@@ -20,7 +20,7 @@ const standIns: Readonly<Record<string, string>> = {
   'node:timers/promises': 'timers',
   '/socket-transport.js': 'transport',
   '/undici-transport.js': 'transport',
-  '/directory-lock.js': 'queue-files',
+  '/process-file.js': 'process-file',
   '/task-log.js': 'queue-files',
   '/reused-buffers.js': 'reused-buffers',
 }
