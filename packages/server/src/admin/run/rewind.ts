@@ -23,7 +23,7 @@ import {
 } from '@backpack/coordinator/core'
 import { formatBytes, formatLocalTime, lowerPriority } from '@backpack/system'
 import * as z from 'zod'
-import { type OpenSavedBucket, withSavedBucket } from '../../backup/names/saved-bucket.js'
+import { type OpenSavedBucket, type WantedBucket, withSavedBucket } from '../../backup/names/saved-bucket.js'
 import { targetShape, targetWords, withTarget } from '../../backup/open-target.js'
 import { commandText, describeNamesakes, folderText } from '../command-text.js'
 import { findBucket, folderArgument, type FoundBucket } from '../history/find-bucket.js'
@@ -79,11 +79,21 @@ export async function runRewind(given: unknown, signal: AbortSignal): Promise<nu
       },
     )
     if (fromBackup === undefined) return planAndRewind(core, args, { found, signal })
-    let scans = 0
-    const onScan = () => {
-      if (scans++ === 0) printNote('The backup lacks a part of its catalogue, so its segments are read.')
+    const noted = new Set<string>()
+    const noteOnce = (line: string) => {
+      if (!noted.has(line)) printNote(line)
+      noted.add(line)
     }
-    const wanted = { ...found, toMs: args.isNow ? Infinity : toMs, signal, onScan }
+    const wanted: WantedBucket = {
+      ...found,
+      toMs: args.isNow ? Infinity : toMs,
+      signal,
+      onScan: () => noteOnce('The backup lacks a part of its catalogue, so its segments are read.'),
+      onLostVolume: ({ id }) =>
+        noteOnce(
+          `Warning: The backup has lost the catalogue and the list of volume ${id}, so its objects are left out.`,
+        ),
+    }
     return withTarget(fromBackup, { ...args, signal, isReadOnly: true }, (target) => {
       const planAt = async (atMs: number) => {
         const toMs = (await core.versionTimes()).versionMsAt(atMs)

@@ -22,7 +22,7 @@ const smallNeedles = 50_000
 /** Shared by all files that are read at once. */
 const readBytesMax = 32 * 1024 * 1024
 const readBytesMin = 32 * 1024
-const repairsMax = 100
+export const repairsMax = 100
 
 export interface IndexedName {
   readonly name: string

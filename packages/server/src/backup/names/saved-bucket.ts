@@ -1,5 +1,5 @@
 // A bucket in a backup, as a rewind reads it.
-import { crc32, formatChecksum, headersInLines, namespaceOf } from '@backpack/protocol'
+import { compareCodePoints, crc32, formatChecksum, headersInLines, namespaceOf } from '@backpack/protocol'
 import { fetchedVersionOf, gone, type SavedBucket, type SavedVersion } from '@backpack/coordinator/core'
 import { formatLocalTime } from '@backpack/system'
 import { buffer } from 'node:stream/consumers'
@@ -7,8 +7,8 @@ import { refuse } from '../problems.js'
 import { byTime, pickGeneration, readGenerations } from '../generations.js'
 import { type BackupContents, bucketsOf, indexesOf, lostVersionsOf, volumesOf } from '../manifest.js'
 import type { Target } from '../open-target.js'
-import { encodeIndexFile, type IndexedNeedle } from './index-file.js'
-import { NameIndex } from './name-index.js'
+import { DamagedIndex, encodeIndexFile, type IndexedNeedle } from './index-file.js'
+import { NameIndex, repairsMax } from './name-index.js'
 import type { BackupFiles } from '../volumes/backup-files.js'
 import { needlesInSegment } from '../volumes/needles-in-segment.js'
 import {
@@ -31,6 +31,8 @@ export interface WantedBucket {
   readonly signal: AbortSignal
   /** Called for each segment that must be read because the name index lacks it. */
   readonly onScan: () => void
+  /** Called, perhaps more than once, for a volume whose objects are left out because its catalogue cannot be rebuilt. */
+  readonly onLostVolume: (volume: VolumeBackup) => void
 }
 
 export interface OpenSavedBucket extends SavedBucket {
@@ -45,14 +47,14 @@ export interface OpenSavedBucket extends SavedBucket {
 /**
  * Reads the last generation until the time, and the later ones: they have the objects which were uploaded between the two times. Of an
  * earlier generation, only the objects count that have vanished from the server. The others were deleted, if the later ones lack them.
- * `work` is repeated if the index turns out to be damaged.
+ * If a file of the catalogue turns out to be damaged, it is rebuilt, and the listing continues after its last name.
  */
 export async function withSavedBucket<Result>(
   target: Target,
   wanted: WantedBucket,
   work: (saved: OpenSavedBucket) => Promise<Result>,
 ): Promise<Result> {
-  const { toMs, signal } = wanted
+  const { toMs, signal, onScan, onLostVolume } = wanted
   const { generations, problems } = await readGenerations(target)
   const before = pickGeneration(generations, toMs)
   const createdAtMs = Date.parse(before.createdAt)
@@ -70,14 +72,7 @@ export async function withSavedBucket<Result>(
       `The backup was made during a move, so it lacks the photos that were only in ${origins[0].source}`,
     )
   const segments = new SegmentFiles(writingToMemory(target.files), { signal })
-  const index = new NameIndex(segments, {
-    listsDamaged: true,
-    onScan: wanted.onScan,
-    onLostVolume({ id }) {
-      const problem = `The backup has lost the catalogue and the list of volume ${id}, so its objects are left out`
-      if (!problems.includes(problem)) problems.push(problem)
-    },
-  })
+  const index = new NameIndex(segments, { listsDamaged: true, onScan, onLostVolume })
   const places = new Places(segments)
   const listsOfBefore = new Set(volumesOf(before).map(listIdOf))
   // The files that list vanished objects belong to no volume.
@@ -108,7 +103,7 @@ export async function withSavedBucket<Result>(
     return [{ kind, shardId: place.shardId, blob, open }]
   }
   const isExact = createdAtMs === toMs && before.gaps.length + before.damage.length === 0
-  return index.repairing(async () => {
+  const readCatalogue = async () => {
     const [files, ofObjects]: [IndexFile[], IndexFile[]] = [[], [...ofLosses]]
     for (const state of states) {
       const complete = await index.complete(state, [...(state.indexes ?? []), ...files])
@@ -117,24 +112,42 @@ export async function withSavedBucket<Result>(
       files.push(...own)
       ofObjects.push(...(held.includes(state) ? await index.filesOfVanished(complete) : own))
     }
-    return work({
-      namespace,
-      createdAtMs,
-      earlierMs: intact.map(({ createdAt }) => Date.parse(createdAt)).filter((atMs) => atMs < createdAtMs),
-      aclSettings: buckets.flatMap((bucket) => (bucket?.objectAcls === undefined ? [] : bucket)),
-      problems,
-      completeSinceMs: isExact ? toMs : Infinity,
-      fetchedVersions: origins.flatMap((origin) => (origin ? fetchedVersionOf(origin) : [])),
-      isLatest: toMs === Infinity,
-      async *names(kind, prefix) {
-        const start = namespaceOf({ namespace }, kind)
-        for await (const { name, needles } of index.names(
-          kind === 'photo' ? ofObjects : files,
-          start + prefix,
-        ))
-          yield { name: name.slice(start.length), versions: needles.flatMap(versionOf) }
-      },
-    })
+    return { files, ofObjects }
+  }
+  let catalogue = index.repairing(readCatalogue)
+  await catalogue
+  return work({
+    namespace,
+    createdAtMs,
+    earlierMs: intact.map(({ createdAt }) => Date.parse(createdAt)).filter((atMs) => atMs < createdAtMs),
+    aclSettings: buckets.flatMap((bucket) => (bucket?.objectAcls === undefined ? [] : bucket)),
+    problems,
+    completeSinceMs: isExact ? toMs : Infinity,
+    fetchedVersions: origins.flatMap((origin) => (origin ? fetchedVersionOf(origin) : [])),
+    isLatest: toMs === Infinity,
+    async *names(kind, prefix) {
+      const start = namespaceOf({ namespace }, kind)
+      let last = ''
+      for (let repairs = 0; ; repairs++) {
+        const used = catalogue
+        const { files, ofObjects } = await used
+        try {
+          for await (const { name, needles } of index.names(
+            kind === 'photo' ? ofObjects : files,
+            start + prefix,
+          )) {
+            if (compareCodePoints(name, last) <= 0) continue
+            last = name
+            yield { name: name.slice(start.length), versions: needles.flatMap(versionOf) }
+          }
+          return
+        } catch (error) {
+          if (!(error instanceof DamagedIndex) || repairs === repairsMax) throw error
+          // Several listings run at once, and may meet the same damage.
+          if (catalogue === used) catalogue = index.repairing(readCatalogue)
+        }
+      }
+    },
   })
 }
 
