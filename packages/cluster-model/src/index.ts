@@ -289,5 +289,10 @@ export {
   shardCopiesOf,
   siblingsAheadOf,
 } from './copies/shard-copies.js'
-export { judgeCopyRecord, migrateConfiguration, migratedText } from './migrate-configuration.js'
+export {
+  judgeCopyRecord,
+  migrateConfiguration,
+  migratedText,
+  raiseCopyRecord,
+} from './migrate-configuration.js'
 export { describeOwnProcess, refuseOtherProtocols } from './running-processes.js'

@@ -4,7 +4,8 @@ import { ClusterError, unreportedProtocol } from '@backpack/protocol'
 import { parseJson, replacePrivateFile } from '@backpack/system'
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { readCopyRecord, reduceCopyRecord } from './copies/copy-record.js'
+import { changeNode } from './change-node.js'
+import { copyRecordCodec, emptyCopyRecord, readCopyRecord, reduceCopyRecord } from './copies/copy-record.js'
 import { takeEditLock, type WaitOptions } from './edit-lock.js'
 import { formerQueueOwner } from './queue/local/former-locks.js'
 import { otherProtocolError, refuseOtherProtocols } from './running-processes.js'
@@ -46,6 +47,7 @@ export async function migrateUnderLock(tree: ClusterTree, options: WaitOptions):
   const pid = tree.file === undefined ? undefined : await formerQueueOwner(join(tree.file.path, '../queue'))
   if (pid !== undefined) throw otherProtocolError(`Process ${pid}`, unreportedProtocol)
   await keepCopy(tree)
+  if (tree.file === undefined) await raiseCopyRecord(tree)
   await judgeCopyRecord(tree)
   await retryOnConflict(async () => {
     const { node, migrated } = await readBuckets(tree)
@@ -85,6 +87,17 @@ export async function judgeCopyRecord(tree: ClusterTree): Promise<void> {
     await reduceCopyRecord(tree, () => ({}))
 }
 
+/**
+ * Gives the record of current copies in ZooKeeper a format that 1.x refuses. A machine that returns with 1.5.0 to 1.7.0 then does not
+ * start. Otherwise it would take this release for 1.4.0, and empty the record. An unreadable record has the same effect, and stays.
+ */
+export async function raiseCopyRecord(tree: ClusterTree): Promise<void> {
+  await changeNode(tree, treePaths.currentCopies, copyRecordCodec, (record = emptyCopyRecord) => ({
+    ...record,
+    format: 2 as const,
+  })).catch(ignoreUnreadable)
+}
+
 async function isMigrated(tree: ClusterTree): Promise<boolean> {
   const found = (await readIfValid(tree, treePaths.format, formatCodec))?.format ?? 0
   if (found <= format) return found === format
@@ -98,6 +111,9 @@ async function keepCopy(tree: ClusterTree): Promise<void> {
   if (tree.file === undefined) {
     if (node !== undefined && migrated !== undefined)
       await writeNode(tree, treePaths.beforeUpgrade + treePaths.bucketsMap, node.data)
+    const record = await readCopyRecord(tree).catch(ignoreUnreadable)
+    if (record?.format === 1 && record.revision > 0)
+      await writeNode(tree, treePaths.beforeUpgrade + treePaths.currentCopies, copyRecordCodec.encode(record))
   } else if (node === undefined ? tree.file.formatVersion < format : migrated !== undefined) {
     const { path } = tree.file
     await replacePrivateFile(`${path}.before-upgrade`, await readFile(path))

@@ -3,7 +3,7 @@ import { bootId, pidNamespace, startTicks } from '@backpack/system'
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
-import { readCopyRecord } from '../src/copies/copy-record.js'
+import { changeCopyRecord, readCopyRecord } from '../src/copies/copy-record.js'
 import { setBucketSettings } from '../src/edit/edit-buckets.js'
 import { addServer } from '../src/edit/edit-cluster.js'
 import { migrateConfiguration } from '../src/migrate-configuration.js'
@@ -142,6 +142,17 @@ describe.each(['file', 'zookeeper'] as const)('in a tree of the kind %s', (kind)
   })
 
   if (kind === 'zookeeper') {
+    test('the record of current copies gets a format that keeps a returning machine from emptying it', async () => {
+      const tree = await openFormer()
+      const former = await textOf(tree, '/current-copies')
+      await migrateConfiguration(tree)
+      expect(await textOf(tree, '/before-upgrade/current-copies')).toBe(former)
+      expect(await changeCopyRecord(tree, () => ({}))).toMatchObject({ format: 2, revision: 3 })
+      for (const path of ['/format', '/current-copies']) await tree.remove(path)
+      await migrateConfiguration(tree)
+      expect(await readCopyRecord(tree)).toMatchObject({ format: 2, revision: 0 })
+    })
+
     test('the migration waits for the session of a killed daemon', async () => {
       const tree = await openFormer()
       await write(tree, '/daemons/old', { hostname: 'two', pid: 8 })

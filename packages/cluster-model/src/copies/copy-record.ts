@@ -34,7 +34,8 @@ export interface CopyEntry {
 export type CopyEntries = Readonly<Record<string, CopyEntry>>
 
 export interface CopyRecord {
-  readonly format: 1
+  /** Both have the same fields. The migration sets 2, and a change keeps the format. */
+  readonly format: 1 | 2
   /** Each change adds one. 0: there is no record. */
   readonly revision: number
   /** The last revision in which a store ceased to be current, or its `lacksWritesOf` grew. */
@@ -48,7 +49,7 @@ const count = z.int().min(0)
 
 const plainCodec: ZnodeCodec<CopyRecord> = jsonCodec(
   z.object({
-    format: z.literal(1),
+    format: z.literal([1, 2]),
     revision: count,
     reducedIn: count,
     stores: z.record(

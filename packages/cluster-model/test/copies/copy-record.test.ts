@@ -84,7 +84,7 @@ test('the example of the specification is read, and a later format is not overwr
   await model.writeNode(
     tree,
     model.treePaths.currentCopies,
-    Buffer.from(example.replace('"format": 1', '"format": 2')),
+    Buffer.from(example.replace('"format": 2', '"format": 3')),
   )
   await expect(writeTo(a)).rejects.toMatchObject({ code: 'MODEL_INVALID' })
 })
