@@ -6,6 +6,7 @@ import {
   inspectRedis,
   loadModel,
   type LocalQueue,
+  migrateConfiguration,
   migrateRecords,
   type ModelNodes,
   openTree,
@@ -64,6 +65,7 @@ export async function moveServer(
   const target = await openTarget(options, { mark, closers, warnings })
   signal.throwIfAborted()
   if (dryRun) return warnings
+  await migrateConfiguration(source.tree)
   await writeNode(target.tree, migrationPath, Buffer.from(mark))
   await copyModel(target.tree, nodes)
   await migrateRecords({

@@ -1,6 +1,6 @@
 // `backpack migrate`: moves the model and the queue of a stopped server to ZooKeeper and Redis. The server stays usable until
 // migrated.json is written, or for a member cluster.json, and everything before that can be repeated.
-import { closeAll, type Closer, FileTree, migrateConfiguration, LocalQueue } from '@backpack/cluster-model'
+import { closeAll, type Closer, FileTree, LocalQueue } from '@backpack/cluster-model'
 import { actAsOwner, clusterError, parseArguments, usageError } from '@backpack/command-line'
 import { codeOf, detailOf } from '@backpack/protocol'
 import { existsSync } from 'node:fs'
@@ -56,6 +56,5 @@ async function openSource(directory: string, closers: Closer[]): Promise<Source>
   const tree = await FileTree.open({ path })
   closers.push(() => tree.close())
   await refuseReplacedServer(tree, { directory })
-  await migrateConfiguration(tree)
   return { tree, queue }
 }

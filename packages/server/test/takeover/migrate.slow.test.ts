@@ -113,6 +113,9 @@ test('everything is checked before anything is written', async () => {
     (await target.migrate(server.directory, args, options)).stderr
   expect(await stderrOf([first, second])).toContain('is in use by process')
   await server.close()
+  // A dry run and a refusal must not upgrade the configuration of an earlier release.
+  await using own = await openTree({ file: join(server.directory, 'cluster.json') })
+  await own.remove('/format')
   expect(await stderrOf([first])).toContain(`--store 2=http://<this machine>:10002   for ${disks[1]}`)
   expect(await stderrOf([first, '--store=2=http://127.0.0.1:10001'])).toContain('address of another store')
   expect(await stderrOf([first, second], { redis: `127.0.0.1:${await freePort()}` })).toContain(
@@ -126,4 +129,5 @@ test('everything is checked before anything is written', async () => {
   await using tree = await target.openTree()
   expect(await tree.children('/')).toEqual([])
   expect(existsSync(join(server.directory, 'migrated.json'))).toBe(false)
+  expect(await own.get('/format')).toBeUndefined()
 })

@@ -32,13 +32,15 @@ export function openReadOnly(
   return open({ path: directory, readOnly: true, keyMap }, quiet)
 }
 
+type WritableOptions = Pick<StoreOptions, 'keyMap' | 'migrates'> & { quiet: boolean }
+
 /** Opens a store as the only writer of its directory. Throws the errors of Store.open(): DIRECTORY_LOCKED while a daemon runs. */
 export async function openWritable(
   directory: string,
-  { quiet, keyMap }: { quiet: boolean; keyMap?: StoreOptions['keyMap'] },
+  { quiet, ...options }: WritableOptions,
 ): Promise<Store> {
   actAsOwner(directory)
-  return open({ path: directory, keyMap, compactGraceMs: 0 }, quiet)
+  return open({ path: directory, ...options, compactGraceMs: 0 }, quiet)
 }
 
 async function open(options: StoreOptions, quiet: boolean): Promise<Store> {
@@ -69,7 +71,7 @@ export function refuseDirectoryOf2013(directory: string): void {
  */
 export async function openStopped(
   directory: string,
-  { verb, ...options }: { verb: string; quiet: boolean; keyMap: StoreOptions['keyMap'] },
+  { verb, ...options }: WritableOptions & { verb: string },
 ): Promise<Store> {
   // Opening a directory for writing would make a store there.
   await readIdentity(directory, { files: nodeDiskFiles, writable: false, log: noteLog })

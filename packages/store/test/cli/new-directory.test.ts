@@ -34,6 +34,29 @@ test('two folders of photos are refused with the commands that import both', asy
   expect((await backpack(['list', directory])).stdout).toBe('2022/2022.png\n2023/2023.png\n')
 })
 
+test('the data directory of a server is not taken for a folder of photos', async () => {
+  const { code, stderr } = await backpack([
+    'import',
+    '--store',
+    folderWith('a.png'),
+    folderWith('cluster.json'),
+  ])
+  expect([code, stderr]).toEqual([1, expect.stringMatching(/backpack import \S+ BUCKET --file/)])
+})
+
+test('a dry run of a compaction leaves a store in its former format', async () => {
+  const path = temporaryDirectory()
+  await backpack(['import', '--store', folderWith('a.png'), path])
+  const file = join(path, 'store.json')
+  const former = JSON.stringify({
+    ...(JSON.parse(fs.readFileSync(file, 'utf8')) as object),
+    formatVersion: 2,
+  })
+  fs.writeFileSync(file, former)
+  expect((await backpack(['compact', path, '--dry-run'])).code).toBe(0)
+  expect(fs.readFileSync(file, 'utf8')).toBe(former)
+})
+
 test('a store is not imported as photos, and a single file leaves no store behind', async () => {
   const directory = temporaryDirectory()
   await (await openStore({ path: directory })).close()

@@ -46,7 +46,12 @@ export async function runCompact(given: unknown, signal: AbortSignal): Promise<n
   if (clusterSecretFile !== undefined) throw usageError('cluster-secret-file: only with --url')
   const { quiet, json } = args
   const keyMap = await keyMapOf(args)
-  await using store = await openStopped(directory, { verb: 'compact', quiet: quiet || json, keyMap })
+  await using store = await openStopped(directory, {
+    verb: 'compact',
+    quiet: quiet || json,
+    keyMap,
+    migrates: !args.dryRun,
+  })
   return await run((options) => store.compact(options), args, signal)
 }
 

@@ -10,7 +10,10 @@ import {
   urlArgument,
   usageError,
 } from '@backpack/command-line'
+import { shellWord } from '@backpack/system'
+import { existsSync } from 'node:fs'
 import { stat } from 'node:fs/promises'
+import { join } from 'node:path'
 import * as z from 'zod'
 import { StoreError } from '../../errors.js'
 import { encodeNewName } from '../../engine/volume/blob-name.js'
@@ -175,7 +178,9 @@ async function openTarget(
     if (!(error instanceof StoreError)) throw error
     if (error.code === 'DIRECTORY_NOT_EMPTY' && !is2013) {
       throw new CliError(`${error.message}.`, {
-        advice: adviceForTwoFolders([from, directory]),
+        advice: existsSync(join(directory, 'cluster.json'))
+          ? `To fill a bucket of this server: backpack import ${shellWord(from)} BUCKET --file ${shellWord(directory)}`
+          : adviceForTwoFolders([from, directory]),
         cause: error,
       })
     }
