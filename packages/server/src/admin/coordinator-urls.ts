@@ -1,10 +1,11 @@
 import type { ClusterSnapshot } from '@backpack/cluster-model'
 import { CliError } from '@backpack/command-line'
+import { protocolNumber } from '@backpack/protocol'
 
-/** The origins of the coordinators that have registered. */
+/** The origins of the coordinators that have registered. One with another protocol number cannot read the configuration, and is left out. */
 export function coordinatorUrls({ daemons }: ClusterSnapshot): string[] {
-  return daemons.flatMap(({ kind, url }) =>
-    kind === 'coordinator' && url !== undefined ? url.replace(/\/$/, '') : [],
+  return daemons.flatMap(({ kind, url, protocol }) =>
+    kind === 'coordinator' && protocol === protocolNumber && url !== undefined ? url.replace(/\/$/, '') : [],
   )
 }
 

@@ -236,7 +236,7 @@ test('compact refuses a server whose trash was only an option of its last start'
   })
 })
 
-test('status and doctor name daemons that have another protocol number', async () => {
+test('status, doctor and the disk commands name daemons that have another protocol number', async () => {
   const { directory, server, backpack } = await serverWithTrash()
   const former = { kind: 'replicator', hostname: 'two', pid: 8, startedAtMs: 1, packageVersion: '1.7.0' }
   const message = expect.stringMatching(/(process 8\)|Process 8 on two) has protocol 1/) as string
@@ -244,7 +244,7 @@ test('status and doctor name daemons that have another protocol number', async (
     await tree.create(`${treePaths.daemons}/former`, Buffer.from(JSON.stringify(former)), { ephemeral: true })
     await expect.poll(() => backpack('status --check')).toMatchObject({ code: 1, stdout: message })
     await server.close()
-    for (const command of ['status', 'doctor'])
+    for (const command of ['status', 'doctor', 'disk list'])
       expect(await backpack(command)).toMatchObject({ code: 1, stderr: message })
   })
 })

@@ -43,6 +43,9 @@ export async function readConfigText(file: string): Promise<string> {
 
 /** Parses the text without checking the keys. Throws INVALID_OPTIONS with the position of each error, but never quotes the text. */
 export function parseConfigText(text: string, file?: string): ParsedText {
+  // UTF-16 without a byte order mark decodes, but has NULs.
+  if (text.includes('\0'))
+    throw configError([{ message: 'the file is not UTF-8 text; save it as UTF-8' }], { file })
   // A first line that is a comment would hide the whole file.
   if (/^\s*#[^\n\r]*\r(?!\n)/.test(text)) throw configError([{ message: crOnly }], { file })
   if (bracketDepth(text) > depthMax) throw configError([tooDeep], { file })

@@ -86,7 +86,7 @@ export function bringBackMachine(situation: Situation): string {
 
 export function bringBackStore(situation: Situation): string {
   return situation.storeCommand === 'backpack serve'
-    ? `Start its \`backpack serve\`, and check the network. If it is lost, run ${situation.replaceDisk('--force')}.`
+    ? `Start its \`backpack serve\`, and check its version and the network: the log of the server has the cause. If it is lost, run ${situation.replaceDisk('--force')}.`
     : textOf(unlessStopped(bringBackDisk), situation)
 }
 

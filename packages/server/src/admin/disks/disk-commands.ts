@@ -60,6 +60,8 @@ export async function diskContextOf(
     throw new CliError(`${directory} is not the data directory of a server.`, {
       advice: 'A cluster manages its stores with `backpack-cluster server` and `backpack-cluster shard`.',
     })
+  // Its stores would look unreachable.
+  await server.refuseOtherProtocol()
   if (args.dryRun === false) actAsOwner(directory)
   const isRunning = (await server.stoppedDirectory()) === undefined
   if (args.dryRun === false && tree.machine !== undefined && !isMachineRunning(snapshot, tree.machine.id))

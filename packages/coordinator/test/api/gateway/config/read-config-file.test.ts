@@ -44,6 +44,12 @@ describe('the text', () => {
     }
   })
 
+  test('in UTF-16 without a byte-order mark is refused with the remedy', async () => {
+    const file = written('')
+    writeFileSync(file, Buffer.from(saved, 'utf16le'))
+    expect(await problemsOf(file)).toEqual(['the file is not UTF-8 text; save it as UTF-8'])
+  })
+
   test('in a code page is refused with the name of the value', async () => {
     const file = written('')
     writeFileSync(file, Buffer.from(saved, 'latin1'))
