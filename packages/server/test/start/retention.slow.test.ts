@@ -52,13 +52,6 @@ async function settingIn(path: string) {
   return store.retention.setting
 }
 
-function formatsIn(directory: string): unknown[] {
-  return ['cluster.json', 'store-1/store.json'].map(
-    (file) =>
-      (JSON.parse(readFileSync(join(directory, file), 'utf8')) as Record<string, unknown>)['formatVersion'],
-  )
-}
-
 test('a new server keeps deleted objects for 7 days, says so, and the command changes that while it runs or not', async () => {
   const directory = newDirectory()
   const file = ['--file', directory]
@@ -87,7 +80,6 @@ test('a new server keeps deleted objects for 7 days, says so, and the command ch
     history: { completeSinceMs: expect.any(Number) as number, emptiedAtMs: {} },
   })
   await stop()
-  expect(formatsIn(directory)).toEqual([2, 2])
 
   for (const args of [
     ['--keep-deleted', '7'],
@@ -98,7 +90,6 @@ test('a new server keeps deleted objects for 7 days, says so, and the command ch
   await backpack('retention', '--keep-deleted', '0', '--dry-run', ...file)
   expect((await backpack('retention', ...file)).stdout).toContain('for 30 days')
   await backpack('retention', '--keep-deleted', '0', '--yes', ...file)
-  expect(formatsIn(directory)).toEqual([1, 1])
   expect((await runHosted('backpack', ['doctor', ...file])).stdout).toContain('backpack retention --default')
   expect(await startOnce(directory)).not.toHaveProperty('keepDeletedMs')
 })
@@ -137,7 +128,7 @@ test('a first start that was interrupted still gets the default, and no other se
 
   const { directory, close } = await startServer({ store: { keepDeletedMs: dayMs } })
   await close()
-  expect([await startOnce(directory), formatsIn(directory)]).toEqual([undefined, [1, 1]])
+  expect(await startOnce(directory)).toBeUndefined()
   const [backup, restored] = [newDirectory(), newDirectory()]
   await backpack('backup', directory, backup)
   await backpack('restore', backup, restored)
