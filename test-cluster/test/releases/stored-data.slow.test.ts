@@ -78,25 +78,26 @@ describe.each(releases)('what %s has stored', (release) => {
     expectMigratedStores(site, volumes)
   })
 
-  test.runIf(hasDisks)('a backup continues, and its generations restore', async () => {
-    const site = await unpackSite(release, 'server')
-    await receiveEvents(site)
-    const disks = site.disks.map((disk) => site.at(disk))
-    const server = await serve(site, { directory: site.at('data'), disks })
-    await finishMove(site)
-    // While no disk is known to be complete, a backup copies both.
-    await untilDisksAreEqual(site)
-    await untilSettled(site.at('data'))
-    await server.close()
-    // The first release with backups kept one generation, which the next run replaces.
-    const keepsGenerations = isSince('1.3.0')
-    if (!keepsGenerations) await expectGenerations(site)
-    // The last run of the release was on the day after the others, and a target keeps one generation for each day.
-    site.clock.aheadMs += 2 * dayMs
-    const summary = await succeed(site, 'backpack', 'backup', site.at('data'), site.at('backup'), '--json')
-    expect((JSON.parse(summary) as { writtenBytes: number }).writtenBytes).toBeLessThan(largeBytes)
-    if (keepsGenerations) await expectGenerations(site)
-  })
+  if (hasDisks)
+    test('a backup continues, and its generations restore', async () => {
+      const site = await unpackSite(release, 'server')
+      await receiveEvents(site)
+      const disks = site.disks.map((disk) => site.at(disk))
+      const server = await serve(site, { directory: site.at('data'), disks })
+      await finishMove(site)
+      // While no disk is known to be complete, a backup copies both.
+      await untilDisksAreEqual(site)
+      await untilSettled(site.at('data'))
+      await server.close()
+      // The first release with backups kept one generation, which the next run replaces.
+      const keepsGenerations = isSince('1.3.0')
+      if (!keepsGenerations) await expectGenerations(site)
+      // The last run of the release was on the day after the others, and a target keeps one generation for each day.
+      site.clock.aheadMs += 2 * dayMs
+      const summary = await succeed(site, 'backpack', 'backup', site.at('data'), site.at('backup'), '--json')
+      expect((JSON.parse(summary) as { writtenBytes: number }).writtenBytes).toBeLessThan(largeBytes)
+      if (keepsGenerations) await expectGenerations(site)
+    })
 
   test('separate daemons open, and make their queued copies', async () => {
     const { site, tree, address } = await unpackCluster(release, 'daemons')
@@ -135,32 +136,33 @@ describe.each(releases)('what %s has stored', (release) => {
     expect(await show(restored)).toBe(await show(place))
   })
 
-  test.runIf(isSince('1.4.0'))('two members open, one after the other', async () => {
-    const { site, tree, address } = await unpackCluster(release, 'members')
-    const volumes = volumesOf(site)
-    const formats = formatsOf(site)
-    await succeed(site, 'backpack', 'bucket', 'show', '--file', site.at('one'))
-    await expectUnchanged(site, tree)
-    expect(formatsOf(site)).toEqual(formats)
+  if (isSince('1.4.0'))
+    test('two members open, one after the other', async () => {
+      const { site, tree, address } = await unpackCluster(release, 'members')
+      const volumes = volumesOf(site)
+      const formats = formatsOf(site)
+      await succeed(site, 'backpack', 'bucket', 'show', '--file', site.at('one'))
+      await expectUnchanged(site, tree)
+      expect(formatsOf(site)).toEqual(formats)
 
-    const received = await receiveEvents(site)
-    const redis = servers.redis.map(({ port }) => ({ host, port }))
-    const member = { ...address, redis, redisAccess: {}, advertise: host }
-    const shared = { member, clusterSecret: new Secret(site.clusterSecret!) }
-    const one = await serve(site, { ...shared, directory: site.at('one') })
-    if (recordsCurrentCopies) {
+      const received = await receiveEvents(site)
+      const redis = servers.redis.map(({ port }) => ({ host, port }))
+      const member = { ...address, redis, redisAccess: {}, advertise: host }
+      const shared = { member, clusterSecret: new Secret(site.clusterSecret!) }
+      const one = await serve(site, { ...shared, directory: site.at('one') })
+      if (recordsCurrentCopies) {
+        await untilReady(one.coordinator)
+        expect(await site.changedResponses()).toEqual([])
+      }
+
+      const { other: port, store2: storePort } = site.ports
+      await serve(site, { ...shared, directory: site.at('two'), port, storePort })
       await untilReady(one.coordinator)
+      await untilDisksAreEqual(site)
       expect(await site.changedResponses()).toEqual([])
-    }
-
-    const { other: port, store2: storePort } = site.ports
-    await serve(site, { ...shared, directory: site.at('two'), port, storePort })
-    await untilReady(one.coordinator)
-    await untilDisksAreEqual(site)
-    expect(await site.changedResponses()).toEqual([])
-    await expectEvents(site, received)
-    expectMigratedStores(site, volumes)
-  })
+      await expectEvents(site, received)
+      expectMigratedStores(site, volumes)
+    })
 })
 
 /** The limit only guards against a hang. */
