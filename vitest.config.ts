@@ -1,8 +1,6 @@
 // Each project is a stage of a test command, and the stages run one after the other. tools/testing/README.md says which command runs what.
 import { execFileSync } from 'node:child_process'
-import { join } from 'node:path'
 import { defaultExclude, defineConfig, type TestUserConfig } from 'vitest/config'
-import { optimiseLater } from './tools/setup/optimise-later.cjs'
 import { catalogue } from './tools/setup/programs.mjs'
 import { internalEntries, sourceOf } from './tools/setup/workspace.mjs'
 import { FileOrder } from './tools/testing/file-order.js'
@@ -26,9 +24,7 @@ const { BACKPACK_TEST_SEED: chosenSeed, BACKPACK_CI_RECORD: recordFolder } = pro
 const record = recordFolder ? new RunRecord({ root: process.cwd(), folder: recordFolder }) : undefined
 const passedEarlier = record?.passedEarlier ?? []
 
-optimiseLater()
-const optimiseLaterFile = join(import.meta.dirname, 'tools/setup/optimise-later.cjs')
-/** Saves CPU time in the workers and in the processes that they start. The other stages run V8 as users do. */
+/** Saves CPU time in the workers. The other stages run V8 as users do. */
 const tunedV8 = {
   // A worker returns to the same code after minutes, and has no spare core for its garbage collector.
   execArgv: [
@@ -36,11 +32,10 @@ const tunedV8 = {
     '--no-parallel-scavenge',
     '--min-semi-space-size=32',
     '--max-semi-space-size=32',
+    // Otherwise V8 collects the whole heap, with all loaded sources, after every 64 MB of buffers.
+    '--external-memory-accounted-in-global-limit',
+    '--initial-old-space-size=512',
   ],
-  env: {
-    BACKPACK_TEST_SEED: chosenSeed ?? '1',
-    NODE_OPTIONS: `--require ${JSON.stringify(optimiseLaterFile)} ${process.env['NODE_OPTIONS'] ?? ''}`,
-  },
 }
 
 /** The mutation tests use these settings too. Timeouts only end tests that hang. */

@@ -4,7 +4,6 @@
 import { copyFileSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { workspaceRoot } from '../setup/commands.mjs'
-import { optimiseLater } from '../setup/optimise-later.cjs'
 import { readManifest } from '../setup/workspace.mjs'
 import { bundleDeclarations } from './bundle-declarations.mjs'
 import { directImports } from './direct-imports.mjs'
@@ -32,7 +31,6 @@ const requireForBundled =
  * @returns {import('tsup').Options}
  */
 export function tsupPreset(entry, buildMore) {
-  optimiseLater()
   const { name, dependencies, optionalDependencies, private: isPrivate = false } = readManifest('.')
   const imported = [name, neverInstalled, ...Object.keys({ ...dependencies, ...optionalDependencies })]
   return {

@@ -25,6 +25,8 @@ export async function setup(project: TestProject): Promise<() => void> {
   // It is also removed when the run is killed.
   const scratch = new TemporaryDirectory()
   process.env['TMPDIR'] = scratch.path
+  // Each start of a server or command then loads its code faster. The gate starts them as users do.
+  if (!isRelease) process.env['NODE_COMPILE_CACHE'] = join(scratch.path, 'compile-cache')
   process.env['BACKPACK_UNTAGGED'] = writeUntaggedCommands()
   return () => scratch.remove()
 }

@@ -51,5 +51,7 @@ export async function runHosted(
 }
 
 function startHost(): LineProcess {
-  return new LineProcess(process.execPath, [join(import.meta.dirname, 'command-host-process.mjs')])
+  // The host lives long, and the buffers of its commands would cause many collections of the whole heap.
+  const flags = ['--external-memory-accounted-in-global-limit', '--initial-old-space-size=128']
+  return new LineProcess(process.execPath, [...flags, join(import.meta.dirname, 'command-host-process.mjs')])
 }

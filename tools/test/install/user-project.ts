@@ -37,7 +37,9 @@ export class UserProject {
     // Leaves out what npm tells the scripts that it runs, such as these tests. The caches are removed with the project.
     const inherited = Object.entries(process.env).filter(
       ([name]) =>
-        !/^(npm_|AWS_|BACKPACK_(?!LIMIT_WARNINGS$)|INIT_CWD|NODE_ENV|NODE_OPTIONS|NODE_PATH)/i.test(name),
+        !/^(npm_|AWS_|BACKPACK_(?!LIMIT_WARNINGS$)|INIT_CWD|NODE_(COMPILE_CACHE|ENV|OPTIONS|PATH))/i.test(
+          name,
+        ),
     )
     this.#env = {
       ...Object.fromEntries(inherited),

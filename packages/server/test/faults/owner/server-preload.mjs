@@ -7,7 +7,6 @@ import { syncBuiltinESMExports } from 'node:module'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { pathToFileURL } from 'node:url'
-import { setFlagsFromString } from 'node:v8'
 
 /** The interval between evaluations of alarms stays, because it keeps a short stall of a busy machine from sending an alert. */
 const limits = {
@@ -26,9 +25,6 @@ const limits = {
 /** Decided at each start, because the server that runs when the marker appears must still be able to stop. */
 let hasHangingJob = false
 
-// These processes serve too few requests to gain from the optimising compilers, which would take a quarter of their CPU time.
-setFlagsFromString('--no-opt')
-setFlagsFromString('--liftoff-only')
 // The workers of the name indexes start faster without the preloads.
 delete process.env['NODE_OPTIONS']
 simulateHangingJob()
