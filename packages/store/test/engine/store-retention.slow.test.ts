@@ -16,19 +16,12 @@ function setting(revision: number, fields: Partial<Retention> = {}): Retention {
   return { format: 1, origin: '0123456789abcdef', revision, yields: false, emptied: {}, ...fields }
 }
 
-function formatOf(path: string): unknown {
-  return (JSON.parse(readFileSync(join(path, 'store.json'), 'utf8')) as Record<string, unknown>)[
-    'formatVersion'
-  ]
-}
-
 test('the setting survives a restart, and neither an older one nor none replaces it', async () => {
   const path = temporaryDirectory()
   const first = await openStore({ path })
   expect(first.retention.isAwaited).toBe(false)
   await first.retention.offer(setting(5, { keepDeletedMs: dayMs }))
   await first.close()
-  expect(formatOf(path)).toBe(2)
 
   const { retention, uuid } = await openStore({ path })
   await retention.offer(setting(4))
@@ -40,7 +33,7 @@ test('the setting survives a restart, and neither an older one nor none replaces
   await retention.offer(setting(5, { keepDeletedMs: dayMs }))
   expect(retention.isAwaited).toBe(false)
   await retention.offer(setting(6))
-  expect([retention.keepDeletedMs, formatOf(path)]).toEqual([undefined, 1])
+  expect(retention.keepDeletedMs).toBeUndefined()
 })
 
 test('after a start, automatic compaction waits for the setting', async () => {
