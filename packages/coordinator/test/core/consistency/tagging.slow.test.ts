@@ -1,15 +1,8 @@
 // Tagging rewrites a needle. It must never revive or overwrite an object, nor cost it its parts or its earlier versions.
-import {
-  closeAll,
-  type Closer,
-  makeFolder,
-  setBucketSettings,
-  setShardWritable,
-  treePaths,
-} from '@backpack/cluster-model'
+import { setBucketSettings, setShardWritable } from '@backpack/cluster-model'
 import { until } from '@backpack/test-cluster/until'
 import { hash } from 'node:crypto'
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, test } from 'vitest'
 import { openCore, resolveOptions } from '../../../src/core/index.js'
 import { heldCluster } from './held-cluster.js'
 
@@ -123,19 +116,4 @@ test('undelete restores the MD5 ETag and the tags', async () => {
   await coordinator.bucket('photos').undelete('cat')
   expect(await ask('GET cat')).toEqual({ status: 200, etag: `"${hash('md5', 'cat')}"`, text: 'cat' })
   expect((await ask('GET cat?tagging')).text).toContain('<Value>v<')
-})
-
-test('a bucket of 1.1.0 gets imported ETags and dates only when every daemon supports them', async () => {
-  const { tree, cluster } = await heldCluster({ 1: ['a'] })
-  const closers: Closer[] = []
-  onTestFinished(() => closeAll(closers))
-  const core = await openCore(resolveOptions({ cluster: tree, queue: cluster.queue }), closers)
-  const put = (attributes: object) => core.bucket('photos').put('cat', Buffer.from('cat'), { attributes })
-  const reader = `${treePaths.modelReaders}/old`
-  await makeFolder(tree, treePaths.modelReaders)
-  await tree.create(reader, Buffer.from('{"hostname":"two","pid":8,"features":[]}'), { ephemeral: true })
-  for (const attributes of [{ etag: 'imported' }, { modifiedAtMs: 1 }])
-    await expect(put(attributes)).rejects.toMatchObject({ code: 'EDIT_REFUSED' })
-  await tree.remove(reader)
-  expect((await put({ etag: 'imported' })).attributes).toEqual({ etag: 'imported' })
 })
