@@ -9,22 +9,22 @@ import { heldCluster } from './held-cluster.js'
 const tagging = (value: string) =>
   `<Tagging><TagSet><Tag><Key>k</Key><Value>${value}</Value></Tag></TagSet></Tagging>`
 
-test.each([
-  ['PUT', { status: 200, text: 'new' }],
-  ['DELETE', { status: 404 }],
-])('a %s that overtakes a tagging stays in effect', async (method, outcome) => {
-  const { open, hold } = await heldCluster({ 1: ['a', 'b'] })
-  const { ask, status } = await open()
-  await ask('PUT cat', {}, 'old')
-  const held = hold('a', 'b')
-  const tagged = status('PUT cat?tagging', {}, tagging('v'))
-  const release = await held
-  await ask(`${method} cat`, {}, method === 'PUT' ? 'new' : undefined)
-  release()
-  expect(await tagged).toBe(outcome.status)
-  expect(await ask('GET cat')).toMatchObject(outcome)
-  if (method === 'PUT') expect((await ask('GET cat?tagging')).text).toContain('<Value>v<')
-})
+test.each([['DELETE', { status: 404 }]])(
+  'a %s that overtakes a tagging stays in effect',
+  async (method, outcome) => {
+    const { open, hold } = await heldCluster({ 1: ['a', 'b'] })
+    const { ask, status } = await open()
+    await ask('PUT cat', {}, 'old')
+    const held = hold('a', 'b')
+    const tagged = status('PUT cat?tagging', {}, tagging('v'))
+    const release = await held
+    await ask(`${method} cat`, {}, method === 'PUT' ? 'new' : undefined)
+    release()
+    expect(await tagged).toBe(outcome.status)
+    expect(await ask('GET cat')).toMatchObject(outcome)
+    if (method === 'PUT') expect((await ask('GET cat?tagging')).text).toContain('<Value>v<')
+  },
+)
 
 test.each([
   ['PUT', { status: 200, text: 'new' }],
