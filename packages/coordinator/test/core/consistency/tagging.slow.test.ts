@@ -3,7 +3,6 @@ import { setBucketSettings, setShardWritable } from '@backpack/cluster-model'
 import { until } from '@backpack/test-cluster/until'
 import { hash } from 'node:crypto'
 import { expect, test } from 'vitest'
-import { openCore, resolveOptions } from '../../../src/core/index.js'
 import { heldCluster } from './held-cluster.js'
 
 const tagging = (value: string) =>
