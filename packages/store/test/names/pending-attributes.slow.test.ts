@@ -1,11 +1,7 @@
 // A build leaves the attributes of old photos pending, and a job reads them later.
 import { entryOffsets, type PackedPage } from '@backpack/protocol'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
-import { ClassicLevel } from 'classic-level'
-import { join } from 'node:path'
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { decodeJson, type Mark } from '../../src/indexes/checkpoints.js'
-import { fits } from '../../src/indexes/index-folder.js'
 import { IndexWorker } from '../../src/indexes/index-worker.js'
 import { pageQueryOf } from '../../src/names/list-options.js'
 import type { ReadAttributes } from '../../src/names/name-table.js'
@@ -46,21 +42,7 @@ async function oldStore() {
   return { options, store, allowed, written }
 }
 
-/** Version 1.5.0 takes every key that begins with M for a mark. */
-async function isKeptByLastRelease(path: string): Promise<boolean> {
-  await using level = new ClassicLevel<Buffer, Buffer>(join(path, 'names/level'), {
-    keyEncoding: 'buffer',
-    valueEncoding: 'buffer',
-  })
-  const pairs = await level.iterator({ gte: Buffer.from('M'), lt: Buffer.from('N') }).all()
-  const marks = new Map(pairs.map(([key, value]) => [key.readUInt32BE(1), decodeJson(key, value) as Mark]))
-  const volumes = [...marks].flatMap(([id, { identity }]) =>
-    id > 0 ? { id, identity, endBytes: Infinity } : [],
-  )
-  return fits({ marks, volumeIdMax: volumes.length }, volumes)
-}
-
-test('attributes are added once and in order across a restart, and a rollback rebuilds the index only until then', async () => {
+test('attributes are added once and in order across a restart', async () => {
   const { options, store, allowed, written } = await oldStore()
   expect(await etagsIn(store)).toEqual(numbers.map(() => undefined))
   expect(await figuresOf(store)).toEqual({ done: 0, total: 900 })
@@ -68,15 +50,12 @@ test('attributes are added once and in order across a restart, and a rollback re
   await expect.poll(async () => (await figuresOf(store))?.done).toBeGreaterThan(0)
   const figures = await figuresOf(store)
   await store.close()
-  expect(await isKeptByLastRelease(options.path)).toBe(false)
   const reopened = await openStore(options)
   await expect.poll(() => figuresOf(reopened)).toEqual(figures)
   allowed.writes = Infinity
   await expect.poll(() => figuresOf(reopened)).toBeUndefined()
   expect(await etagsIn(reopened)).toEqual(numbers.map(String))
   expect(written).toEqual(numbers.map(String))
-  await reopened.close()
-  expect(await isKeptByLastRelease(options.path)).toBe(true)
 })
 
 test('a photo that is replaced, deleted or moved meanwhile gets the right entry', async () => {

@@ -70,5 +70,5 @@ test('connections have the same limit as on the other listeners', async () => {
   connection.write(head('PUT /photos/a', 'Content-Length: 4\r\nExpect: 100-continue\r\n'))
   await connection.read()
   expect(await outcome('GET /photos')).toBe('503')
-  expect(await metrics()).toContain('_connections_refused 1\n')
+  expect(await metrics()).toContain('_connections_refused_total 1\n')
 })
