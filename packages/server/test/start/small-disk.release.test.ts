@@ -15,7 +15,7 @@ const patiently = { timeout: 180_000, interval: 200 }
 
 /** Fills a server on the smallest supported disk until it refuses a photo. */
 async function filled(directory: string, store: StoreSettings = {}) {
-  const server = await started({ directory, store })
+  const server = await started({ directory, store: { keepDeletedMs: 0, ...store } })
   const photo = randomBytes(250_000)
   let stored = 0
   const critical = async () => {

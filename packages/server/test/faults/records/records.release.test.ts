@@ -1,3 +1,5 @@
+// @module-tag redis
+// @module-tag zookeeper
 import { sharedServers } from '@backpack/test-cluster/shared-servers'
 import { test } from 'vitest'
 import { play } from './play.js'
