@@ -176,7 +176,7 @@ function checkRegistryHosts(file) {
   if (npmLockfile.test(file.path)) {
     return grep(file, /"resolved":/, () => 'the lockfile names where a package came from')
   }
-  const host = /\bregistry\.[a-z0-9-]+\.[a-z]+|\bnpm\.pkg\.github\b|^\s*(@[\w-]+:)?registry\s*=/i
+  const host = /\bregistry\.(?!test\.ts)[a-z0-9-]+\.[a-z]+|\bnpm\.pkg\.github\b|^\s*(@[\w-]+:)?registry\s*=/i
   return grep(file, host, () => 'no registry addresses: they belong to the machine')
 }
 
