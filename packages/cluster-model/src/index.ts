@@ -283,7 +283,6 @@ export {
 } from './copies/disk-records.js'
 export {
   copyEntryOf,
-  keepsCopyRecord,
   requiredStoresOf,
   type ShardCopies,
   shardCopiesOf,

@@ -58,8 +58,7 @@ async function requireSettled(
 ): Promise<true> {
   const stored = await model.readCluster(tree)
   const hasReplicator = stored.daemons.some(({ kind }) => kind === 'replicator')
-  const keepsRecord = model.keepsCopyRecord(stored)
-  const copies = keepsRecord ? await model.readCopyRecord(tree) : undefined
+  const copies = await model.readCopyRecord(tree)
   const snapshot = coordinator?.snapshot ?? stored
   // The loop would skip a store that was just added.
   if (storesOf(snapshot) !== storesOf(stored)) throw new Error('The coordinator has an earlier configuration')
@@ -76,7 +75,7 @@ async function requireSettled(
       const { run } = (await client.getJson(node, '/-/lineage')) as { run: string }
       const record = await model.readIfValid(tree, `${model.treePaths.lineage}/${id}`, model.epochRecordCodec)
       if (record?.run !== run || record.problem !== undefined) throw new Error(`Store ${id} is not compared`)
-      if (copies !== undefined && model.copyEntryOf(copies, shard, node)?.state !== 'current')
+      if (model.copyEntryOf(copies, shard, node)?.state !== 'current')
         throw new Error(`Store ${id} is not current`)
     }
   }

@@ -1,5 +1,5 @@
 // What the record of current copies says about one shard of the configuration. Pure.
-import type { ClusterSnapshot, ServerNode, Shard } from '../cluster-snapshot.js'
+import type { ServerNode, Shard } from '../cluster-snapshot.js'
 import type { CopyEntry, CopyRecord } from './copy-record.js'
 
 export interface ShardCopies {
@@ -9,13 +9,6 @@ export interface ShardCopies {
   readonly behind: readonly ServerNode[]
   /** The nodes that were current until the owner promoted a sibling, and have not been merged since. */
   readonly unmerged: readonly ServerNode[]
-}
-
-/** Only `backpack start` keeps the record. A cluster of separate daemons has none. */
-export function keepsCopyRecord({ servers }: Pick<ClusterSnapshot, 'servers'>): boolean {
-  for (const { machine, localDirectory } of servers.values())
-    if (machine !== undefined || localDirectory !== undefined) return true
-  return false
 }
 
 /** Undefined if the record has no entry for this very store. */

@@ -1,11 +1,10 @@
-// Keeps the record of current copies for `backpack start`. It makes nodes current as soon as they provably have every acknowledged write,
+// Keeps the record of current copies. It makes nodes current as soon as they provably have every acknowledged write,
 // and removes entries that no longer hold. It rests while all nodes are current. See docs/design/protocol.md#becoming-current-again.
 import {
   changeCopyRecord,
   type ClusterSnapshot,
   type ClusterWatch,
   type CopyRecord,
-  keepsCopyRecord,
   planRemovals,
   type QueueFigures,
   readCluster,
@@ -107,7 +106,7 @@ export class CopyKeeper {
 
   /** Call it when a node has become available. */
   checkSoon(): void {
-    if (keepsCopyRecord(this.#context.watch.snapshot)) this.#job.runWithin(0)
+    this.#job.runWithin(0)
   }
 
   needsRepair(shardId: string): boolean {
@@ -116,9 +115,8 @@ export class CopyKeeper {
 
   /** Call it before a repair of all versions. A failure only delays the nodes. */
   async beginRepair(shard: Shard, epochs: ShardEpochs): Promise<RepairJoin | undefined> {
-    const { tree, watch } = this.#context
+    const { tree } = this.#context
     this.#toRepair.delete(shard.id)
-    if (!keepsCopyRecord(watch.snapshot)) return undefined
     return this.#attempt(async (signal) => {
       const planned = await readCopyRecord(tree)
       const join = joinOf(planned, shard)
@@ -144,8 +142,8 @@ export class CopyKeeper {
 
   async #run(): Promise<void> {
     const { tree, watch } = this.#context
-    this.#hasWork = keepsCopyRecord(watch.snapshot)
-    if (!this.#hasWork) return
+    // A run that fails is repeated.
+    this.#hasWork = true
     const planned = await changeCopyRecord(tree, (record) => this.#planRemovals(record))
     const joins = [...watch.snapshot.shards.values()].flatMap((shard) => this.#possibleJoins(planned, shard))
     for (const id of this.#lags.keys())
@@ -227,9 +225,11 @@ export class CopyKeeper {
    * that are still queued may be on a Redis server that fails together with the source.
    */
   async #sendGaps({ nodes, sources }: Join, { stores }: CopyRecord, signal: AbortSignal): Promise<void> {
+    // The queue of one server is on the same disk as its record.
+    if (this.#context.watch.snapshot.setup === 'server') return
     for (const node of nodes) {
       const sinceMs = stores[node.id]?.sinceMs
-      if (sinceMs === undefined || node.machine === undefined) continue
+      if (sinceMs === undefined) continue
       const figures = await this.#figures()
       if (figures !== undefined && figures.serversUp === figures.servers && tasksFor(node, figures) === 0)
         continue

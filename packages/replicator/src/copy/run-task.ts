@@ -1,7 +1,7 @@
 // Runs one task, from the model to its result. Used for tasks of both the queue and repairs. A task of the queue is only a hint,
 // because anyone who can write to the queue's Redis can forge one, and the replicator signs the resulting requests. So the
 // model determines which nodes are queried, and these nodes determine what is copied or deleted.
-import { keepsCopyRecord, type Task } from '@backpack/cluster-model'
+import type { Task } from '@backpack/cluster-model'
 import { codeOf, messageOf, storedNameOfTarget, pathOfName } from '@backpack/protocol'
 import type { CopyContext } from './copy-context.js'
 import { copyBlob } from './copy-blob.js'
@@ -62,7 +62,6 @@ async function judgeWrite(
 ): Promise<'given-up' | 'undecided' | 'wanted'> {
   const { from, to, version } = task
   const { snapshot } = model
-  if (!keepsCopyRecord(snapshot)) return 'wanted'
   const stores = (await model.copyRecord())?.stores
   if (
     stores === undefined ||

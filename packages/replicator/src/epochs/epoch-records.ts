@@ -15,11 +15,8 @@ const pathOf = (nodeId: string) => `${treePaths.lineage}/${nodeId}`
 
 export class EpochRecords {
   readonly #tree: ClusterTree
-  /** Whether there is a record of current copies. */
-  readonly #hasCopyRecord: () => boolean
 
-  constructor(tree: ClusterTree, hasCopyRecord = () => false) {
-    this.#hasCopyRecord = hasCopyRecord
+  constructor(tree: ClusterTree) {
     this.#tree = tree
   }
 
@@ -30,12 +27,12 @@ export class EpochRecords {
 
   /** Resolves when no coordinator takes the node for current any more. Throws the errors of the tree. */
   async noteLost(nodeId: string): Promise<void> {
-    if (this.#hasCopyRecord()) await reduceCopyRecord(this.#tree, (copies) => planLost(copies, [nodeId]))
+    await reduceCopyRecord(this.#tree, (copies) => planLost(copies, [nodeId]))
   }
 
   /** Whether the owner has made the node current. Throws the errors of the tree. */
   async isPromoted(nodeId: string): Promise<boolean> {
-    const entry = this.#hasCopyRecord() ? (await readCopyRecord(this.#tree)).stores[nodeId] : undefined
+    const entry = (await readCopyRecord(this.#tree)).stores[nodeId]
     return entry?.state === 'current' && entry.isPromoted === true
   }
 

@@ -3,7 +3,6 @@
 import type { Jobs, PeriodicJob } from '@backpack/system'
 import {
   keepNode,
-  keepsCopyRecord,
   markIncomplete,
   readIncomplete,
   type ReplicationQueue,
@@ -249,7 +248,7 @@ export class RepairLoop {
       copyTask,
       log,
       jobs,
-      records: new EpochRecords(tree, () => keepsCopyRecord(watch.snapshot)),
+      records: new EpochRecords(tree),
       shardOf: (nodeId) =>
         [...watch.snapshot.shards.values()].find((shard) => shard.nodes.some(({ id }) => id === nodeId))?.id,
       onBack: () => {

@@ -2,7 +2,6 @@
 import {
   copyEntryOf,
   type CopyRecord,
-  keepsCopyRecord,
   type NamedStores,
   nameOfStore,
   type ServerNode,
@@ -26,13 +25,13 @@ const codesOfLack: readonly AlarmCode[] = [
 /** `others` are the alarms of the nodes. */
 export function alarmsOfCopies(facts: ClusterFacts, others: readonly RaisedAlarm[]): RaisedAlarm[] {
   const { model, copyRecord } = facts
-  if (copyRecord === undefined || !keepsCopyRecord(model)) return []
+  if (copyRecord === undefined) return []
   const isReported = ({ id }: ServerNode) =>
     others.some(({ code, node }) => node === id && codesOfLack.includes(code))
   const isUp = ({ id }: ServerNode) => facts.node(id).isUp
   return [...model.shards.values()].flatMap((shard) => {
     const copies = shardCopiesOf(copyRecord, shard)
-    if (copies === undefined) return shard.nodes.some(isReported) ? [] : alarmsBeforeRecord(shard, facts)
+    if (copies === undefined) return shard.nodes.some(isReported) ? [] : alarmsBeforeRecord(shard)
     return copies.behind.flatMap((node) => {
       const { sinceMs, isUnmerged } = copyEntryOf(copyRecord, shard, node) ?? {}
       const lag = describeLag(model, copyRecord, { shard, node })
@@ -63,10 +62,7 @@ export function describeLag(
     : `${name} has missed writes since ${formatTime(sinceMs)}`
 }
 
-/** The record cannot begin during an upgrade, which has an alarm of its own. */
-function alarmsBeforeRecord({ id, nodes, isWaiting }: Shard, { machines }: ClusterFacts): RaisedAlarm[] {
-  const records = nodes.flatMap(({ machine }) => machines?.get(machine?.id ?? '') ?? [])
-  const isUpgrading = records.some(({ keepsCopies }) => keepsCopies !== true)
-  if (nodes.length < 2 || isWaiting || isUpgrading) return []
+function alarmsBeforeRecord({ id, nodes, isWaiting }: Shard): RaisedAlarm[] {
+  if (nodes.length < 2 || isWaiting) return []
   return [raise('NODE_NEW', `The copies of shard ${id} are not yet recorded as current`, { shard: id })]
 }

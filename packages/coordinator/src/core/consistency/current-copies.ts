@@ -10,7 +10,6 @@ import {
   copyLeaseMsOf,
   type CopyRecord,
   emptyCopyRecord,
-  keepsCopyRecord,
   readCopyRecord,
   readIncomplete,
   readLatestCopyRecord,
@@ -68,15 +67,15 @@ export class CurrentCopies {
       failure: 'the record of current copies cannot be read',
       waitMs: () => (this.#isReadDue ? retryMs : undefined),
       run: async () => {
-        this.#isReadDue = this.isKept
-        if (this.isKept) await this.#adopt(() => readCopyRecord(tree))
+        this.#isReadDue = true
+        await this.#adopt(() => readCopyRecord(tree))
         this.#isReadDue = false
       },
     })
     this.#stopWatching = [
       tree.watchNode(treePaths.currentCopies, () => void this.#job.runNow()),
       watch.onChange(({ modelVersion = -1 }) => {
-        if (modelVersion !== this.#modelVersion && this.isKept) void this.#job.runNow()
+        if (modelVersion !== this.#modelVersion) void this.#job.runNow()
       }),
     ]
   }
@@ -86,11 +85,6 @@ export class CurrentCopies {
     const copies = new CurrentCopies(context)
     await copies.#job.runNow()
     return copies
-  }
-
-  /** False for separate daemons. */
-  get isKept(): boolean {
-    return keepsCopyRecord(this.#context.watch.snapshot)
   }
 
   get openForMs(): number {
@@ -106,7 +100,7 @@ export class CurrentCopies {
   of(shard: Shard): ShardCopies | undefined {
     let known = this.#byShard.get(shard)
     if (known === undefined) {
-      known = { copies: this.isKept ? shardCopiesOf(this.#record, shard) : undefined }
+      known = { copies: shardCopiesOf(this.#record, shard) }
       this.#byShard.set(shard, known)
     }
     return known.copies
@@ -125,7 +119,7 @@ export class CurrentCopies {
   async latest(): Promise<CopyRecord> {
     const calledAtMs = this.#nowMs()
     // A renewal that is in flight may have begun too early. The one after it has not.
-    while (this.isKept && this.#leaseUntilMs < calledAtMs) await this.#share('lease', () => this.#renew())
+    while (this.#leaseUntilMs < calledAtMs) await this.#share('lease', () => this.#renew())
     return this.#record
   }
 
@@ -145,7 +139,6 @@ export class CurrentCopies {
     responded: readonly ServerNode[],
     before: CopyRecord,
   ): Promise<boolean | undefined> {
-    if (!this.isKept) return undefined
     await this.#recent()
     const isRecordNeeded =
       this.of(shard) === undefined
@@ -161,7 +154,7 @@ export class CurrentCopies {
   /** For a shard to which the record does not apply: whether the node has missed a write that none of `responded` may have. */
   lacksWrites(shard: Shard, node: ServerNode, responded: readonly ServerNode[], before: CopyRecord): boolean {
     const ahead = [before, this.#record].flatMap((record) => siblingsAheadOf(record, shard, node))
-    return this.isKept && ahead.some(({ id }) => !includes(responded, id))
+    return ahead.some(({ id }) => !includes(responded, id))
   }
 
   /**
@@ -169,7 +162,6 @@ export class CurrentCopies {
    * when no coordinator relies on the others any more. Throws NODES_AWAY if no holder is current, or the record cannot be changed.
    */
   async recordHolders(shard: Shard, holders: readonly ServerNode[]): Promise<void> {
-    if (!this.isKept) return
     await this.#recent()
     const key = `change ${shard.id} ${holders
       .map(({ id }) => id)

@@ -11,11 +11,9 @@ import {
   treePaths,
 } from '@backpack/cluster-model'
 import { ClusterError, msOfVersion } from '@backpack/protocol'
-import { type Jobs, type PeriodicJob, sleep, within } from '@backpack/system'
+import { type Jobs, type PeriodicJob, sleep } from '@backpack/system'
 
 const retryMs = 1_000
-/** A write waits this long for the record, and not at all while the tree is known to be slow or unreachable. */
-const waitMsMax = 1_000
 
 export class IncompleteShards {
   readonly #tree: ClusterTree
@@ -53,17 +51,9 @@ export class IncompleteShards {
   }
 
   /**
-   * Call it after the change is stored elsewhere, and before it is acknowledged. Concurrent calls share their requests to the tree. If
-   * the tree is unreachable, it resolves anyway, and the record is written later. Never rejects.
+   * Call it after the change is stored elsewhere, and before it is acknowledged. Resolves when CurrentCopies.isIncomplete() says so on
+   * every coordinator. Concurrent calls share their requests to the tree. Throws NODES_AWAY and TREE_AWAY, and then writes the record later.
    */
-  async noteMissed(shardId: string, version: string): Promise<void> {
-    this.#note(shardId, version)
-    if (this.#isTreeLate) return this.#job.runWithin(retryMs)
-    const synced = this.#job.runNow().then(() => true)
-    if ((await within(waitMsMax, synced)) === undefined) this.#isTreeLate = true
-  }
-
-  /** Like noteMissed(), but resolves only when CurrentCopies.isIncomplete() says so on every coordinator. Throws NODES_AWAY and TREE_AWAY. */
   async recordMissed(shardId: string, version: string): Promise<void> {
     this.#note(shardId, version)
     try {

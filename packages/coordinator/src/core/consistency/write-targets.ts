@@ -33,7 +33,7 @@ export function nodesToAwait(
 ): readonly ServerNode[] {
   const current = currentCopies.of(shard)?.current.filter(isUp) ?? []
   if (tree.state !== 'connected') {
-    const isUncompared = currentCopies.isKept && currentCopies.of(shard) === undefined
+    const isUncompared = currentCopies.of(shard) === undefined
     return shard.nodes.filter((node) => isUp(node) && (isUncompared || currentCopies.isRequired(node)))
   }
   return current.length === 1 ? current : []

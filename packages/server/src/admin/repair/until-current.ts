@@ -1,11 +1,5 @@
 // A replicator records a store as current only after its repair. Until then, no other machine may be stopped.
-import {
-  type ClusterTree,
-  copyEntryOf,
-  keepsCopyRecord,
-  readCluster,
-  readLatestCopyRecord,
-} from '@backpack/cluster-model'
+import { type ClusterTree, copyEntryOf, readCluster, readLatestCopyRecord } from '@backpack/cluster-model'
 import { CliError, showName } from '@backpack/command-line'
 import { describeLag } from '@backpack/coordinator/core'
 import { pollUntil } from '@backpack/system'
@@ -21,7 +15,6 @@ export async function untilCurrent(
   let lags: string[] = []
   const areCurrent = async () => {
     const model = await readCluster(tree)
-    if (!keepsCopyRecord(model)) return true
     const record = await readLatestCopyRecord(tree)
     lags = [...model.shards.values()]
       .filter(({ id, nodes, isWaiting }) => shardIds.includes(id) && nodes.length > 1 && !isWaiting)

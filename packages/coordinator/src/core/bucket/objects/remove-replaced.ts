@@ -45,9 +45,7 @@ export async function removeOlderCopies(
     const results = await Promise.all(queried.map((node) => deleteAt(context, node, path, version)))
     const left = shard.nodes.filter((node) => results[queried.indexOf(node)] === undefined)
     if (left.length === shard.nodes.length)
-      await (context.currentCopies.isKept
-        ? context.incompleteShards.recordMissed(shard.id, winner.version)
-        : context.incompleteShards.noteMissed(shard.id, winner.version))
+      await context.incompleteShards.recordMissed(shard.id, winner.version)
     if (left.length > 0)
       await queueDeletes(context, {
         shardId: shard.id,
