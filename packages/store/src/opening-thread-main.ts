@@ -37,7 +37,7 @@ function verifiedLogsOf(volumes: VolumeSet, reports: readonly RecoveryReport[]):
   const logs = new Map<number, VerifiedLog>()
   for (const { volumeId, adopted, tornBytes, damagedRegions, indexRewritten } of reports) {
     const { file, index } = volumes.get(volumeId) as Volume
-    if (indexRewritten || index.isDamaged) continue
+    if (indexRewritten) continue
     if (adopted + tornBytes + damagedRegions + index.markers.count > 0) continue
     logs.set(volumeId, {
       validBytes: index.sizeBytes,

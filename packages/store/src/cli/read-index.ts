@@ -25,11 +25,13 @@ export function readIndex(path: string): AsyncGenerator<IndexRecord, void, undef
 async function* recordsOfLog(path: string): AsyncGenerator<IndexRecord, void, undefined> {
   const file = await nodeDiskFiles.open(path, 'r')
   try {
-    const { superblock, tornBytes } = await surveyIndex(file)
+    const { superblock, tornBytes, brokenInside } = await surveyIndex(file)
     if (superblock === undefined) {
       throw new CliError(`${path}: is not a valid index log; dump the volume beside it instead`)
     }
     yield* readRecords(file, Number.POSITIVE_INFINITY)
+    if (brokenInside)
+      throw new CliError(`${path}: is damaged after these records; dump the volume beside it instead`)
     if (tornBytes > 0) printNote(`Warning: ${path} ends with ${tornBytes} bytes that are not valid records`)
   } finally {
     await file.close()

@@ -134,11 +134,6 @@ async function* namesInLog(
       }
       yield names
     }
-    // A damaged log ends early without an error.
-    if (volume.index.isDamaged) {
-      const message = `The index log of volume ${volume.id} is damaged. The next start of the store rebuilds it`
-      throw new StoreError('READ_FAILED', message)
-    }
   } while (neededBytes >= nextBytes)
 }
 

@@ -1,7 +1,7 @@
 // Reads the index logs of a store from the position that an index has reached, and adds their records to it.
 import { join } from 'node:path'
 import { nodeDiskFiles } from '../engine/disk/disk-files.js'
-import { IndexLogReader } from '../engine/volume/index-log-reader.js'
+import { damagedLogError, IndexLogReader } from '../engine/volume/index-log-reader.js'
 import { indexFileName } from '../engine/volume/volume-file.js'
 import type { KnownVolume } from './index-folder.js'
 import type { TableWriter, WorkFigures } from './index-kind.js'
@@ -55,8 +55,7 @@ export class LogFollower {
     try {
       const reader = await IndexLogReader.open(file)
       await reader.skip((_from, toBytes) => toBytes > knownBytes)
-      // The lengths of skipped blocks are not verified. A place beyond the end would hide all later records.
-      if (reader.validBytes > (await file.size())) throw damagedLogError(volumeId)
+      // If it has stopped at a damaged block, read() continues there and fails.
       this.#pass(volumeId, { atBytes: reader.validBytes, coversToBytes: reader.coversToBytes })
     } finally {
       await file.close()
@@ -149,6 +148,7 @@ export class LogFollower {
         this.#forgotten.set(volumeId, { atBytes: reader.validBytes, coversToBytes: reader.coversToBytes })
         if (performance.now() > untilMs) return false
       }
+      if (reader.validBytes < (this.#volumes.get(volumeId)?.logBytes ?? 0)) throw damagedLogError(volumeId)
     } finally {
       await file.close()
     }
@@ -171,8 +171,4 @@ export class LogFollower {
   #pathOf(volumeId: number): string {
     return join(this.#directory, indexFileName(volumeId))
   }
-}
-
-function damagedLogError(volumeId: number): Error {
-  return new Error(`The index log of volume ${volumeId} is damaged. The next start repairs it`)
 }

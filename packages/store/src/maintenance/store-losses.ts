@@ -143,7 +143,7 @@ export class StoreLosses {
     const { keyMap, state } = this.#context
     const throwIfStopped = () => state.requireReadable()
     throwIfStopped()
-    const context = { ...currentContext(keyMap), throwIfStopped }
+    const context = { ...currentContext(keyMap), throwIfStopped, acceptsDamagedLog: false }
     for await (const { cursor, places } of currentNeedles(context, volume, isWanted)) {
       for (const place of places) {
         cursor.at = place

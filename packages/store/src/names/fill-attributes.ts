@@ -55,7 +55,7 @@ export async function fillAttributes(context: FillContext): Promise<boolean> {
 }
 
 async function* batchesIn(
-  { id, index }: Volume,
+  { index }: Volume,
   { fromBytes, toBytes }: VolumeRange,
   { disk }: FillContext,
 ): AsyncGenerator<IndexRecord[], void, undefined> {
@@ -74,7 +74,6 @@ async function* batchesIn(
       if (batch.push(record) === perWrite.needles) yield batch.splice(0)
     }
   }
-  if (index.isDamaged) throw new Error(`The index log of volume ${id} is damaged. The next start repairs it`)
   yield batch
 }
 

@@ -51,12 +51,6 @@ export async function scanVolumes(
 export function contentsOf(volumes: VolumeSet): string {
   return volumes
     .all()
-    .map(({ id, file, index, damagedBytes }) => [
-      id,
-      file.committedBytes,
-      index.recordCount,
-      index.isDamaged,
-      damagedBytes,
-    ])
+    .map(({ id, file, index, damagedBytes }) => [id, file.committedBytes, index.recordCount, damagedBytes])
     .join(' ')
 }

@@ -122,7 +122,6 @@ export class VariantVolume {
       if (cursor.kind === needleKinds.derived) this.#enter(hashRecord(this.#hash, cursor), cursor, false)
     }
     await index.forEach(enter, id, undefined, window)
-    this.#requireIntactLog()
   }
 
   /** Yields the wanted records, a few or none at a time. Throws if the log is damaged. */
@@ -132,8 +131,6 @@ export class VariantVolume {
     let at = 0
     for await (const piece of this.volume.index.pieces(undefined, share)) {
       for (let { start, count: left } = piece; left > 0; left -= recordsAtOnce) {
-        // After a gap in the log, the numbers would be those of other records.
-        this.#requireIntactLog()
         const page: NumberedRecord[] = []
         start = cursor.visitAll({ ...piece, start, count: Math.min(left, recordsAtOnce) }, () => {
           if (isWanted(cursor, at)) page.push({ record: cursor.record(), at })
@@ -143,7 +140,6 @@ export class VariantVolume {
         if (slices.isOver) await slices.next()
       }
     }
-    this.#requireIntactLog()
   }
 
   /** Whether the table leads to this record. It does not if the volume has a later needle of the same variant. */
@@ -201,11 +197,6 @@ export class VariantVolume {
     await file.file.dataSync()
     file.syncedBytes = committedBytes
     await index.flush(committedBytes)
-  }
-
-  #requireIntactLog(): void {
-    const { index, id } = this.volume
-    if (index.isDamaged) throw new Error(`The index log of variant volume ${id} is damaged`)
   }
 
   /** Sizes the marks and the filter for so many records. */

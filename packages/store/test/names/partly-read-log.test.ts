@@ -63,6 +63,6 @@ test('a damaged length in the known part of a log is reported, and does not hide
   log[log.indexOf('IPBK', 4_000_000) + 11]! ^= 1
   writeFileSync(path, log)
   const { list, failures } = openKeeper(storePath, indexPath)
-  expect(await list(last)).toBeUndefined()
+  await expect(list(last)).rejects.toThrow('index log of volume 1 is damaged')
   await expect.poll(() => failures).toEqual([expect.stringContaining('index log of volume 1 is damaged')])
 })

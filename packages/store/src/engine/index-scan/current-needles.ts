@@ -1,7 +1,7 @@
 // Scans the index logs and finds the needles that the key map points to, or the others. It takes a few hundred records at a time, so
 // that other requests wait for only a few milliseconds.
 import { ThreadSlices } from '@backpack/system'
-import { IndexCursor } from '../volume/index-format.js'
+import { IndexCursor, type IndexPiece } from '../volume/index-format.js'
 import { readWindowBytes } from '../volume/index-log-reader.js'
 import type { KeyMap } from '../key-map/key-map.js'
 import type { DamagedNeedles } from '../volume/damaged-needles.js'
@@ -20,6 +20,8 @@ export interface CurrentNeedlesContext {
   readonly throwIfStopped: () => void
   /** For a scan that yields to clients. */
   readonly share?: DiskShare | undefined
+  /** The scan of a damaged log ends early instead of throwing READ_FAILED. It sets `index.isDamaged` either way. */
+  readonly acceptsDamagedLog?: boolean
 }
 
 /**
@@ -77,16 +79,17 @@ export async function* replacedNeedles(
 
 /** The wanted records, each with the key map entry for its name. */
 export async function* indexedNeedles(
-  { keyMap, throwIfStopped, share }: CurrentNeedlesContext,
+  context: CurrentNeedlesContext,
   volume: Volume,
   wanted: (cursor: IndexCursor) => boolean,
 ): AsyncGenerator<IndexedNeedles, void, undefined> {
+  const { keyMap, throwIfStopped } = context
   const cursor = new IndexCursor()
   cursor.volumeId = volume.id
   const slices = new ThreadSlices()
   const window = spareWindow ?? Buffer.allocUnsafeSlow(readWindowBytes)
   spareWindow = undefined
-  for await (const { format, bytes, start, count } of volume.index.pieces(undefined, share, window)) {
+  for await (const { format, bytes, start, count } of piecesOf(context, volume, window)) {
     let next = start
     for (let done = 0; done < count; done += recordsAtOnce) {
       throwIfStopped()
@@ -100,6 +103,18 @@ export async function* indexedNeedles(
     }
   }
   spareWindow = window
+}
+
+async function* piecesOf(
+  { share, acceptsDamagedLog = false }: CurrentNeedlesContext,
+  { index }: Volume,
+  window: Buffer,
+): AsyncGenerator<IndexPiece, void, undefined> {
+  try {
+    yield* index.pieces(undefined, share, window)
+  } catch (error) {
+    if (!acceptsDamagedLog || !index.isDamaged) throw error
+  }
 }
 
 async function lookUp(

@@ -330,11 +330,11 @@ async function continueIndex(
   if (index !== undefined && plan.index !== 'rewrite') {
     if (writable && plan.index === 'cut') await index.file.truncate(index.contents.validBytes)
     const { validBytes: sizeBytes, records: recordCount } = index.contents
-    return new IndexLog(index.file, { format: file.superblock.format, sizeBytes, recordCount }, index.markers)
+    return new IndexLog(index.file, file.superblock, { sizeBytes, recordCount }, index.markers)
   }
   const created = writable
     ? await IndexLog.create(files, path, file.superblock)
-    : new IndexLog(undefined, { format: file.superblock.format, sizeBytes: 0, recordCount: 0 })
+    : new IndexLog(undefined, file.superblock, { sizeBytes: 0, recordCount: 0 })
   try {
     if (writable) await files.syncDirectory(dirname(path))
   } catch (error) {

@@ -1,4 +1,5 @@
 // Reads an index log from its beginning, regardless of who writes to it.
+import { StoreError } from '../../errors.js'
 import type { DiskFile } from '../disk/disk-files.js'
 import { readAt, readFully } from '../disk/whole-io.js'
 import {
@@ -38,7 +39,7 @@ export interface BlockSelection {
   readonly endBytes?: number | undefined
   /** No further block is added to this many records. */
   readonly recordsMin?: number | undefined
-  /** Other blocks are left out, and are not verified. */
+  /** Other blocks are verified and left out. */
   readonly isWanted?: WantedRange | undefined
 }
 
@@ -60,14 +61,22 @@ export function sharedWindow(): Buffer {
   return Buffer.allocUnsafe(sharedWindowBytes)
 }
 
-/** Reads a log block by block. It stops at the first byte that is not valid. */
+export function damagedLogError(volumeId: number): StoreError {
+  const message = `The index log of volume ${volumeId} is damaged. The next start of the store rebuilds it`
+  return new StoreError('READ_FAILED', message)
+}
+
+/**
+ * Reads a log block by block. It stops at the first byte that is not valid, so a caller that knows the length of the log must compare
+ * `validBytes` with it. Skipped blocks are verified too, because a damaged length or offset in a header could skip wanted records.
+ */
 export class IndexLogReader {
   readonly #file: DiskFile
   #window: Buffer
   #view: DataView
   /** How much of the window was read. */
   #filledBytes = 0
-  /** Where `validBytes` is in the window. After a skipped block, that can be beyond its end. */
+  /** Where `validBytes` is in the window. */
   #at = 0
   /** The blocks of the window before this offset are valid. */
   #verifiedTo = 0
@@ -123,11 +132,11 @@ export class IndexLogReader {
     }
   }
 
-  /** Skips blocks as long as they have only needles for which `isWanted` returns false. They are not verified. */
+  /** Skips blocks as long as they have only needles for which `isWanted` returns false. */
   async skip(isWanted: WantedRange): Promise<void> {
     if (this.superblock === undefined) return
     while (true) {
-      const block = readBlockHeader(this.#view, this.#at, this.#filledBytes)
+      const block = this.#validBlock()
       if (block === 'incomplete' && (await this.#readMore())) continue
       if (typeof block !== 'object' || isWanted(this.coversToBytes, block.coversToBytes)) return
       this.#pass(block)
@@ -145,7 +154,7 @@ export class IndexLogReader {
     let count = 0
     let isIncomplete = false
     while (this.validBytes < endBytes) {
-      const block = readBlockHeader(this.#view, this.#at, this.#filledBytes)
+      const block = this.#validBlock()
       if (typeof block !== 'object') {
         isIncomplete = block === 'incomplete'
         break
@@ -154,8 +163,6 @@ export class IndexLogReader {
         this.#pass(block)
         continue
       }
-      isIncomplete = block.end > this.#filledBytes
-      if (isIncomplete || (block.end > this.#verifiedTo && !this.#verify(isWanted === undefined))) break
       if (start === 0) start = block.start
       else markGap(this.#view, end, block.start)
       end = block.end
@@ -167,14 +174,14 @@ export class IndexLogReader {
     return isIncomplete ? 'incomplete' : undefined
   }
 
-  /** Whether the next block is valid. It must be whole in the window. */
-  #verify(looksAhead: boolean): boolean {
-    if (looksAhead) {
-      const endBytes = Math.min(this.#filledBytes, this.#at + verifiedBytesMax)
-      this.#verifiedTo = verifyBlocks(this.#view, this.#at, endBytes)
-      if (this.#verifiedTo > this.#at) return true
-    }
-    return blockVerifies(this.#view, readBlockHeader(this.#view, this.#at, this.#filledBytes) as IndexBlock)
+  /** Returns the next block, 'incomplete' if the window lacks some of it, or undefined if it is not valid. */
+  #validBlock(): IndexBlock | 'incomplete' | undefined {
+    const block = readBlockHeader(this.#view, this.#at, this.#filledBytes)
+    if (typeof block !== 'object' || block.end <= this.#verifiedTo) return block
+    if (block.end > this.#filledBytes) return 'incomplete'
+    const endBytes = Math.min(this.#filledBytes, this.#at + verifiedBytesMax)
+    this.#verifiedTo = verifyBlocks(this.#view, this.#at, endBytes)
+    return this.#verifiedTo > this.#at || blockVerifies(this.#view, block) ? block : undefined
   }
 
   #pass({ end, coversToBytes, records }: IndexBlock): void {

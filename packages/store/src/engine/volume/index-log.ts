@@ -16,7 +16,7 @@ import {
   type IndexRecord,
   recordsOf,
 } from './index-format.js'
-import { IndexLogReader, type WantedRange } from './index-log-reader.js'
+import { damagedLogError, IndexLogReader, type WantedRange } from './index-log-reader.js'
 import { LossMarkers } from './loss-markers.js'
 
 const blockPayloadBytesMax = 1024 * 1024
@@ -32,6 +32,7 @@ export class IndexLog {
   /** Undefined if a directory is only read and its log cannot be used. Then the records are only held in memory. */
   #file: DiskFile | undefined
   readonly #format: VolumeFormat
+  readonly #volumeId: number
   #sizeBytes: number
   #pending: { bytes: Buffer; endBytes: number }[] = []
   #pendingBytes = 0
@@ -52,12 +53,14 @@ export class IndexLog {
   /** @internal */
   constructor(
     file: DiskFile | undefined,
-    { format, sizeBytes, recordCount }: { format: VolumeFormat; sizeBytes: number; recordCount: number },
+    { format, volumeId }: Pick<Superblock, 'format' | 'volumeId'>,
+    { sizeBytes, recordCount }: { sizeBytes: number; recordCount: number },
     markers = new LossMarkers(),
   ) {
     this.markers = markers
     this.#file = file
     this.#format = format
+    this.#volumeId = volumeId
     this.#sizeBytes = sizeBytes
     this.recordCount = recordCount
   }
@@ -68,7 +71,7 @@ export class IndexLog {
     const file = await files.open(path, 'wx+')
     try {
       await writeFully(file, [encodeIndexHeader(superblock)], 0)
-      return new IndexLog(file, { format: superblock.format, sizeBytes: indexHeaderBytes, recordCount: 0 })
+      return new IndexLog(file, superblock, { sizeBytes: indexHeaderBytes, recordCount: 0 })
     } catch (cause) {
       await file.close()
       await files.remove(path)
@@ -143,10 +146,7 @@ export class IndexLog {
     await files.remove(temporary)
     const file = await files.open(temporary, 'wx+')
     try {
-      if ((await copyIndex(old, file, change)) < this.#sizeBytes) {
-        this.isDamaged = true
-        throw new Error(`${path} is damaged`)
-      }
+      if ((await copyIndex(old, file, change)) < this.#sizeBytes) this.#failAsDamaged()
       await file.dataSync()
       await renameOverOpenLog(files, temporary, path)
     } catch (cause) {
@@ -169,6 +169,11 @@ export class IndexLog {
   async stopRewriting(): Promise<void> {
     this.#mayRewrite = false
     await this.#flushing
+  }
+
+  #failAsDamaged(): never {
+    this.isDamaged = true
+    throw damagedLogError(this.#volumeId)
   }
 
   #closeReplaced(): void {
@@ -199,13 +204,11 @@ export class IndexLog {
     for await (const piece of this.pieces(isWanted, undefined, window)) cursor.visitAll(piece, visit)
   }
 
-  /** Returns the record of the needle at this offset. It reads the whole log. */
+  /** Returns the record of the needle at this offset. It reads the log up to there. */
   async recordAt(offsetBytes: number): Promise<IndexRecord | undefined> {
-    let record: IndexRecord | undefined
-    await this.forEach((cursor) => {
-      if (cursor.offsetBytes === offsetBytes && !cursor.damage) record = cursor.record()
-    }, 0)
-    return record
+    for await (const record of this.records((at) => at.offsetBytes === offsetBytes && !at.damage))
+      return record
+    return undefined
   }
 
   /** Yields every record for which `wanted` returns true, in order. */
@@ -223,7 +226,10 @@ export class IndexLog {
     if (this.#readers === 0) this.close().catch(() => undefined)
   }
 
-  /** Yields the records in pieces, for readers that pause in between. The bytes are valid until the next piece. */
+  /**
+   * Yields the records in pieces, for readers that pause in between. The bytes are valid until the next piece. Like every method that
+   * reads records, it throws READ_FAILED at a damaged block, and yields nothing that comes after it.
+   */
   pieces(isWanted?: WantedRange): AsyncGenerator<IndexPiece, void, undefined>
   /** @internal */
   pieces(
@@ -264,7 +270,7 @@ export class IndexLog {
         if (piece === undefined) break
         yield piece
       }
-      if (reader.validBytes !== sizeBytes) this.isDamaged = true
+      if (reader.validBytes !== sizeBytes) this.#failAsDamaged()
     }
     if (pending.length === 0) return
     yield { format: this.#format, bytes: Buffer.concat(pending), start: 0, count: pending.length }

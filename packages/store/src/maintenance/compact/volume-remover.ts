@@ -111,11 +111,11 @@ async function forgetNames(
   }
 }
 
-/** Damaged needles count: what they replaced must not reappear. */
+/** Damaged needles count: what they replaced must not reappear. A damaged log keeps its volume, and must not stop work on the others. */
 export function currentContext(keyMap: KeyMap, signal?: AbortSignal): CurrentNeedlesContext {
   const throwIfStopped = () => {
     signal?.throwIfAborted()
     noteProgress(signal)
   }
-  return { keyMap, damaged: new DamagedNeedles(), throwIfStopped }
+  return { keyMap, damaged: new DamagedNeedles(), throwIfStopped, acceptsDamagedLog: true }
 }

@@ -9,6 +9,7 @@ import type { MaintenanceContext } from '../maintenance-context.js'
 import type { StoreClock } from '../../engine/store-clock.js'
 import { compareRank } from '../../engine/volume/blob-version.js'
 import { type IndexCursor, type IndexRecord, isErased } from '../../engine/volume/index-format.js'
+import { damagedLogError } from '../../engine/volume/index-log-reader.js'
 import { needleKinds } from '../../engine/volume/needle-format.js'
 import type { Volume } from '../../engine/volume/volume.js'
 import { indexFileName } from '../../engine/volume/volume-file.js'
@@ -98,7 +99,7 @@ export class VolumeErasure {
     } finally {
       file.release()
     }
-    if (this.#volume.index.isDamaged) throw new Error('The index log is damaged. The next start repairs it')
+    if (this.#volume.index.isDamaged) throw damagedLogError(this.#volume.id)
     const waitMs = Math.min(round.dueAtMs, this.#recordAtMs) - Date.now()
     if (!round.mustMove) this.#dueAtMs = performance.now() + waitMs
     return round
@@ -106,7 +107,8 @@ export class VolumeErasure {
 
   async #eraseAll(round: Round): Promise<void> {
     const { keyMap, volumes, signal, deletionTimes } = this.#context
-    const context = { keyMap, damaged: volumes.damaged, throwIfStopped: () => signal.throwIfAborted() }
+    const throwIfStopped = () => signal.throwIfAborted()
+    const context = { keyMap, damaged: volumes.damaged, throwIfStopped, acceptsDamagedLog: true }
     const slices = new ThreadSlices()
     let begun: IndexRecord[] = []
     for await (const { cursor, places, present } of indexedNeedles(context, this.#volume, (at) =>

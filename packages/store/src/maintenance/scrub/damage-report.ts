@@ -72,7 +72,13 @@ export class DamageReport {
     const throwIfStopped = () => {
       if (this.#closed) throw new StoreError('STORE_CLOSED', 'The store is closed')
     }
-    const context = { keyMap: this.#keyMap, damaged: new DamagedNeedles(), throwIfStopped }
+    // A damaged log must not keep the photos of other volumes from their repair. The scrub reports it.
+    const context = {
+      keyMap: this.#keyMap,
+      damaged: new DamagedNeedles(),
+      throwIfStopped,
+      acceptsDamagedLog: true,
+    }
     for (const [volumeId, offsets] of unknown) {
       const volume = this.#volumes.get(volumeId)
       if (volume === undefined) continue

@@ -148,13 +148,11 @@ export class Scrubber {
    * knows what a volume has if its index log cannot be read.
    */
   async #tried(volume: Volume, work: () => Promise<unknown>): Promise<boolean> {
-    const { volumes, options } = this.#context
+    const { volumes } = this.#context
     const about = { volumeId: volume.id }
     noteProgress(this.#job.signal)
     try {
       await work()
-      if (volume.index.isDamaged)
-        options.log.warn(about, 'the index log is damaged, and will be rebuilt at the next start')
       return true
     } catch (err) {
       this.#job.signal.throwIfAborted()

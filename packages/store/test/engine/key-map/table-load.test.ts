@@ -38,7 +38,7 @@ test.each([
   const newest = new Map<string, PlacedNeedle>()
   const recordsPerLog = 3_000
   const logs = [1, 2, 3].map((volumeId) => {
-    const log = new IndexLog(undefined, { format: 2, sizeBytes: 0, recordCount: 0 })
+    const log = new IndexLog(undefined, { format: 2, volumeId }, { sizeBytes: 0, recordCount: 0 })
     for (let at = 0; at < recordsPerLog; at++) {
       const name = `photos/${below(3_000)}.jpg`
       const record = indexRecord({

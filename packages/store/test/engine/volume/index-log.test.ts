@@ -51,8 +51,7 @@ async function readLog(path: string): Promise<{ records: IndexRecord[]; reader: 
     const reader = await IndexLogReader.open(file, 64)
     while ((await reader.next()) !== undefined);
     const records: IndexRecord[] = []
-    const whole = new IndexLog(file, {
-      format: 2,
+    const whole = new IndexLog(file, superblock, {
       sizeBytes: reader.validBytes,
       recordCount: reader.records,
     })
@@ -233,7 +232,12 @@ test('small blocks are joined, up to the one in which a bit has flipped', async 
       sound.map((byte, position) => (position === at ? byte ^ (1 << (at % 8)) : byte)),
     )
     const pieces: string[][] = []
-    for await (const piece of log.pieces()) pieces.push(asText(recordsOf(piece)))
+    const read = async () => {
+      for await (const piece of log.pieces()) pieces.push(asText(recordsOf(piece)))
+    }
+    expect(await read().catch(({ code }: { code: string }) => code)).toBe(
+      at < sound.length ? 'READ_FAILED' : undefined,
+    )
     expect(pieces).toEqual([asText(records.slice(0, ends.filter((end) => end <= at).length))])
     expect(log.isDamaged).toBe(at < sound.length)
   }
