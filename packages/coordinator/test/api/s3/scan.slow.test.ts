@@ -10,6 +10,7 @@ import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { flipBit, volumePath } from '../../../../store/test/helpers/volume-on-disk.js'
 import { bucketShards, type ScanBucketOptions, scanBucket } from '../../../src/client.js'
+import type { Core } from '../../../src/core/index.js'
 import { tokenOf } from './signing.js'
 import { anonymous, type S3Plan, smallS3 } from './small-s3.js'
 
@@ -130,6 +131,18 @@ test('an empty disk is not chosen, even before a replicator has recorded it', as
   await node('11').restartEmpty()
   await node('12').stop()
   await expect(scan()).rejects.toThrow(/cannot be scanned/)
+})
+
+test('a copy that gets an empty disk while its reader pauses hides nothing', async () => {
+  const { put, coordinator, node, stored } = await start()
+  for (let at = 0; at < 70; at++) await put(`photo-${at}`, 10)
+  const names = new Set<string>()
+  for await (const item of (coordinator.core as Core).bucket('photos').scan()) {
+    if (item.kind !== 'object') continue
+    if (names.size === 0) await node('11').restartEmpty()
+    names.add(item.photo.name)
+  }
+  expect(names).toEqual(new Set(stored.keys()))
 })
 
 test('a copy that waits for a write is not chosen', async () => {

@@ -33,14 +33,17 @@ export interface LostObject {
   readonly reason: string
 }
 
-/** Takes the stored name. Undefined if there is no such object any more. Throws NODES_AWAY. */
+/**
+ * Takes the stored name. Undefined if there is no such object any more. Throws NODES_AWAY.
+ *
+ * A name that the copy no longer has is looked up too: the copy may have got another disk, or lost data, since it has sent the name.
+ */
 export async function judgeScanned(
   scope: BucketScope,
   source: ScanSource,
   name: string,
   scanned: ScannedPhoto,
 ): Promise<ScannedObject | LostObject | undefined> {
-  if (scanned.status === 404 || scanned.status === 410) return undefined
   const photoName = name.slice(prefixOf(scope, 'photo').length)
   const lost = (reason: string) => ({ kind: 'lost', name: photoName, reason }) as const
   const lookUp = async () =>
