@@ -6,7 +6,7 @@
 // @module-tag redis
 // @module-tag zookeeper
 // S3 clients use the cluster of docs/machines/cluster.md while its faults overlap, and its owner runs commands. Each key must be
-// linearizable, without any exemption. README.md describes the checker.
+// linearizable. README.md describes the checker.
 import { test } from 'vitest'
 import { expectExercised } from '../../src/helpers/expect-exercised.js'
 import { faultCount } from '../../src/helpers/fault-count.js'

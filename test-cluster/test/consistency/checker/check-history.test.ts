@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import { printedRandom } from '../../../src/helpers/seeded-random.js'
 import { checkHistory } from './check-history.js'
-import type { Fault, History, Operation, Replica, Value } from './history.js'
+import type { Operation, Replica, Value } from './history.js'
 import { findUnexplained, minimize } from './linearizability.js'
 
 function step(startMs: number, endMs: number, rest: Partial<Operation>): Operation {
@@ -86,190 +86,23 @@ describe('a register', () => {
 })
 
 describe('a history with faults', () => {
-  const on = (node: number, value: Value, fromMs: number, rest: Partial<Replica> = {}): Replica => {
-    return { key: 'cat', node, version: value ?? 'z', value, fromMs, toMs: Infinity, ...rest }
-  }
-  const down = (node: number, rest: Partial<Fault> = {}): Fault => {
-    return { label: `store ${node} is down`, startMs: 4, endMs: 7, nodes: [node], ...rest }
-  }
-  // Only node 1 gets the second write.
-  const replicas = [on(1, 'a', 1), on(2, 'a', 1), on(1, 'b', 3)]
-  const writes = [put(0, 1, 'a'), put(2, 3, 'b')]
-  const operations = [...writes, get(5, 6, 'a')]
-
-  test.each<[string, Operation[], Replica[], Fault[]]>([
-    ['a read while the only holder is down', operations, replicas, [down(1)]],
-    ['a read after the only holder was wiped', operations, [on(2, 'a', 1), on(1, 'b', 3, { toMs: 4 })], []],
-    [
-      'a condition',
-      [...writes, put(5, 6, 'c', { expects: { is: 'a' } })],
-      [...replicas, on(2, 'c', 6)],
-      [down(1)],
-    ],
-    [
-      'a delete that finds nothing',
-      [put(2, 3, 'b'), put(5, 6, null), get(8, 9, 'b')],
-      [on(1, 'b', 3)],
-      [down(1)],
-    ],
-    [
-      'a read behind a delete',
-      [put(0, 1, 'a'), put(2, 3, null), get(5, 6, 'a')],
-      [on(2, 'a', 1), on(1, null, 3)],
-      [down(1)],
-    ],
-    [
-      'a read behind a delete that reached a node during its fault',
-      [put(0, 1, 'a'), put(2, 3, null), get(5, 6, 'a')],
-      [on(2, 'a', 1), on(1, null, 3)],
-      [down(1, { startMs: 1.5 })],
-    ],
-    [
-      'a read while a reachable node is still syncing a newer write',
-      [...operations, put(4, 7, 'c')],
-      [...replicas, on(2, 'c', 4.5)],
-      [down(1)],
-    ],
-    [
-      'a read while a reachable node is still syncing its copy',
-      operations,
-      [...replicas, on(2, 'b', 4)],
-      [down(1)],
-    ],
-    [
-      'a read behind another read',
-      [put(0, 1, 'a'), put(1, 2, 'b', lost), get(2, 3, 'b'), get(5, 6, 'a')],
-      replicas,
-      [down(1)],
-    ],
-  ])('exempts and counts %s, unless it is strict', (_, operations, replicas, faults) => {
-    const verdict = checkHistory({ operations, replicas, faults })
-    expect(verdict).toEqual({ violations: [], exemptOperations: 1, exemptPeriods: 1 })
-    expect(checkHistory({ operations, replicas, faults, isStrict: true }).violations).toHaveLength(1)
-  })
-
-  test.each<[string, Operation[], Replica[], Fault[]]>([
-    ['another node is down', operations, replicas, [down(2)]],
-    ['the holder is back', operations, replicas, [down(1, { endMs: 4.5 })]],
-    ['the holder is cut off from another coordinator', operations, replicas, [down(1, { coordinator: 2 })]],
-    ['a reachable node took part in the write', operations, [...replicas, on(2, 'b', 3)], [down(1)]],
-    [
-      'a reachable node got a copy long ago',
-      [...writes, get(2_000, 2_001, 'a')],
-      [...replicas, on(2, 'b', 4)],
-      [down(1, { endMs: 3_000 })],
-    ],
-    ['no node ever stored the write', operations, [on(1, 'a', 1)], [down(1)]],
-    [
-      'a write of that period is lost',
-      [...writes, put(5, 6, 'aa'), get(8, 9, 'b')],
-      [...replicas, on(2, 'aa', 6)],
-      [down(1)],
-    ],
-    [
-      'a tombstone of that period is lost',
-      [...writes, put(5, 6, null), get(8, 9, 'b')],
-      [...replicas, on(2, null, 6)],
-      [down(1)],
-    ],
-    ['a failed write that was never stored is read', [put(0, 1, 'a', lost), get(2, 3, 'a')], [], []],
-  ])('exempts nothing if %s', (_, operations, replicas, faults) => {
-    expect(checkHistory({ operations, replicas, faults })).toMatchObject({
-      violations: [expect.stringContaining('cat is not linearizable')],
-      exemptOperations: 0,
-    })
-  })
-
-  const shards = [
-    [1, 2],
-    [3, 4],
-  ]
-  const ifA = { expects: { is: 'a' } }
-  const twoWinners = {
-    operations: [put(0, 1, 'a'), put(2, 3, 'b', ifA), put(5, 6, 'c', ifA)],
-    replicas: [...replicas, on(2, 'c', 6)],
-    faults: [down(1)],
-    shards,
-  }
-  // The first shard misses an overwrite, and later only that shard is reachable.
-  const firstAway = down(1, { startMs: 1.5, endMs: 4, nodes: [1, 2] })
-  const secondAway = down(3, { endMs: 3_000, nodes: [3, 4] })
-  const staleShard = {
-    operations: [...writes, get(2_000, 2_001, 'a')],
-    replicas: [on(1, 'a', 1), on(2, 'a', 1), on(3, 'b', 3)],
-    faults: [firstAway, secondAway],
-    shards,
+  const on = (node: number, value: string, fromMs: number): Replica => {
+    return { key: 'cat', node, version: value, value, fromMs, toMs: Infinity }
   }
 
-  test.each<[string, History]>([
-    ['an intent', twoWinners],
-    ['the record of an incomplete shard', staleShard],
-  ])('does not exempt a request that %s must stop', (_, history) => {
-    expect(checkHistory(history)).toMatchObject({
-      violations: [expect.stringContaining('cat is not linearizable')],
-      exemptOperations: 0,
+  test('has a violation even if the only node with a write is down, and shows that fault', () => {
+    const violations = checkHistory({
+      operations: [put(0, 1, 'a'), put(2, 3, 'b'), get(5, 6, 'a')],
+      replicas: [on(1, 'a', 1), on(2, 'a', 1), on(1, 'b', 3)],
+      faults: [{ label: 'store 1 is down', startMs: 4, endMs: 7 }],
     })
+    expect(violations).toEqual([expect.stringMatching(/^cat is not linearizable.*store 1 is down/s)])
   })
 
-  test.each<[string, History]>([
-    ['the first write had no condition', { ...twoWinners, operations: [...writes, put(5, 6, 'c', ifA)] }],
-    [
-      'a condition fails',
-      { ...twoWinners, operations: [put(2, 3, 'b', ifAbsent), step(5, 6, { expects: { isNot: 'b' } })] },
-    ],
-    ['ZooKeeper has lost the intent', { ...twoWinners, faults: [down(1, { zookeeper: 'loses its data' })] }],
-    ['the whole shard of the intent is down', { ...twoWinners, faults: [down(1), down(2)] }],
-    [
-      'the only holder was wiped',
-      { ...twoWinners, replicas: [on(2, 'a', 1), on(1, 'b', 3, { toMs: 4 }), on(2, 'c', 6)], faults: [] },
-    ],
-    ['the record of the shard is still spreading', { ...staleShard, operations }],
-    [
-      'ZooKeeper was unreachable during the write',
-      { ...staleShard, faults: [{ ...firstAway, zookeeper: 'is unreachable' }, secondAway] },
-    ],
-    [
-      'the old shard was partly reachable',
-      { ...staleShard, faults: [{ ...firstAway, nodes: [1] }, secondAway] },
-    ],
-    [
-      'the new shard is partly reachable',
-      { ...staleShard, faults: [firstAway, { ...secondAway, nodes: [3] }] },
-    ],
-  ])('still exempts it if %s', (_, history) => {
-    expect(checkHistory(history)).toMatchObject({ violations: [], exemptOperations: 1 })
-  })
-
-  test('the tombstone of a move reveals the moved object, even if its client has given up', () => {
-    const operations = [put(0, 1, 'a'), put(2, 3, 'c', lost), get(5, 6, null), get(8, 9, 'c')]
-    const replicas = [on(1, 'a', 1), on(2, 'c', 3), on(1, null, 3, { version: 'b' })]
-    expect(checkHistory({ operations, replicas, faults: [down(2)] })).toMatchObject({
-      violations: [],
-      exemptOperations: 1,
-    })
-    expect(checkHistory({ operations, replicas, faults: [] }).violations).toHaveLength(1)
-  })
-
-  test('an object that a tagging has moved is out of reach with its new shard, and only then', () => {
-    const operations = [put(0, 1, 'a'), get(5_000, 6_000, null), get(8_000, 9_000, 'a')]
-    const later = { startMs: 4_000, endMs: 7_000 }
-    const copied = [on(1, 'a', 1), on(2, 'a', 3, { taggedVersion: 'c' })]
-    const replicas = [...copied, on(1, null, 3, { version: 'b' })]
-    expect(checkHistory({ operations, replicas, faults: [down(2, later)] })).toMatchObject({
-      violations: [],
-      exemptOperations: 1,
-    })
-    expect(checkHistory({ operations, replicas, faults: [] }).violations).toHaveLength(1)
-    expect(checkHistory({ operations, replicas, faults: [down(1, later)] }).violations).toHaveLength(1)
-    expect(checkHistory({ operations, replicas: copied, faults: [down(2, later)] }).violations).toHaveLength(
-      1,
-    )
-  })
-
-  test('shows the faults around a violation', () => {
-    expect(checkHistory({ operations, replicas, faults: [down(2)] }).violations[0]).toContain(
-      'store 2 is down',
-    )
+  test('may show a failed write only if a node has stored it', () => {
+    const history = { operations: [put(0, 1, 'a', lost), get(2, 3, 'a')], faults: [] }
+    expect(checkHistory({ ...history, replicas: [on(1, 'a', 1)] })).toEqual([])
+    expect(checkHistory({ ...history, replicas: [] })).toHaveLength(1)
   })
 })
 

@@ -15,10 +15,12 @@ export interface Operation {
   /** When the response arrived, or the client gave up. */
   readonly endMs: number
   readonly expects?: Expectation | undefined
+  /** Values that the key may hold although the request has seen another. Only a documented exception sets them. */
+  readonly overlooks?: readonly Value[] | undefined
   readonly writes?: Value | undefined
   /** The write failed or timed out. It may take effect at any later time, or never. */
   readonly isIndeterminate?: boolean
-  /** From the ETag of the response. */
+  /** From the ETag of the response, or from that of a condition that has failed. */
   readonly version?: string | undefined
 }
 
@@ -50,22 +52,10 @@ export interface History {
   readonly operations: readonly Operation[]
   readonly replicas: readonly Replica[]
   readonly faults: readonly Fault[]
-  /** The nodes of each shard. */
-  readonly shards?: readonly (readonly number[])[] | undefined
-  /** No request is exempt. `backpack start` knows which copies are current, so it must fail a request that reaches none. */
-  readonly isStrict?: boolean | undefined
 }
 
-/** Those that affect the coordinator of the operation at some time between its start and its end. */
-export function faultsDuring({ startMs, endMs, coordinator }: Operation, faults: readonly Fault[]): Fault[] {
-  return faults.filter(
-    (fault) =>
-      fault.startMs <= endMs && fault.endMs >= startMs && (fault.coordinator ?? coordinator) === coordinator,
-  )
-}
-
-export function versionBefore(version: string): string {
-  return (BigInt(`0x${version}`) - 1n).toString(16).padStart(version.length, '0')
+export function expectedValues({ expects, overlooks = [] }: Operation): Value[] {
+  return [...Object.values<Value>(expects ?? {}), ...overlooks]
 }
 
 export function groupByKey<Item extends { readonly key: string }>(

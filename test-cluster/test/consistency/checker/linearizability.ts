@@ -1,6 +1,6 @@
 // Checks the history of one register by just-in-time linearization (Lowe, "Testing for linearizability", 2017): it follows all
 // possible states through time, and places an operation only when one that ends needs it. Pure.
-import type { Operation, Value } from './history.js'
+import { expectedValues, type Operation, type Value } from './history.js'
 
 interface State {
   readonly value: Value
@@ -30,7 +30,7 @@ export function findUnexplained(
     .sort((one, other) => one.atMs - other.atMs || Number(one.isEnd) - Number(other.isEnd))
   const inFlight = new Map<Operation, Pending>()
   const indeterminate = new Map<string, Pending[]>()
-  const named = new Set(operations.flatMap(({ expects }) => Object.values<Value>(expects ?? {})))
+  const named = new Set(operations.flatMap(expectedValues))
   let [taken, nextUsed] = [0n, 1n]
   let states: State[] = initialValues.map((value) => ({ value, done: 0n, used: 0n }))
   for (const { operation, isEnd } of events) {
@@ -42,8 +42,8 @@ export function findUnexplained(
       taken &= ~bit
     } else if (operation.isIndeterminate === true) {
       // Writes with the same condition are interchangeable if they write the same, or values that nothing expects.
-      const { expects, writes = null } = operation
-      const group = JSON.stringify([expects, writes === null || named.has(writes) ? writes : 0])
+      const { expects, overlooks, writes = null } = operation
+      const group = JSON.stringify([expects, overlooks, writes === null || named.has(writes) ? writes : 0])
       indeterminate.set(group, [...(indeterminate.get(group) ?? []), { operation, bit: nextUsed }])
       nextUsed <<= 1n
     } else {
@@ -83,8 +83,8 @@ function advance(
   return reached.all()
 }
 
-function allows({ expects }: Operation, value: Value): boolean {
-  if (expects === undefined) return true
+function allows({ expects, overlooks }: Operation, value: Value): boolean {
+  if (expects === undefined || overlooks?.includes(value) === true) return true
   return 'is' in expects ? value === expects.is : value !== expects.isNot
 }
 
@@ -119,7 +119,7 @@ export function minimize(operations: readonly Operation[], unexplained: Operatio
       const spans = operation.endMs >= cutMs && operation.writes !== undefined
       return spans ? { ...operation, isIndeterminate: true } : []
     })
-    const named = rest.flatMap(({ expects }) => Object.values<Value>(expects ?? {}))
+    const named = rest.flatMap(expectedValues)
     const anyValue = [...new Set([null, 'another', ...named])]
     if (findUnexplained(rest, anyValue) !== undefined) return withoutNeedlessReads(rest, anyValue)
   }

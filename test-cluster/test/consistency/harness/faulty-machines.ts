@@ -214,8 +214,8 @@ export class FaultyMachines {
   /** A violation fails the test at its end. */
   checkHistory(): void {
     const { operations, problems, outcomes, completed } = this.workload
-    const history = { operations, replicas: this.volumes.replicas, faults: this.#faults, isStrict: true }
-    const violations = [...problems, ...checkHistory(history).violations, ...this.network.exited()]
+    const history = { operations, replicas: this.volumes.replicas, faults: this.#faults }
+    const violations = [...problems, ...checkHistory(history), ...this.network.exited()]
     console.log({ completed, steps: operations.length, violations: violations.length, outcomes })
     onTestFailed(() => saveReport(this.#seed, { violations, history }))
     expect.soft(violations.length, violations.slice(0, 3).join('\n\n')).toBe(0)

@@ -7,7 +7,6 @@ import type { Partition, PartitionProxy } from '../../../src/helpers/partition-p
 import type { SeededRandom } from '../../../src/helpers/seeded-random.js'
 import { passed } from '../../helpers/at-once.js'
 import type { Fault } from '../checker/history.js'
-import { recordSpreadsMs } from '../checker/safeguards.js'
 import { beginUploadsInFirstShard } from './begin-uploads.js'
 import { DiskFaults } from './disk-faults.js'
 import type { FaultKind } from './fault-kinds.js'
@@ -406,7 +405,6 @@ export class Nemesis {
       const stale = this.shards.find((nodes) => nodes.some((node) => node === latest?.node)) ?? []
       const rest = this.shards.flat().filter((node) => !stale.includes(node))
       await this.#cut(id, stale, () => Promise.all(keys.map((key) => workload.put(writer, key, 'none'))))
-      await passed(recordSpreadsMs)
       await this.#cut(3 - id, rest, () => Promise.all(keys.map((key) => workload.read(other, key))))
     })
   }

@@ -7,7 +7,7 @@ import { workspaceFolder } from '../../../src/cluster/workspace-programs.js'
 import { SeededRandom } from '../../../src/helpers/seeded-random.js'
 import { until } from '../../../src/helpers/until.js'
 import { passed } from '../../helpers/at-once.js'
-import { checkHistory, type Verdict } from '../checker/check-history.js'
+import { checkHistory } from '../checker/check-history.js'
 import type { History } from '../checker/history.js'
 import { Album } from './album.js'
 import { coordinatorIds, FaultyCluster } from './faulty-cluster.js'
@@ -27,7 +27,8 @@ export interface RunOptions<Kind = FaultKind> {
   readonly workspace?: string | undefined
 }
 
-export interface RunReport extends Verdict {
+export interface RunReport {
+  readonly violations: readonly string[]
   /** Operations with a definite result. */
   readonly completed: number
   /** Multipart objects that were unreadable at the end, because every disk with one of their parts was replaced. */
@@ -73,7 +74,7 @@ export async function runServerHistory(options: RunOptions<ServerFaultKind>): Pr
   const workload = new Workload(faulty, new SeededRandom(options.seed + 1))
   const album = new Album(workload, new SeededRandom(options.seed + 3))
   const pace = { timeoutMsMax: 16 * clientTimeoutMs, pauseMsMax: 1_000 }
-  return await runWith({ faulty, workload, album, nemesis: faulty, ...pace, isStrict: true }, options)
+  return await runWith({ faulty, workload, album, nemesis: faulty, ...pace }, options)
 }
 
 /** Outside the temporary directory of the tests, which is removed. JSON has null for an infinite `toMs`. */
@@ -86,11 +87,11 @@ export function saveReport(seed: number, report: Pick<RunReport, 'violations' | 
   console.log(`The history is in ${path}.json`)
 }
 
-interface Target<Kind> extends Pick<History, 'isStrict'> {
+interface Target<Kind> {
   readonly faulty: Pick<FaultyCluster, 'buckets' | 'volumes' | 'exited'>
   readonly workload: Workload
   readonly album?: Album
-  readonly nemesis: Pick<Nemesis, 'bucket' | 'log' | 'shards'> & { plan(kind: Kind): PlannedFault }
+  readonly nemesis: Pick<Nemesis, 'bucket' | 'log'> & { plan(kind: Kind): PlannedFault }
   /** Clients wait up to this long after timeouts, so that the requests that they abandon do not pile up on a busy machine. */
   readonly timeoutMsMax?: number
   /** Clients rest for up to this long after a slow request. */
@@ -98,15 +99,7 @@ interface Target<Kind> extends Pick<History, 'isStrict'> {
 }
 
 async function runWith<Kind>(
-  {
-    faulty,
-    workload,
-    album,
-    nemesis,
-    isStrict,
-    pauseMsMax = 0,
-    timeoutMsMax = clientTimeoutMs,
-  }: Target<Kind>,
+  { faulty, workload, album, nemesis, pauseMsMax = 0, timeoutMsMax = clientTimeoutMs }: Target<Kind>,
   options: RunOptions<Kind>,
 ): Promise<RunReport> {
   const { seed } = options
@@ -135,16 +128,9 @@ async function runWith<Kind>(
   }
   const { operations, problems, completed, outcomes } = workload
   for (const name of faulty.exited()) problems.push(`${name} has exited`)
-  const history = {
-    operations,
-    replicas: faulty.volumes.replicas,
-    faults: nemesis.log,
-    shards: nemesis.shards,
-    isStrict,
-  }
-  const verdict = checkHistory(history)
-  const violations = [...problems, ...verdict.violations].map((text) => `Run with seed ${seed}: ${text}`)
-  return { ...verdict, violations, exemptObjects, completed, history, outcomes }
+  const history = { operations, replicas: faulty.volumes.replicas, faults: nemesis.log }
+  const violations = [...problems, ...checkHistory(history)].map((text) => `Run with seed ${seed}: ${text}`)
+  return { violations, exemptObjects, completed, history, outcomes }
 }
 
 async function injectFaults<Kind>(

@@ -1,148 +1,214 @@
 // The exceptions of docs/design/consistency.md that the history checker does not know, because real processes hardly ever meet them.
-// Each function weakens only the operations that its exception may cover. The first two then accept whatever those have seen. Pure.
+// Each names the writes that one request may overlook. No exception lets a request see anything else. Pure.
 import { isDeepStrictEqual } from 'node:util'
-import { faultsDuring, type History, type Operation, type Value } from '../../consistency/checker/history.js'
+import {
+  type Fault,
+  groupByKey,
+  type History,
+  type Operation,
+  type Value,
+} from '../../consistency/checker/history.js'
 import type { SentReplica } from './site.js'
+
+/** A fault, as one coordinator sees it. */
+export interface Outage extends Pick<Fault, 'label' | 'startMs' | 'endMs'> {
+  readonly coordinator?: number
+  /** The nodes that it cannot reach. */
+  readonly nodes?: readonly number[]
+  readonly isWithoutZooKeeper?: boolean
+}
 
 export interface SimulatedHistory extends History {
   readonly replicas: readonly SentReplica[]
-  /** When the disk of a node has begun to be slow. */
-  readonly slowDisks: readonly { readonly node: number; readonly startMs: number }[]
+  readonly faults: readonly Outage[]
+  /** The nodes of each shard. */
+  readonly shards: readonly (readonly number[])[]
 }
 
-export function withExceptions(history: SimulatedHistory): History {
-  const operations = history.operations.map((operation) =>
-    [mayOverlookRival, mayOverlookMove, mayOverlookSlowDisk, mayOverlookFailure, mayOverlookLoneCopy].some(
-      (applies) => applies(operation, history),
-    )
-      ? { ...operation, expects: undefined }
-      : operation,
-  )
-  return { ...history, operations: operations.flatMap((operation) => sentTwice(operation, history)) }
+/** Takes the history of one key. Returns what the checker gets in place of the operation. */
+type Exception = (operation: Operation, history: SimulatedHistory) => Operation[]
+
+/** By their headings. */
+const exceptions = {
+  'A write fails, and a copy fails too': overlooking(hiddenMoves),
+  'Competing conditional writes both fail': overlooking(failedRivals),
+  'A conditional write fails after another write has failed': overlooking(loneCopies),
+  'A write is sent twice': sentTwice,
+} satisfies Record<string, Exception>
+
+export type ExceptionName = keyof typeof exceptions
+export const exceptionNames = Object.keys(exceptions) as ExceptionName[]
+
+export function withExceptions(history: SimulatedHistory, names = exceptionNames): History {
+  const replicasByKey = groupByKey(history.replicas)
+  const operations = [...groupByKey(history.operations)].flatMap(([key, own]) => {
+    const ofKey = { ...history, operations: own, replicas: replicasByKey.get(key) ?? [] }
+    return names.reduce((all, name) => all.flatMap((each) => exceptions[name](each, ofKey)), own)
+  })
+  return { ...history, operations }
 }
 
-/**
- * "Conditional and unconditional writes compete for one name while nodes fail": the conditional write can overlook an unconditional one
- * whose coordinator reaches neither ZooKeeper nor its node.
- */
-function mayOverlookRival(operation: Operation, { operations, faults, isStrict }: SimulatedHistory): boolean {
-  const { key, expects, writes, startMs, endMs } = operation
-  if (expects === undefined || writes === undefined || isStrict === true) return false
-  const isOverlooked = (other: Operation) => {
-    if (other.key !== key || other.writes === undefined || other.expects !== undefined) return false
-    const during = other.startMs < endMs && other.endMs > startMs ? faultsDuring(other, faults) : []
-    return (
-      during.some(({ zookeeper }) => zookeeper !== undefined) &&
-      during.some(({ nodes }) => nodes !== undefined)
-    )
+function overlooking(find: (operation: Operation, history: SimulatedHistory) => Value[]): Exception {
+  return (operation, history) => {
+    const found = operation.expects === undefined ? [] : find(operation, history)
+    if (found.length === 0) return [operation]
+    return [{ ...operation, overlooks: [...new Set([...(operation.overlooks ?? []), ...found])] }]
   }
-  return operations.some(isOverlooked)
 }
 
-/**
- * "A write fails, and a copy fails too": a request can find the previous object while an unacknowledged write has moved it to a shard that
- * this request cannot reach.
- */
-function mayOverlookMove(
-  operation: Operation,
-  { operations, replicas, faults, shards = [] }: SimulatedHistory,
-): boolean {
-  const { key, expects, startMs, endMs } = operation
-  const unreachable =
-    shards.length > 1 ? faultsDuring(operation, faults).flatMap(({ nodes = [] }) => nodes) : []
-  const hidden = shards.filter((nodes) => nodes.every((node) => unreachable.includes(node))).flat()
-  if (expects === undefined || hidden.length === 0) return false
-  const isUnacknowledged = (value: Value) =>
-    operations.some(
-      (each) => each.writes === value && (each.isIndeterminate === true || each.endMs > startMs),
+/** An unacknowledged write has moved the object to a shard that the request cannot reach. The request sees the previous object. */
+function hiddenMoves(operation: Operation, history: SimulatedHistory): Value[] {
+  const { expects, startMs, endMs } = operation
+  const { operations, replicas, shards } = history
+  const unreachable = unreachableFor(operation, history)
+  const hiddenNodes = shards.filter((nodes) => nodes.every((node) => unreachable.includes(node))).flat()
+  if (expects === undefined || hiddenNodes.length === 0) return []
+  const objects = replicas.filter(({ value, fromMs }) => value !== null && fromMs < endMs)
+  const isAcknowledged = (value: Value) =>
+    operations.some((each) => each.writes === value && isCertainBefore(each, startMs))
+  const moves = objects.filter(({ node, value }) => hiddenNodes.includes(node) && !isAcknowledged(value))
+  const isRemoved = (old: SentReplica) =>
+    replicas.some(
+      ({ node, version, fromMs }) => node === old.node && version > old.version && fromMs < startMs,
     )
-  const own = replicas.filter((each) => each.key === key && each.value !== null && each.fromMs < endMs)
-  const found = own.findLast(
-    ({ node, value }) => !hidden.includes(node) && ('isNot' in expects || value === expects.is),
-  )
-  return own.some(
-    ({ node, value, version }) =>
-      hidden.includes(node) && version > (found?.version ?? version) && isUnacknowledged(value),
-  )
-}
-
-/** "Only a slow disk has a write in flight": a listing of separate daemons can show an earlier version than that disk has. */
-function mayOverlookSlowDisk(
-  { key, label, startMs, endMs }: Operation,
-  { operations, replicas, slowDisks, isStrict }: SimulatedHistory,
-): boolean {
-  if (isStrict === true || !label.startsWith('list')) return false
-  const slowNodes = slowDisks.flatMap((disk) => (disk.startMs < endMs ? disk.node : []))
-  const own = replicas.filter((each) => each.key === key && each.fromMs < endMs)
-  const isInFlight = ({ value, fromMs }: SentReplica) =>
+  const isReplaced = (old: SentReplica) =>
     operations.some(
       (each) =>
-        each.key === key &&
-        each.writes === value &&
-        each.startMs < fromMs &&
-        (each.isIndeterminate === true || each.endMs > startMs),
+        isCertainBefore(each, startMs) &&
+        (each.version ?? '') > old.version &&
+        !moves.some(({ version }) => version === each.version),
     )
-  const isOnFastDisk = (version: string) =>
-    own.some((each) => !slowNodes.includes(each.node) && each.version >= version && each.fromMs < startMs)
-  return own.some((each) => slowNodes.includes(each.node) && !isOnFastDisk(each.version) && isInFlight(each))
-}
-
-/** "Competing conditional writes both fail": each can become visible in turn. On machines, one of them must have lost ZooKeeper. */
-function mayOverlookFailure(
-  operation: Operation,
-  { operations, faults, isStrict }: SimulatedHistory,
-): boolean {
-  const { key, expects, isIndeterminate, startMs, endMs } = operation
-  if (isIndeterminate !== true || expects === undefined) return false
-  const mayHaveLostLock = (write: Operation) =>
-    faultsDuring(write, faults).some(({ zookeeper }) => zookeeper !== undefined)
-  const competes = (other: Operation) =>
-    (isStrict !== true || [operation, other].some(mayHaveLostLock)) &&
-    other.key === key &&
-    other.startMs < endMs &&
-    other.endMs > startMs &&
-    isDeepStrictEqual(other.expects, expects)
-  return operations.some((other) => other !== operation && other.isIndeterminate === true && competes(other))
-}
-
-/** "A conditional write fails after another write has failed": only a node that it cannot reach has the other write. */
-function mayOverlookLoneCopy(
-  operation: Operation,
-  { operations, replicas, faults }: SimulatedHistory,
-): boolean {
-  const { key, expects, isIndeterminate, endMs } = operation
-  if (isIndeterminate !== true || expects === undefined) return false
-  const unreachable = faultsDuring(operation, faults).flatMap(({ nodes = [] }) => nodes)
-  const own = replicas.filter((each) => each.key === key && each.fromMs < endMs)
-  const isLone = ({ node, version }: SentReplica) =>
-    unreachable.includes(node) && own.every((each) => each.version !== version || each.node === node)
-  return operations.some(
-    (other) =>
-      other.key === key &&
-      other.isIndeterminate === true &&
-      other.expects === undefined &&
-      own.some(
-        (each) =>
-          each.value === other.writes &&
-          each.fromMs > other.startMs &&
-          each.fromMs < other.endMs &&
-          isLone(each),
-      ),
+  const previous = objects.filter(
+    (each) =>
+      ('is' in expects ? each.value === expects.is : each.value !== expects.isNot) &&
+      !isRemoved(each) &&
+      !isReplaced(each),
+  )
+  return moves.flatMap(({ node, value, version }) =>
+    previous.some((old) => old.version < version && !shardOf(node, history).includes(old.node)) ? value : [],
   )
 }
 
-/** "A write is sent twice": each further version may take effect too before the write is acknowledged, and has another ETag. */
-function sentTwice(operation: Operation, { replicas }: SimulatedHistory): Operation[] {
-  const { key, expects, writes, coordinator, startMs, endMs } = operation
-  const countVersions = (isOwn: (replica: SentReplica) => boolean) =>
-    new Set(replicas.filter((each) => each.key === key && isOwn(each)).map(({ version }) => version)).size
-  if (expects !== undefined && 'isNot' in expects && expects.isNot !== null)
-    return countVersions(({ value }) => value === expects.isNot) > 1 ? [] : [operation]
+/** Two writes with the same condition have reached different nodes, and both have failed. The later one replaces the earlier one. */
+function failedRivals(operation: Operation, history: SimulatedHistory): Value[] {
+  if (operation.isIndeterminate !== true) return []
+  const own = sentBy(operation, history)
+  const mayHaveLostLock = (write: Operation) =>
+    faultsDuring(write, history).some(({ isWithoutZooKeeper }) => isWithoutZooKeeper)
+  const competes = (other: Operation) =>
+    other.isIndeterminate === true &&
+    other.startMs < operation.endMs &&
+    other.endMs > operation.startMs &&
+    isDeepStrictEqual(other.expects, operation.expects) &&
+    [operation, other].some(mayHaveLostLock)
+  const replicatedAtMs = Math.min(...own.map((each) => whenReplicated(each, history)))
+  return history.operations
+    .filter((other) => competes(other) && isOvertaken(sentBy(other, history), own))
+    .flatMap(({ writes = null }) => (isReadAfter(replicatedAtMs, writes, history) ? [] : [writes]))
+}
+
+/** A failed unconditional write is only on a node that this failed write cannot reach. Only a read in flight has returned it. */
+function loneCopies(operation: Operation, history: SimulatedHistory): Value[] {
+  const { isIndeterminate, endMs } = operation
+  if (isIndeterminate !== true) return []
+  const own = sentBy(operation, history)
+  const unreachable = unreachableFor(operation, history)
+  const isLone = (other: Operation) => {
+    const sent = sentBy(other, history).filter(({ fromMs }) => fromMs < endMs)
+    return sent.every(({ node }) => unreachable.includes(node)) && isOvertaken(sent, own)
+  }
+  return history.operations
+    .filter((other) => other.isIndeterminate === true && other.expects === undefined && isLone(other))
+    .flatMap(({ writes = null }) => (isReadAfter(endMs, writes, history) ? [] : [writes]))
+}
+
+/** Each further version of an unconditional write takes effect too, once it is stored. It also ends the ETag of the one before. */
+function sentTwice(operation: Operation, history: SimulatedHistory): Operation[] {
+  const { expects, writes, version: etagVersion = '', endMs } = operation
+  if (expects !== undefined && 'isNot' in expects && expects.isNot !== null) {
+    const hasNewETag = history.replicas.some(
+      ({ value, version, fromMs }) => value === expects.isNot && version > etagVersion && fromMs < endMs,
+    )
+    return hasNewETag ? [] : [operation]
+  }
   if (writes === undefined || expects !== undefined) return [operation]
-  const isDuring = ({ sender, fromMs }: SentReplica) =>
-    sender === `coordinator${coordinator}` && fromMs > startMs && fromMs < endMs
-  const versions = countVersions((each) => each.value === writes && (writes !== null || isDuring(each)))
-  // The checker tells operations apart by their identity.
-  const again = () => ({ ...operation, label: `${operation.label} (sent again)` })
-  return [operation, ...Array.from({ length: Math.max(0, versions - 1) }, again)]
+  const byVersion = Map.groupBy(sentBy(operation, history), ({ version }) => version)
+  const further = [...byVersion.keys()].sort().slice(1)
+  return [
+    operation,
+    ...further.map((version) => ({
+      ...operation,
+      label: `${operation.label} (sent again)`,
+      startMs: Math.min(...(byVersion.get(version) ?? []).map(({ fromMs }) => fromMs)),
+    })),
+  ].filter(({ startMs, isIndeterminate }) => isIndeterminate === true || startMs <= endMs)
+}
+
+/** The needles that stores have got from the coordinator of this write. */
+function sentBy(operation: Operation, { operations, replicas }: SimulatedHistory): SentReplica[] {
+  const { writes, expects, coordinator, startMs, endMs, isIndeterminate } = operation
+  const laterDeletes = operations.filter(
+    (each) => each.writes === null && each.coordinator === coordinator && each.startMs >= endMs,
+  )
+  const nextMs = Math.min(...laterDeletes.map((each) => each.startMs))
+  // A tombstone does not show its request. Conditional writes have odd versions, and a move leaves a tombstone just below its own.
+  const isOwnTombstone = ({ version, fromMs }: SentReplica) => {
+    const number = BigInt(`0x${version}`)
+    return (
+      (fromMs < endMs || (isIndeterminate === true && fromMs < nextMs)) &&
+      number % 2n === (expects === undefined ? 0n : 1n) &&
+      !replicas.some((each) => BigInt(`0x${each.version}`) === number + 1n)
+    )
+  }
+  return replicas.filter(
+    (each) =>
+      each.value === writes &&
+      each.sender === `coordinator${coordinator}` &&
+      each.fromMs > startMs &&
+      (writes !== null || isOwnTombstone(each)),
+  )
+}
+
+/** Whether the `later` needles have a higher version, and are on other nodes. */
+function isOvertaken(earlier: readonly SentReplica[], later: readonly SentReplica[]): boolean {
+  return (
+    earlier.some((one) => later.some(({ version }) => version > one.version)) &&
+    !earlier.some((one) => later.some(({ node, fromMs }) => node === one.node && fromMs > one.fromMs))
+  )
+}
+
+/** When every node of its shard had this version, or a later one. */
+function whenReplicated(replica: SentReplica, history: SimulatedHistory): number {
+  const arrivalMs = (node: number) =>
+    history.replicas.find((each) => each.node === node && each.version >= replica.version)?.fromMs ?? Infinity
+  return Math.max(...shardOf(replica.node, history).map(arrivalMs))
+}
+
+/** Whether a request that began after this time has seen the object. A missing object does not show which delete has removed it. */
+function isReadAfter(afterMs: number, value: Value, { operations }: SimulatedHistory): boolean {
+  return (
+    value !== null &&
+    operations.some(
+      ({ startMs, expects, isIndeterminate }) =>
+        startMs > afterMs && isIndeterminate !== true && isDeepStrictEqual(expects, { is: value }),
+    )
+  )
+}
+
+function isCertainBefore({ isIndeterminate, endMs }: Operation, atMs: number): boolean {
+  return isIndeterminate !== true && endMs <= atMs
+}
+
+function shardOf(node: number, { shards }: SimulatedHistory): readonly number[] {
+  return shards.find((nodes) => nodes.includes(node)) ?? []
+}
+
+function unreachableFor(operation: Operation, history: SimulatedHistory): number[] {
+  return faultsDuring(operation, history).flatMap(({ nodes = [] }) => nodes)
+}
+
+function faultsDuring({ startMs, endMs, coordinator }: Operation, { faults }: SimulatedHistory): Outage[] {
+  return faults.filter(
+    (each) => each.startMs <= endMs && each.endMs >= startMs && each.coordinator === coordinator,
+  )
 }

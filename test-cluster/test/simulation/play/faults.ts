@@ -1,8 +1,8 @@
 // Begins and ends the planned faults, and records for the history checker whom each has cut off.
 import { sleep, within } from '../../../../packages/system/src/index.js'
-import type { Fault } from '../../consistency/checker/history.js'
 import { network, retransmitMsMax } from '../runtime/network.js'
 import { scheduler } from '../runtime/scheduler.js'
+import type { Outage } from './exceptions.js'
 import { delayMsMax, describeFault, type PlannedFault } from './plan.js'
 import type { Site } from './site.js'
 
@@ -12,7 +12,7 @@ export interface PlayedFault {
   readonly endMs: number
 }
 
-/** A coordinator asks a silent node every 100 ms. See "The only node with a write returns after a silence" in docs/design/consistency.md. */
+/** A coordinator asks a silent node every 100 ms. See "Leases and rechecks" in docs/design/protocol.md. */
 const silenceNoticedMs = 100 + retransmitMsMax
 const sessionTimeoutMs = 4_000
 const writeWaitMsMax = 1_000
@@ -51,32 +51,22 @@ export class Faults {
   }
 
   /** The faults as the history checker takes them. */
-  recorded(): Fault[] {
+  recorded(): Outage[] {
     const { coordinators } = this.#site.plan
     return this.played.flatMap(({ planned, startMs, endMs }) => {
       const label = describeFault(planned)
-      const effects = coordinators.flatMap((name, at): Fault[] => {
+      const effects = coordinators.flatMap((name, at): Outage[] => {
         const { nodes, isWithoutZooKeeper } = effectOn(name, planned)
         const period = { label: `${label}, as seen by ${name}`, coordinator: at + 1, startMs }
         const isSilence = planned.kind === 'cut' || planned.kind === 'pause'
         const noticedMs = endMs + this.#roundTripMs(endMs) + (isSilence ? silenceNoticedMs : 0)
         return [
           ...(nodes.length > 0 ? [{ ...period, nodes, endMs: noticedMs }] : []),
-          ...(isWithoutZooKeeper
-            ? [{ ...period, zookeeper: 'is unreachable', endMs: endMs + sessionTimeoutMs } as const]
-            : []),
+          ...(isWithoutZooKeeper ? [{ ...period, isWithoutZooKeeper, endMs: endMs + sessionTimeoutMs }] : []),
         ]
       })
       return effects.length > 0 ? effects : { label, startMs, endMs }
     })
-  }
-
-  slowDisks(): { node: number; startMs: number }[] {
-    return this.played.flatMap(({ planned: { kind, targets }, startMs }) =>
-      kind.endsWith(' disk')
-        ? targets.map((name) => ({ node: Number(name.slice('store'.length)), startMs }))
-        : [],
-    )
   }
 
   /** The failure of a request can arrive this long after its cause has ended. */

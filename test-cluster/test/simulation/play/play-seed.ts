@@ -48,11 +48,9 @@ export async function playSeed(seed: number, faultNumbers?: readonly number[]): 
       operations: workload.operations,
       replicas: site.replicas,
       faults: faults.recorded(),
-      slowDisks: faults.slowDisks(),
       shards: plan.shards,
-      isStrict: plan.setup === 'machines',
     }
-    const wrong = [...workload.problems, ...checkHistory(withExceptions(history)).violations]
+    const wrong = [...workload.problems, ...checkHistory(withExceptions(history))]
     problems.push(
       ...wrong.map((text) => `Wrong result: ${text}`),
       ...findFalseOutages(site, faults).map((text) => `False outage: ${text}`),
@@ -104,9 +102,7 @@ function findLags({ plan, replicas, copies }: Site, { keys, operations }: Worklo
     return isComplete ? [] : `Only store ${holders.join(' and ')} has the version ${newest} of ${key}`
   })
   const outdated = plan.shards.flat().filter((node) => copies.stores[node]?.state !== 'current')
-  return plan.setup === 'machines' && outdated.length > 0
-    ? [...lags, `Store ${outdated.join(' and ')} is not current`]
-    : lags
+  return outdated.length > 0 ? [...lags, `Store ${outdated.join(' and ')} is not current`] : lags
 }
 
 /** A coordinator must not take its own pause for the silence of a node. See "Pauses of a coordinator" in docs/design/protocol.md. */

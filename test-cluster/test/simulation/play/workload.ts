@@ -16,6 +16,8 @@ interface Call {
   readonly send: (bucket: Bucket) => Promise<Step[]>
   /** What it may have done if it fails. */
   readonly write?: Step
+  /** What it has shown if its condition fails. */
+  readonly refusal?: Step | undefined
 }
 
 /** The checker's work grows exponentially with the writes of one key that are in flight. */
@@ -31,8 +33,13 @@ export class Workload {
   readonly keys: string[]
   inFlight = 0
   readonly #site: Site
-  readonly #lastSeen = new Map<string, { readonly etag: string; readonly value: string }>()
+  readonly #lastSeen = new Map<
+    string,
+    { readonly etag: string; readonly version: string; readonly value: string }
+  >()
   readonly #writing = new Map<string, number>()
+  /** A tombstone does not show its request. So a coordinator gets only one unconditional delete of a key at a time. */
+  readonly #deleting = new Set<string>()
   #lastId = 0
 
   constructor(site: Site) {
@@ -67,10 +74,13 @@ export class Workload {
   async send(coordinator: number, request: Request, key: string): Promise<boolean> {
     const name = `coordinator${coordinator}`
     const bucket = this.#site.coordinators.get(name)?.bucket(bucketName)
-    const { label, send, write } = this.#callOf(request, key)
+    const { label, send, write, refusal } = this.#callOf(request, key)
     const countWrite = (by: number) => write && this.#writing.set(key, (this.#writing.get(key) ?? 0) + by)
     if (bucket === undefined || (write !== undefined && this.#writing.get(key) === writesPerKeyMax))
       return false
+    const target = `${name} ${key}`
+    if (request === 'delete' && this.#deleting.has(target)) return false
+    if (request === 'delete') this.#deleting.add(target)
     const process = this.#site.process(name)
     this.inFlight++
     countWrite(1)
@@ -99,15 +109,17 @@ export class Workload {
             const code = codeOf(error)
             if (code === undefined)
               this.problems.push(`${label} of ${key} has thrown ${(error as Error).stack}`)
-            const refused =
-              code === 'PRECONDITION_FAILED' && write?.expects !== undefined && 'is' in write.expects
-            end(refused ? [{ key, expects: { isNot: write.expects.is } }] : undefined, code ?? 'error')
+            end(
+              code === 'PRECONDITION_FAILED' && refusal !== undefined ? [refusal] : undefined,
+              code ?? 'error',
+            )
           },
         )
       })
     })
     this.inFlight--
     countWrite(-1)
+    if (request === 'delete') this.#deleting.delete(target)
     return isDefinite
   }
 
@@ -124,6 +136,7 @@ export class Workload {
         ? { ifMatch: seen.etag }
         : { ifNoneMatch: '*' }
     const expects = isConditional ? { is: seen?.value ?? null } : undefined
+    const refusal = expects && { key, expects: { isNot: expects.is }, version: seen?.version }
     if (request.endsWith('delete') && conditions.ifNoneMatch === undefined) {
       const write = { key, expects, writes: null }
       const send = async (bucket: Bucket) => {
@@ -131,15 +144,15 @@ export class Workload {
         this.#lastSeen.delete(key)
         return [hasExisted || !isConditional ? write : { key, expects: { is: null } }]
       }
-      return { label: request, write, send }
+      return { label: request, write, refusal, send }
     }
     const write = { key, expects, writes: `write${++this.#lastId}` }
     const send = async (bucket: Bucket) => {
       const { etag, version } = await bucket.put(key, Buffer.from(write.writes), conditions)
-      this.#lastSeen.set(key, { etag, value: write.writes })
+      this.#lastSeen.set(key, { etag, version, value: write.writes })
       return [{ ...write, version }]
     }
-    return { label: isConditional ? 'conditional put' : 'put', write, send }
+    return { label: isConditional ? 'conditional put' : 'put', write, refusal, send }
   }
 
   async #get(bucket: Bucket, key: string): Promise<Step[]> {
@@ -164,7 +177,7 @@ export class Workload {
   #seen(key: string, photo: { readonly version: string; readonly etag: string } | undefined): Step {
     const value = photo === undefined ? null : this.#valueOf(key, photo.version)
     if (photo === undefined || value === null) this.#lastSeen.delete(key)
-    else this.#lastSeen.set(key, { etag: photo.etag, value })
+    else this.#lastSeen.set(key, { etag: photo.etag, version: photo.version, value })
     return { key, expects: { is: value }, version: photo?.version }
   }
 
