@@ -190,6 +190,7 @@ export {
   readCheckpoint,
   saveCheckpoint,
 } from './tree/checkpoints.js'
+export { keepRestricted } from './keep-restricted.js'
 export { keepNode, type HeldNode } from './tree/keep-node.js'
 export { takeLock, type TreeLock } from './tree/tree-lock.js'
 export { makeFolder, retryOnConflict, writeNode } from './tree/write-node.js'

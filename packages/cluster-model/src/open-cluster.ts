@@ -1,4 +1,5 @@
 // Opens what every daemon of a cluster needs first: the model and the queue.
+import type { Secret } from '@backpack/protocol'
 import type { DaemonLog, RedisAccess } from '@backpack/system'
 import * as z from 'zod'
 import { serveConfirmations } from './watch/confirm-edits.js'
@@ -21,6 +22,7 @@ export interface ClusterPlace {
   readonly queue?: { readonly directory: string } | ReplicationQueue | undefined
   /** How to log in at these Redis servers. */
   readonly redis?: RedisAccess | undefined
+  readonly clusterSecret?: Secret | undefined
   readonly log?: DaemonLog | undefined
 }
 
@@ -50,14 +52,14 @@ export const clusterPlaceShape = {
 }
 
 /**
- * Resolves when the model has been read. `closers` close what was opened here, also after an error. Throws TREE_AWAY, PROTOCOL_MISMATCH,
+ * Resolves when the model has been read. `closers` close what was opened here, also after an error. Throws TREE_AWAY, TREE_REFUSED, PROTOCOL_MISMATCH,
  * CLIENT_MISSING (the native ZooKeeper client is required and does not load), QUEUE_LOCKED (another process uses the directory).
  */
 export async function openCluster(
-  { cluster, queue: given, redis, log }: ClusterPlace,
+  { cluster, queue: given, redis, clusterSecret, log }: ClusterPlace,
   closers: Closer[],
 ): Promise<OpenCluster> {
-  const tree = 'watchNode' in cluster ? cluster : await openTree(cluster, { log })
+  const tree = 'watchNode' in cluster ? cluster : await openTree(cluster, { clusterSecret, log })
   if (tree !== cluster) {
     closers.push(() => tree.close())
     await migrateConfiguration(tree)

@@ -61,6 +61,7 @@ export {
   alertVariables,
   backupKeyOption,
   clusterSecretOption,
+  clusterSecretVariable,
   compactOptions,
   askingEditOptions,
   editOptions,

@@ -98,6 +98,7 @@ export async function untilCluster(
  * other error unchanged.
  */
 export function clusterError(cause: unknown): unknown {
+  if (codeOf(cause) === 'TREE_REFUSED') return new CliError((cause as Error).message, { cause })
   if (codeOf(cause) !== 'TREE_AWAY') return cause
   return new CliError((cause as Error).message, {
     advice: 'Is ZooKeeper running, and are its address and the root right?',

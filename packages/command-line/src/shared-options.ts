@@ -56,7 +56,7 @@ export const clusterSecretVariable = 'BACKPACK_CLUSTER_SECRET'
 export const clusterSecretOption = {
   'cluster-secret-file': {
     type: 'string',
-    describe: `Sign requests with the cluster secret in this file; default: the environment variable ${clusterSecretVariable}`,
+    describe: `The file with the cluster secret, for the stores and ZooKeeper; default: the environment variable ${clusterSecretVariable}`,
   },
 } as const
 

@@ -110,7 +110,7 @@ export class Coordinator implements AsyncDisposable {
   }
 
   /**
-   * Resolves when the model has been read. Throws INVALID_OPTIONS, TREE_AWAY, CLIENT_MISSING (a forced native ZooKeeper
+   * Resolves when the model has been read. Throws INVALID_OPTIONS, TREE_AWAY, TREE_REFUSED, CLIENT_MISSING (a forced native ZooKeeper
    * client does not load) or SPOOL_FAILED, and leaves nothing open then.
    */
   static async open(options: CoordinatorOptions): Promise<Coordinator> {

@@ -5,6 +5,11 @@ export const clusterErrorCatalogue = {
   // ZooKeeper, or the file that replaces it
   /** ZooKeeper did not respond in time. Daemons continue with the last known cluster configuration. Remedy: Retry the change. */
   TREE_AWAY: { status: 503, retryAfterSeconds: 1 },
+  /**
+   * ZooKeeper does not admit this process, because its cluster secret is missing or wrong.
+   * Remedy: Give it the secret with `--cluster-secret-file` or `BACKPACK_CLUSTER_SECRET`.
+   */
+  TREE_REFUSED: { status: 503 },
   /** The cluster configuration was used after `close()`. Remedy: Open it again. */
   TREE_CLOSED: { status: 503 },
   /** The file that contains the cluster configuration is damaged. Remedy: Restore the file, or configure the cluster again. */

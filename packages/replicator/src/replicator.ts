@@ -13,6 +13,7 @@ import {
   type Closer,
   type ClusterSnapshot,
   type ClusterTree,
+  keepRestricted,
   type OpenCluster,
   openCluster,
   registerDaemon,
@@ -20,7 +21,7 @@ import {
   type Task,
   watchDaemon,
 } from '@backpack/cluster-model'
-import { directStoreOf, HttpNodeClient } from '@backpack/store-client'
+import { directStoreOf, HttpNodeClient, isSecretAccepted } from '@backpack/store-client'
 import { CircuitBreakers } from './circuit-breakers.js'
 import { copyBatch } from './copy/copy-batch.js'
 import { runTask } from './copy/run-task.js'
@@ -54,7 +55,7 @@ export class Replicator implements AsyncDisposable {
   }
 
   /**
-   * Resolves when the model has been read. From then on tasks are claimed. Throws INVALID_OPTIONS, TREE_AWAY, CLIENT_MISSING (a
+   * Resolves when the model has been read. From then on tasks are claimed. Throws INVALID_OPTIONS, TREE_AWAY, TREE_REFUSED, CLIENT_MISSING (a
    * forced native ZooKeeper client does not load), QUEUE_LOCKED (another process uses the directory), and the error of listen(2),
    * such as EADDRINUSE. After an error nothing stays open.
    */
@@ -64,6 +65,7 @@ export class Replicator implements AsyncDisposable {
     try {
       const cluster = await openCluster(resolved, closers)
       const context = startContext(resolved, cluster, closers)
+      await keepRestricted(cluster, { jobs: context.jobs, isSecretAccepted }, closers)
       startRepairs(resolved, context, cluster, closers)
       const server = await listen(resolved, context, closers)
       const registration = await registerDaemon(cluster.tree, {

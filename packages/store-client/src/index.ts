@@ -97,6 +97,7 @@ export type {
 } from './history-messages.js'
 export { historyPageBytesMax, historyTargets } from './history/store-history.js'
 export { StoredVariants } from './operations/stored-variants.js'
+export { isSecretAccepted } from './accepted-secret.js'
 export { answersStrangers, findOpenStores, openToSchema } from './open-stores.js'
 export { queryNamespaces, type StoredNamespaces } from './operations/survey-stores.js'
 export {

@@ -63,7 +63,9 @@ export class LocalCluster {
     const { shards = { '1': ['1', '2'] }, spare = [], capacityBytes = 2 ** 30, zooKeeper } = options
     const cluster = new LocalCluster(options)
     const { root, treeFile: file, queueKey } = cluster
-    const tree = await model.openTree(zooKeeper ? { zookeeper: zooKeeper.connectString, root } : { file })
+    const tree = await model.openTree(zooKeeper ? { zookeeper: zooKeeper.connectString, root } : { file }, {
+      clusterSecret: options.clusterSecret,
+    })
     onTestFinished(() => tree.close())
     cluster.tree = tree
     cluster.queue = await cluster.#openQueue()

@@ -1,10 +1,15 @@
 // ZooKeeper takes longer to start than most tests take, so the files of one worker use the same server, one after the other.
 import { afterAll, beforeAll } from 'vitest'
 import { type ClusterTree, openTree } from '../../../packages/cluster-model/src/index.js'
+import { digestOf, loginOf } from '../../../packages/cluster-model/src/tree/zookeeper/access.js'
+import { Secret } from '../../../packages/protocol/src/index.js'
 import { RedisProcess } from '../servers/redis-process.js'
 import { ZooKeeperEnsemble } from '../servers/zookeeper-ensemble.js'
 import { requireTag } from './require-tag.js'
 import { WorkerWatch } from './worker-watch.js'
+
+/** Options for openTree(), with which the shared ZooKeeper admits a test to the znodes of any cluster. */
+export const asSuperuser = { clusterSecret: 'the superuser of the shared ZooKeeper' }
 
 let shared: ZooKeeperEnsemble | undefined
 
@@ -13,11 +18,13 @@ export async function emptyZooKeeper(): Promise<ZooKeeperEnsemble> {
   requireTag('zookeeper')
   if (shared?.isRunning(1) !== true) {
     await shared?.close()
-    return (shared = await WorkerWatch.get().share(() => ZooKeeperEnsemble.start()))
+    const digest = digestOf(await loginOf(new Secret(asSuperuser.clusterSecret)))
+    const settings = [`DigestAuthenticationProvider.superDigest=${digest}`]
+    return (shared = await WorkerWatch.get().share(() => ZooKeeperEnsemble.start({ settings })))
   }
   await using tree = await openTree(
     { zookeeper: shared.connectString, root: '/' },
-    { sessionTimeoutMs: 10_000 },
+    { ...asSuperuser, sessionTimeoutMs: 10_000 },
   )
   for (const name of (await tree.children('/')) ?? [])
     if (name !== 'zookeeper') await removeAll(tree, `/${name}`)

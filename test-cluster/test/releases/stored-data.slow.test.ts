@@ -111,10 +111,13 @@ describe.each(releases)('what %s has stored', (release) => {
     ])
       await succeed(site, 'backpack-cluster', ...words, ...place)
     await expectUnchanged(site, tree)
+    await using stranger = await openTree(address)
+    expect(await stranger.get('/servers-map')).toBeDefined()
 
     await serveStore(site, 0)
     const coordinator = await Coordinator.open({ cluster: address, clusterSecret, limits: patientLimits })
     onTestFinished(() => coordinator.close())
+    if (clusterSecret !== undefined) await expectRestricted(site, stranger)
     await coordinator.listen({ host, port: ports.plain })
     await coordinator.listenS3({ host, port: ports.s3 })
     writeFileSync(site.at('gateway.json'), JSON.stringify({ proxy: { address: `${host}:${ports.gateway}` } }))
@@ -149,7 +152,9 @@ describe.each(releases)('what %s has stored', (release) => {
       const redis = servers.redis.map(({ port }) => ({ host, port }))
       const member = { ...address, redis, redisAccess: {}, advertise: host }
       const shared = { member, clusterSecret: new Secret(site.clusterSecret!) }
+      await using stranger = await openTree(address)
       const one = await serve(site, { ...shared, directory: site.at('one') })
+      await expectRestricted(site, stranger)
       if (recordsCurrentCopies) {
         await untilReady(one.coordinator)
         expect(await site.changedResponses()).toEqual([])
@@ -207,7 +212,7 @@ async function unpackCluster(release: string, kind: 'daemons' | 'members') {
   const { port } = servers.redis[0]!
   const site = await unpackSite(release, kind, { zookeeper: Number(zookeeper.split(':')[1]), redis: port })
   const address = { zookeeper, root: site.root! }
-  const tree = await openTree(address)
+  const tree = await openTree(address, { clusterSecret: site.clusterSecret })
   onTestFinished(() => tree.close())
   for (const [path, data] of Object.entries(site.readJson<Record<string, string>>('znodes.json')))
     await tree.create(path, Buffer.from(data))
@@ -227,6 +232,21 @@ async function expectUnchanged(site: OldSite, tree: ClusterTree): Promise<void> 
   const znodes = site.readJson<Record<string, string>>('znodes.json')
   for (const path of ['/buckets-map', '/format', '/before-upgrade'])
     expect(await textOf(tree, path), path).toBe(znodes[path])
+}
+
+async function expectRestricted(site: OldSite, stranger: ClusterTree): Promise<void> {
+  const paths = Object.keys(site.readJson<object>('znodes.json'))
+  // The migration removes some znodes.
+  const readable = await Promise.all(
+    paths.map((path) =>
+      stranger.get(path).then(
+        (node) => (node ? path : []),
+        () => [],
+      ),
+    ),
+  )
+  expect(readable.flat()).toEqual([])
+  await expect(stranger.get('/servers-map')).rejects.toMatchObject({ code: 'TREE_REFUSED' })
 }
 
 /** What the migration would change on the disks. */

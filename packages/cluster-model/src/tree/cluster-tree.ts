@@ -1,6 +1,7 @@
 // The interface to the cluster's model: a small tree of nodes with versions and watches. ZooKeeper implements it for a cluster, a
 // file for one machine. Both pass test/tree/tree-contract.ts. Paths are absolute within the cluster's root (`/servers-map`) and
 // have no trailing slash. The root itself exists as soon as a tree is open.
+import type { Secret } from '@backpack/protocol'
 
 export interface TreeNode {
   /** At most 1 MB. */
@@ -33,6 +34,15 @@ export interface OwnMachine {
   readonly firstPort: number
 }
 
+/** @internal Who may use the znodes. The methods throw like those of the tree. */
+export interface TreeAccess {
+  /** The cluster secret with which the tree was opened. */
+  readonly secret: Secret
+  isOpen(): Promise<boolean>
+  /** Admits only those who know a line of the secret. `keepsOthers`: also all who are admitted now. Repeat it after an interruption. */
+  restrict(options?: { readonly keepsOthers?: boolean }): Promise<void>
+}
+
 export type TreeState = 'connected' | 'away' | 'closed'
 
 export interface ClusterTree extends AsyncDisposable {
@@ -51,6 +61,9 @@ export interface ClusterTree extends AsyncDisposable {
   /** The ZooKeeper servers. Undefined for a file. */
   readonly servers?: readonly { readonly host: string; readonly port: number }[] | undefined
 
+  /** @internal Undefined for a file, and without a cluster secret. */
+  readonly access?: TreeAccess | undefined
+
   /** Where the audit log is kept. Default: in nodes of this tree. */
   readonly auditSegments?: LogSegments | undefined
 
@@ -59,7 +72,8 @@ export interface ClusterTree extends AsyncDisposable {
    * Every operation throws TREE_AWAY within 5 s, or sooner while the connection is known to be lost. Then a change may have been
    * made or not, but an ephemeral node will not stay. Every operation also throws TREE_CLOSED after close(), TypeError for an
    * invalid path or a child of an ephemeral node, and TREE_DAMAGED when the tree's file cannot be parsed. A change of a file whose
-   * disk hangs throws TREE_AWAY after about 10 s, and may still be made when the disk responds.
+   * disk hangs throws TREE_AWAY after about 10 s, and may still be made when the disk responds. TREE_REFUSED means that
+   * ZooKeeper does not admit this process.
    */
   get(path: string): Promise<TreeNode | undefined>
 

@@ -1,5 +1,6 @@
-import { within } from '@backpack/system'
-import { dirname, resolve } from 'node:path'
+import { readSecret, within } from '@backpack/system'
+import { existsSync } from 'node:fs'
+import { dirname, join, resolve } from 'node:path'
 import { detectOlderTree, readCheckpoint } from './checkpoints.js'
 import type { ClusterTree } from './cluster-tree.js'
 import { FileTree } from './file/file-tree.js'
@@ -29,8 +30,9 @@ export async function openTree(address: TreeAddress, options: OpenTreeOptions = 
 /**
  * Creates no root, unless `options` say so. The tree does not reconnect to a ZooKeeper that was restored to an older state, so no request is
  * served with a revoked key. It calls `onOlder` with the result of detectOlderTree() instead. The caller checks the first connection.
+ * It also logs in with the cluster secret in the directory, which is that of the last start.
  */
-export function openMemberTree(
+export async function openMemberTree(
   { zookeeper, root, machine }: Pick<Member, 'zookeeper' | 'root' | 'machine'>,
   directory: string,
   { onOlder, ...options }: OpenTreeOptions & { readonly onOlder?: (olderThan: string) => void } = {},
@@ -42,5 +44,20 @@ export function openMemberTree(
     if (olderThan !== undefined) onOlder?.(olderThan)
     return olderThan === undefined
   }
-  return ZooKeeperTree.open({ createsRoot: false, ...options, servers: zookeeper, root, member, admits })
+  const file = join(directory, 'cluster-secret')
+  const formerSecret = await readSecret({
+    file: existsSync(file) ? file : undefined,
+    environment: undefined,
+    noun: 'cluster secret',
+  })
+  const secrets = { formerSecret, clusterSecret: options.clusterSecret ?? formerSecret }
+  return ZooKeeperTree.open({
+    createsRoot: false,
+    ...options,
+    ...secrets,
+    servers: zookeeper,
+    root,
+    member,
+    admits,
+  })
 }

@@ -9,6 +9,7 @@ export type Order =
   | { readonly what: 'create'; readonly path: string; readonly data: string; readonly ephemeral: boolean }
   | { readonly what: 'turn'; readonly path: string }
   | { readonly what: 'turnLog' }
+  | { readonly what: 'restrict' }
   | { readonly what: 'increment'; readonly path: string; readonly times: number }
 
 export interface Reply {
@@ -38,6 +39,9 @@ async function carryOut(order: Order): Promise<Reply> {
       setInterval(() => {
         if (turn?.held() === true) heldAtMs.push(Date.now())
       }, 10)
+      return {}
+    case 'restrict':
+      await tree.access?.restrict()
       return {}
     case 'increment':
       await increment(tree, order)

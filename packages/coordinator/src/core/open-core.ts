@@ -1,7 +1,13 @@
 // Opens the core: reads the model, creates the components that core-context.ts lists, and starts their jobs.
-import { type Closer, openCluster } from '@backpack/cluster-model'
+import { type Closer, keepRestricted, openCluster } from '@backpack/cluster-model'
 import { BodyReader, Departures } from '@backpack/http-server'
-import { type DiskWatch, HttpNodeClient, StoreFences, StoreRequests } from '@backpack/store-client'
+import {
+  type DiskWatch,
+  HttpNodeClient,
+  isSecretAccepted,
+  StoreFences,
+  StoreRequests,
+} from '@backpack/store-client'
 import { Jobs } from '@backpack/system'
 import { AlarmWatch } from './alarms/alarm-watch.js'
 import { GrowthWatch } from './alarms/growth-watch.js'
@@ -108,6 +114,8 @@ export async function openCore(options: ResolvedOptions, closers: Closer[]): Pro
     diskWatch,
   })
   const jobs = new Jobs(log, options.otherJobs)
+  if (!options.isWorker && !options.isCommand)
+    await keepRestricted({ tree, watch }, { jobs, isSecretAccepted }, closers)
   const requestLog =
     options.requestLog === undefined ? undefined : await RequestLog.open(options.requestLog, jobs)
   closers.push(async () => requestLog?.close())

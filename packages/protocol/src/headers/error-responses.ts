@@ -65,6 +65,7 @@ const replacements: Readonly<Partial<Record<ClusterErrorCode, string>>> = {
   ORIGIN_AWAY: 'The origin of the bucket has not supplied this object: try again',
   SPOOL_FAILED: 'There is not enough free space for uploads, or their disk has failed',
   TREE_AWAY: 'The cluster configuration is unreachable: try again',
+  TREE_REFUSED: 'The cluster configuration is unreachable; see the log',
 }
 
 /** The message that any client may read. Whoever sends it logs the error itself. */

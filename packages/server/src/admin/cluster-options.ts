@@ -1,6 +1,7 @@
 // Finds the cluster for a command: by its options, else by environment variables, else the embedded cluster in ./data.
 import { readMemberFile, type TreeAddress } from '@backpack/cluster-model'
 import {
+  clusterSecretVariable,
   pathArgument,
   readClusterSecret,
   readRedisAccess,
@@ -9,7 +10,7 @@ import {
   usageError,
 } from '@backpack/command-line'
 import type { Secret } from '@backpack/protocol'
-import type { RedisAccess } from '@backpack/system'
+import { readSecret, type RedisAccess } from '@backpack/system'
 import { existsSync, statSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import * as z from 'zod'
@@ -25,6 +26,7 @@ export const clusterShape = {
   zookeeper: optional,
   root: optional,
   file: optional,
+  clusterSecretFile: pathArgument.optional(),
   /** Not an option: `backpack` sets it when it runs a shared command. */
   program: z.literal('backpack').optional(),
 }
@@ -35,7 +37,6 @@ export type ClusterArguments = z.output<typeof schema>
 
 /** To be spread into the schema of a command that works on the stores. */
 export const coreShape = {
-  clusterSecretFile: pathArgument.optional(),
   ...redisAccessArguments,
   ...clusterShape,
 }
@@ -83,14 +84,22 @@ function modelFileOf(path: string): string {
 }
 
 /** The secret from the option, else from the environment, else the one that `backpack start` stores beside the model. */
-export async function clusterSecretOf(
-  given: ClusterArguments & { readonly clusterSecretFile?: string | undefined },
-): Promise<Secret | undefined> {
+export async function clusterSecretOf(given: ClusterArguments): Promise<Secret | undefined> {
   const secret = await readClusterSecret(given.clusterSecretFile)
   if (secret !== undefined) return secret
   const address = clusterAddress(given)
   const file = 'file' in address ? join(dirname(address.file), 'cluster-secret') : undefined
   return file !== undefined && existsSync(file) ? readClusterSecret(file) : undefined
+}
+
+/** For ZooKeeper. It prints no warning, because a command that also works on the stores would print it twice. */
+export function loginSecretOf(given: ClusterArguments): Promise<Secret | undefined> {
+  const source = {
+    file: given.clusterSecretFile,
+    environment: process.env[clusterSecretVariable],
+    noun: 'cluster secret',
+  }
+  return readSecret(source).catch(() => readClusterSecret(source.file))
 }
 
 /** A member's directory records it. Options take precedence over that, and the environment does not. */

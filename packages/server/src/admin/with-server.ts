@@ -22,7 +22,7 @@ import { basename, dirname } from 'node:path'
 import { dataFiles } from '../directory/data-directory.js'
 import { openServerTree } from '../directory/server-tree.js'
 import type { OpenServer } from '../start/open-server.js'
-import { clusterAddress, type CoreArguments } from './cluster-options.js'
+import { clusterAddress, type CoreArguments, loginSecretOf } from './cluster-options.js'
 import type { QueueAccess } from './queue-access.js'
 
 /** No client is waiting, so a slow store times out later than in a daemon. */
@@ -57,7 +57,9 @@ export async function withServer<Result>(
     })
   }
   const checkMembership = 'file' in address ? await membershipCheckOf(address.file) : undefined
-  const tree = await ('file' in address ? openServerTree(address.file) : openTree(address))
+  const tree = await ('file' in address
+    ? openServerTree(address.file)
+    : openTree(address, { clusterSecret: await loginSecretOf(args) }))
   const closers: Closer[] = [() => tree.close()]
   try {
     await checkMembership?.(tree)

@@ -146,15 +146,16 @@ export async function keepClusterSecret(directory: string, given: Secret | undef
   const recorded = await readDirectorySecret(directory)
   const secret = given ?? recorded ?? new Secret(randomBytes(32).toString('hex'))
   if (secret.revealAll() !== recorded?.revealAll()) {
-    // In a file, such a line would be a comment.
-    if (secret.all.some((each) => each.reveal().startsWith('#')))
-      refuseStart(
-        'The cluster secret begins with #',
-        'Use another one, such as `openssl rand -hex 32` prints.',
-      )
+    refuseCommentSecret(secret)
     await replacePrivateFile(join(directory, dataFiles.clusterSecret), `${secret.revealAll()}\n`)
   }
   return secret
+}
+
+/** In a file, such a line would be a comment. */
+export function refuseCommentSecret(secret: Secret): void {
+  if (secret.all.some((each) => each.reveal().startsWith('#')))
+    refuseStart('The cluster secret begins with #', 'Use another one, such as `openssl rand -hex 32` prints.')
 }
 
 /** An option adds its disk or replica once. If an operator replaces or removes that later, the option must not add it again. */

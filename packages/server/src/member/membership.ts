@@ -28,6 +28,7 @@ import { dataFiles, readMember } from '../directory/data-directory.js'
 import { withMachinesLock } from '../disks/add-places.js'
 import { checkSecret } from './check-member.js'
 import { checkRestored, describeModel, olderTreeError, refuseOlderTree } from './check-restored.js'
+import { restrictTree } from './restrict-tree.js'
 
 /** Changes trigger the job at once. This is for a run that has failed. */
 const everyMs = 2_000
@@ -74,6 +75,9 @@ export class Membership {
     this.#record = record
     const last = this.#checkpoint ?? (await readCheckpoint(directory, machine))
     await refuseOlderTree(tree, this.#context, last)
+    // The other machines rely on the record when they restrict ZooKeeper, so this precedes it.
+    for (const warning of await restrictTree(tree, this.#context))
+      this.#context.onNote?.(`Warning: ${warning}.`)
     // This precedes the record, because a record without a checkpoint means an older ZooKeeper.
     this.#checkpoint = await raiseCheckpoint(tree, machine, last)
     const path = `${treePaths.machines}/${machine.id}`

@@ -66,6 +66,7 @@ export async function moveServer(
   signal.throwIfAborted()
   if (dryRun) return warnings
   await migrateConfiguration(source.tree)
+  await target.tree.access?.restrict()
   await writeNode(target.tree, migrationPath, Buffer.from(mark))
   await copyModel(target.tree, nodes)
   await migrateRecords({
@@ -111,9 +112,16 @@ async function openTarget(
   const { total, parked, needsRepair, servers, serversUp, serversTaking = serversUp } = await queue.figures()
   if (serversTaking < servers)
     refuse('A Redis server rejects writes', 'It may be full, unable to save, or a replica.')
-  const tree = await openTree({ zookeeper, root })
-  closers.push(() => tree.close())
   const place = `${zookeeper}${root}`
+  const clusterSecret = await readDirectorySecret(options.directory)
+  const tree = await openTree({ zookeeper, root }, { clusterSecret }).catch((error: unknown) => {
+    if (codeOf(error) !== 'TREE_REFUSED') throw error
+    return refuse(
+      `There is another cluster at ${place}, or ZooKeeper's ACLs forbid its use`,
+      'Choose another --root.',
+    )
+  })
+  closers.push(() => tree.close())
   if (((await tree.children(treePaths.daemons)) ?? []).length > 0)
     refuse(`Daemons are running in the cluster at ${place}`, 'Stop them, or choose another --root.')
   const begun = (await tree.get(migrationPath))?.data.toString()

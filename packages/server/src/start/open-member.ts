@@ -35,6 +35,7 @@ import {
   readDirectorySecret,
   readMember,
   refuseBackupOrMigrated,
+  refuseCommentSecret,
   refuseStart,
 } from '../directory/data-directory.js'
 import { keepMemberRedis } from '../directory/member-redis.js'
@@ -104,6 +105,7 @@ export async function openMember(
       'A machine of a cluster needs the cluster secret',
       'Create one with `openssl rand -hex 32`, copy the file to every machine, and give it with --cluster-secret-file.',
     )
+  refuseCommentSecret(secret)
   const lock = async () => {
     const taken = await ballast.retry(() => lockMember(directory))
     closers.push(() => taken.release())
@@ -123,11 +125,18 @@ export async function openMember(
     redis,
     options: start.previous,
   }
-  await keepClusterSecret(directory, secret)
+  // Another secret replaces it when ZooKeeper admits that one: see restrictTree().
+  await keepClusterSecret(directory, (await readDirectorySecret(directory)) ?? secret)
   await writeMemberFile(join(directory, dataFiles.model), file)
   const createsRoot = recorded?.cluster === undefined
   const onOlder = (olderThan: string) => membership.noteOlderTree(olderThan)
-  const tree = await openMemberTree(file, directory, { log, connectTimeoutMs, createsRoot, onOlder })
+  const tree = await openMemberTree(file, directory, {
+    clusterSecret: secret,
+    log,
+    connectTimeoutMs,
+    createsRoot,
+    onOlder,
+  })
   closers.push(() => tree.close())
   const membership: Membership = new Membership(tree, { ...file, directory, secret, onNote: options.onNote })
   closers.push(() => membership.close())
@@ -160,7 +169,11 @@ async function checkStart(
   if (!hasJoined) await checkNames(member)
   const address = { host: member.advertise, firstPort: options.storePort || defaultFirstPort }
   const openAs = (id: string) =>
-    openMemberTree({ ...member, machine: { id, ...address } }, directory, { log, connectTimeoutMs })
+    openMemberTree({ ...member, machine: { id, ...address } }, directory, {
+      clusterSecret: secret,
+      log,
+      connectTimeoutMs,
+    })
   const newId = randomUUID()
   const self = { id: recorded?.machine.id ?? newId, ...address }
   const checkpoint = await readCheckpoint(directory, self)

@@ -3,7 +3,7 @@ import { type ClusterSnapshot, FileTree, localHost, readCluster } from '@backpac
 import { readCertificate } from '@backpack/http-server'
 import { codeOf, isReachable, messageOf } from '@backpack/protocol'
 import { serveWithWorkers } from '@backpack/coordinator/internal'
-import { sleep } from '@backpack/system'
+import { manualPage, sleep } from '@backpack/system'
 import { once } from 'node:events'
 import { existsSync } from 'node:fs'
 import { createServer } from 'node:net'
@@ -120,6 +120,11 @@ async function openWhenReachable(
       return await openServer(options)
     } catch (error) {
       const code = codeOf(error)
+      if (code === 'TREE_REFUSED')
+        refuseStart(
+          'The cluster secret differs from the one that ZooKeeper admits',
+          `Copy the secret of another machine to this one. If this is another cluster, check --zookeeper and --root. If the secret is lost, see ${manualPage('machines/security.md')}`,
+        )
       if (code !== 'TREE_AWAY' && code !== 'QUEUE_AWAY') throw error
       const [service, option] = code === 'TREE_AWAY' ? ['ZooKeeper', '--zookeeper'] : ['Redis', '--redis']
       if ((!isKnown || code === 'QUEUE_AWAY') && performance.now() >= deadlineMs)

@@ -14,7 +14,7 @@ import { Coordinator } from '@backpack/coordinator/internal'
 import { namespaceOf, pathOfName, Secret, verifiedVerdict } from '@backpack/protocol'
 import { HttpNodeClient } from '@backpack/store-client'
 import { PartitionProxy } from '@backpack/test-cluster/partition-proxy'
-import { sharedServers } from '@backpack/test-cluster/shared-servers'
+import { asSuperuser, sharedServers } from '@backpack/test-cluster/shared-servers'
 import { cpSync, renameSync, rmSync } from 'node:fs'
 import { text } from 'node:stream/consumers'
 import { expect, onTestFinished, test, vi } from 'vitest'
@@ -29,7 +29,7 @@ async function twoMachines({ shards = 1 } = {}) {
   await one.start()
   if (shards === 2) expect(await one.run('grow', one.newDisk('b'), '--force')).toMatchObject({ code: 0 })
   await two.start(shards === 2 ? { growth: [[two.newDisk('b')]] } : {})
-  const tree = await openTree(cluster)
+  const tree = await openTree(cluster, asSuperuser)
   onTestFinished(() => tree.close())
   const nodesOf = ({ member }: TestMachine) => nodes.filter(({ host }) => host === member.advertise)
   const nodes = [...(await cluster.snapshot()).servers.values()]
@@ -55,7 +55,7 @@ async function twoMachines({ shards = 1 } = {}) {
     const links = new Map(
       await Promise.all(nodes.map(async ({ id, port }) => [id, await proxyTo(port)] as const)),
     )
-    const own: ClusterTree = await openTree({ zookeeper: zooKeeper.address, root: cluster.root })
+    const own: ClusterTree = await openTree({ zookeeper: zooKeeper.address, root: cluster.root }, asSuperuser)
     onTestFinished(() => own.close())
     const [get, watchNode] = [own.get.bind(own), own.watchNode.bind(own)]
     own.watchNode = (path, changed) =>

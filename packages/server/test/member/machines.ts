@@ -4,7 +4,7 @@ import { Secret } from '@backpack/protocol'
 import { silentLog } from '@backpack/system'
 import { runHosted } from '@backpack/test-cluster/command-host'
 import { freePorts } from '@backpack/test-cluster/servers/free-port'
-import type { sharedServers } from '@backpack/test-cluster/shared-servers'
+import { asSuperuser, type sharedServers } from '@backpack/test-cluster/shared-servers'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { randomUUID } from 'node:crypto'
 import { mkdirSync, writeFileSync } from 'node:fs'
@@ -37,13 +37,13 @@ export function clusterOn({ zooKeeper, redis }: ReturnType<typeof sharedServers>
       new TestMachine({ ...cluster, advertise, redisAccess: {} }, await freePorts(3)),
     /** The configuration without the sizes of shards. Undefined if there is no root. */
     async nodes() {
-      await using tree = await openTree(place, { createsRoot: false })
+      await using tree = await openTree(place, { ...asSuperuser, createsRoot: false })
       if ((await tree.get('/')) === undefined) return undefined
       const nodes = Object.entries(await readModelNodes(tree))
       return Object.fromEntries(nodes.filter(([path]) => !path.includes('size')))
     },
     async snapshot() {
-      await using tree = await openTree(place)
+      await using tree = await openTree(place, asSuperuser)
       return await readCluster(tree)
     },
   }

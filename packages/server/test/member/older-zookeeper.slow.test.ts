@@ -7,7 +7,7 @@ import { ZooKeeperEnsemble } from '@backpack/test-cluster/servers/zookeeper-ense
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { access, clusterOn, type TestMachine } from './machines.js'
+import { access, clusterOn, secret, type TestMachine } from './machines.js'
 
 const refusal = 'is older than what the machine 127.0.0.1 has seen'
 let zooKeeper: ZooKeeperEnsemble
@@ -27,7 +27,8 @@ const anonymous = async ({ server }: TestMachine) =>
 async function model(verb: 'save' | 'restore', path: string, root: string): Promise<void> {
   const words = ['model', verb, path, '--zookeeper', zooKeeper.connectString, '--root', root]
   if (verb === 'restore') words.push('--yes')
-  expect(await runHosted('backpack-cluster', words)).toMatchObject({ code: 0 })
+  const env = { BACKPACK_CLUSTER_SECRET: secret }
+  expect(await runHosted('backpack-cluster', words, { env })).toMatchObject({ code: 0 })
 }
 
 /** Runs the command in the message, and returns its root. */

@@ -2,7 +2,7 @@
 // @module-tag zookeeper
 import { machineRecordCodec, openTree, treePaths, writeNode } from '@backpack/cluster-model'
 import { Secret } from '@backpack/protocol'
-import { sharedServers } from '@backpack/test-cluster/shared-servers'
+import { asSuperuser, sharedServers } from '@backpack/test-cluster/shared-servers'
 import { TcpProxy } from '@backpack/test-cluster/tcp-proxy'
 import { expect, test } from 'vitest'
 import { readMember } from '../../src/directory/data-directory.js'
@@ -47,7 +47,7 @@ test('a machine without a ZooKeeper session still counts as running, and stops i
 
   // If the stores had been unreachable too, that start would have recorded its secret.
   await two.start()
-  await using tree = await openTree(cluster)
+  await using tree = await openTree(cluster, asSuperuser)
   const record = machineRecordCodec.encode({ format: 1, secrets: ['another'], options: {} })
   await writeNode(tree, `${treePaths.machines}/${readMember(two.directory)!.machine.id}`, record)
   proxy.accept()

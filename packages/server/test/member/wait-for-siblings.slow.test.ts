@@ -1,7 +1,7 @@
 // @module-tag redis
 // @module-tag zookeeper
 import { changeCopyRecord, openTree, readCopyRecord } from '@backpack/cluster-model'
-import { sharedServers } from '@backpack/test-cluster/shared-servers'
+import { asSuperuser, sharedServers } from '@backpack/test-cluster/shared-servers'
 import { expect, test } from 'vitest'
 import { clusterOn } from './machines.js'
 
@@ -12,7 +12,7 @@ test('the only current machine stops after a running one has caught up', async (
   const [one, two] = [await cluster.machine(), await cluster.machine('localhost')]
   await one.start()
   await two.start()
-  await using tree = await openTree(cluster)
+  await using tree = await openTree(cluster, asSuperuser)
   const states = async () => Object.values((await readCopyRecord(tree)).stores).map(({ state }) => state)
   await expect.poll(states).toEqual(['current', 'current'])
 

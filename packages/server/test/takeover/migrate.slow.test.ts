@@ -9,7 +9,7 @@ import {
   type Task,
 } from '@backpack/cluster-model'
 import { freePort } from '@backpack/test-cluster/servers/free-port'
-import { sharedServers } from '@backpack/test-cluster/shared-servers'
+import { asSuperuser, sharedServers } from '@backpack/test-cluster/shared-servers'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { runHosted } from '@backpack/test-cluster/command-host'
 import { randomUUID } from 'node:crypto'
@@ -25,7 +25,7 @@ function destination() {
   const [zookeeper, root] = [servers.zooKeeper.connectString, `/${name}`]
   const defaults = { zookeeper, root, 'queue-key': name, redis: servers.redis[0]!.address }
   return {
-    openTree: () => openTree({ zookeeper, root }),
+    openTree: () => openTree({ zookeeper, root }, asSuperuser),
     openQueue: () =>
       RedisQueue.open({
         key: name,

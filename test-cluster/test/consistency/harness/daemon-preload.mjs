@@ -40,11 +40,16 @@ async function apply(file) {
     pathToFileURL(join(program, '../../../coordinator/dist/index.js')).href
   )
   const open = Coordinator.open.bind(Coordinator)
-  Coordinator.open = async (/** @type {{ cluster: object, limits: object }} */ options) => {
+  Coordinator.open = async (
+    /** @type {{ cluster: object, clusterSecret?: string, limits: object }} */ options,
+  ) => {
     const cluster =
       zookeeper === undefined
         ? options.cluster
-        : await openTree({ ...options.cluster, zookeeper }, { sessionTimeoutMs })
+        : await openTree(
+            { ...options.cluster, zookeeper },
+            { sessionTimeoutMs, clusterSecret: options.clusterSecret },
+          )
     return open({ ...options, cluster, limits: { ...options.limits, ...limits } })
   }
 }

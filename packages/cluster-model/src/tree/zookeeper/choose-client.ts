@@ -18,7 +18,10 @@ export interface ClientChoice {
  * The npm package `zookeeper` if it loads, otherwise the JavaScript client. BACKPACK_ZOOKEEPER_CLIENT overrides that. Throws
  * INVALID_OPTIONS for an unknown value, and CLIENT_MISSING if the value is `native` and that client cannot be used.
  */
-export async function chooseZooKeeperClient({ isMember = false } = {}): Promise<ClientChoice> {
+export async function chooseZooKeeperClient({
+  isMember = false,
+  hasSecret = false,
+} = {}): Promise<ClientChoice> {
   const wanted = process.env[variable] || 'auto'
   const forced = `${variable} is ${wanted}`
   if (wanted === 'javascript') return chooseJavaScript(forced)
@@ -28,6 +31,8 @@ export async function chooseZooKeeperClient({ isMember = false } = {}): Promise<
   }
   // The child processes of a member would inherit the native client's socket, and closing it blocks the stores while ZooKeeper hangs.
   if (isMember && wanted === 'auto') return chooseJavaScript('this machine runs backpack start')
+  // The native client cannot create a node with an ACL, so every new node would be open for a moment.
+  if (hasSecret && wanted === 'auto') return chooseJavaScript('the cluster has a secret')
   const native = await tryNative()
   if ('start' in native) {
     const reason = wanted === 'native' ? forced : 'the npm package zookeeper loads'

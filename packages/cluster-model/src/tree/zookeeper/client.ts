@@ -1,6 +1,7 @@
 // What a tree needs of a ZooKeeper client, and the meaning of its result codes. There are two clients: the npm package `zookeeper`,
 // and one in JavaScript.
 import { ClusterError } from '@backpack/protocol'
+import { manualPage } from '@backpack/system'
 import { treeErrors } from '../tree-rules.js'
 
 export interface ZooKeeperStat {
@@ -41,6 +42,21 @@ export interface ClientOptions {
   readonly addresses: string
   /** The session timeout to request. */
   readonly timeoutMs: number
+  /** `user:password` for the scheme `digest`. Each connection sends them before its first request. */
+  readonly logins?: readonly string[] | undefined
+}
+
+export interface CreateOptions {
+  readonly ephemeral: boolean
+  /** See aclOf(). Default: everybody. */
+  readonly admits?: readonly string[] | undefined
+}
+
+/** Gives all five permissions to the logins with these digests. Without any, it gives them to everybody. */
+export function aclOf(admits: readonly string[] = []): { perms: number; scheme: string; auth: string }[] {
+  const perms = 0b11111
+  if (admits.length === 0) return [{ perms, scheme: 'world', auth: 'anyone' }]
+  return admits.map((auth) => ({ perms, scheme: 'digest', auth }))
 }
 
 /**
@@ -64,11 +80,8 @@ export interface ZooKeeperClient {
     path: string,
     options?: { readonly watch?: boolean },
   ): Promise<ZooKeeperResponse<ZooKeeperChildren>>
-  create(
-    path: string,
-    data: Buffer,
-    options: { readonly ephemeral: boolean },
-  ): Promise<ZooKeeperResponse<void>>
+  create(path: string, data: Buffer, options: CreateOptions): Promise<ZooKeeperResponse<void>>
+  setAcl(path: string, admits: readonly string[]): Promise<ZooKeeperResponse<void>>
   set(path: string, data: Buffer, version: number): Promise<ZooKeeperResponse<ZooKeeperStat>>
   /** Without `version`, any version is deleted. */
   delete(path: string, version?: number): Promise<ZooKeeperResponse<void>>
@@ -100,15 +113,18 @@ const outcomeByCode = new Map<number, Outcome>([
   [-111, 'notEmpty'],
 ])
 
+const noAuth = -102
+
 /** What the administrator can do about a refusal, by its code. */
 export const refusalReasons: ReadonlyMap<number, string> = new Map([
   [
-    -102,
-    'a permission is missing in the ACL of that znode or its parent. Backpack does not authenticate, so its root and the znodes below it need world:anyone:cdrwa',
+    noAuth,
+    `a permission is missing in the ACL of that znode or its parent. The cluster secret is missing or wrong: give it with --cluster-secret-file or BACKPACK_CLUSTER_SECRET. If it was changed or lost, see ${manualPage('machines/security.md')}`,
   ],
+  [-115, 'the server rejects the login. Use servers without DigestAuthenticationProvider.enabled=false'],
   [
     -124,
-    'the server demands authentication, which Backpack does not support. Use servers without sessionRequireClientSASLAuth and enforce.auth.enabled',
+    'the server demands authentication of a kind that this process does not have. Use servers without sessionRequireClientSASLAuth and enforce.auth.enabled',
   ],
 ])
 
@@ -143,7 +159,7 @@ export function errorOf({ outcome, code }: ZooKeeperResponse<unknown>, path: str
     case 'refused': {
       const reason = refusalReasons.get(code)
       const message = `ZooKeeper refused a request about ${path} (its code ${code})${reason ? `: ${reason}` : ''}`
-      return new ClusterError('TREE_AWAY', message, { path, code })
+      return new ClusterError(code === noAuth ? 'TREE_REFUSED' : 'TREE_AWAY', message, { path, code })
     }
   }
 }

@@ -10,6 +10,7 @@ export const connectionLoss = -4
 const protocolVersion = 0
 const notificationXid = -1
 const pingXid = -2
+const authXid = -4
 const xidMax = 2 ** 31 - 1
 const eventByType: Readonly<Record<number, ChangeEvent>> = {
   1: 'created',
@@ -31,6 +32,8 @@ export interface Session {
 export interface ConnectionOptions {
   readonly server: HostAndPort
   readonly session: Session
+  /** A login belongs to the connection, not to the session. */
+  readonly logins?: readonly string[] | undefined
   /** For the TCP connection and the handshake together. */
   readonly connectTimeoutMs: number
   connected(): void
@@ -129,6 +132,9 @@ export class ZooKeeperConnection {
       () => this.#socket.write(encodeFrame([pingXid, opcodes.ping])),
       timeoutMs / 3,
     )
+    // The server reads in order, so no request has to wait for the responses.
+    for (const login of this.#options.logins ?? [])
+      this.#socket.write(encodeFrame([authXid, opcodes.auth, 0, 'digest', login]))
     this.#options.connected()
     return true
   }
@@ -144,6 +150,11 @@ export class ZooKeeperConnection {
   #receive(frame: FrameReader): void {
     const [xid, zxid, code] = [frame.int(), BigInt.asIntN(64, frame.long()), frame.int()]
     if (xid === pingXid) return
+    if (xid === authXid) {
+      // The server closes the connection after a failed login.
+      if (code !== 0) for (const request of this.#pending.values()) request.settle(code)
+      return
+    }
     if (xid === notificationXid) {
       const [type, _state, path] = [frame.int(), frame.int(), frame.string()]
       const event = eventByType[type]

@@ -4,8 +4,10 @@ import { randomInt } from 'node:crypto'
 import type { HostAndPort } from '@backpack/protocol'
 import { sleepUnlessAborted } from '@backpack/system'
 import {
+  aclOf,
   type ClientEvents,
   type ClientOptions,
+  type CreateOptions,
   type ZooKeeperChildren,
   type ZooKeeperClient,
   type ZooKeeperNode,
@@ -19,8 +21,6 @@ import { type Field, type FrameReader, opcodes } from './wire.js'
 const sessionExpired = -112
 const ephemeralFlag = 1
 const anyVersion = -1
-/** A list of one entry that gives all five permissions to everybody, as the native client does. */
-const openAcl = [1, 0b11111, 'world', 'anyone'] as const
 const connectTimeoutMsMin = 1_000
 const closeMsMax = 3_000
 /** The wait after each server was tried once. It is random, so that the clients of a restarted server do not return together. */
@@ -29,12 +29,14 @@ const retryMs = { min: 50, max: 250 }
 export class JavaScriptZooKeeperClient implements ZooKeeperClient {
   readonly restoresWatches = false
   readonly #session: Session
+  readonly #logins: ClientOptions['logins']
   readonly #closing = new AbortController()
   readonly #running: Promise<void>
   #connection: ZooKeeperConnection | undefined
 
   /** Starts to connect. */
-  constructor({ addresses, timeoutMs }: ClientOptions, events: ClientEvents) {
+  constructor({ addresses, timeoutMs, logins }: ClientOptions, events: ClientEvents) {
+    this.#logins = logins
     this.#session = { id: 0n, password: Buffer.alloc(16), timeoutMs, lastZxid: 0n }
     this.#running = this.#run(addresses.split(',').map(parseAddress), events)
   }
@@ -69,12 +71,16 @@ export class JavaScriptZooKeeperClient implements ZooKeeperClient {
     }))
   }
 
-  create(
-    path: string,
-    data: Buffer,
-    { ephemeral }: { readonly ephemeral: boolean },
-  ): Promise<ZooKeeperResponse<void>> {
-    return this.#request(opcodes.create, [path, data, ...openAcl, ephemeral ? ephemeralFlag : 0], ignoreBody)
+  create(path: string, data: Buffer, { ephemeral, admits }: CreateOptions): Promise<ZooKeeperResponse<void>> {
+    return this.#request(
+      opcodes.create,
+      [path, data, ...aclFields(admits), ephemeral ? ephemeralFlag : 0],
+      ignoreBody,
+    )
+  }
+
+  setAcl(path: string, admits: readonly string[]): Promise<ZooKeeperResponse<void>> {
+    return this.#request(opcodes.setAcl, [path, ...aclFields(admits), anyVersion], ignoreBody)
   }
 
   set(path: string, data: Buffer, version: number): Promise<ZooKeeperResponse<ZooKeeperStat>> {
@@ -116,6 +122,7 @@ export class JavaScriptZooKeeperClient implements ZooKeeperClient {
         this.#connection = new ZooKeeperConnection({
           server,
           session: this.#session,
+          logins: this.#logins,
           // All servers are tried before the session expires.
           connectTimeoutMs: Math.max(connectTimeoutMsMin, this.timeoutMs / servers.length),
           connected: () => events.connected(),
@@ -132,6 +139,11 @@ export class JavaScriptZooKeeperClient implements ZooKeeperClient {
       await sleepUnlessAborted(randomInt(retryMs.min, retryMs.max), { signal })
     }
   }
+}
+
+function aclFields(admits: CreateOptions['admits']): Field[] {
+  const acl = aclOf(admits)
+  return [acl.length, ...acl.flatMap(({ perms, scheme, auth }) => [perms, scheme, auth])]
 }
 
 function parseAddress(address: string): HostAndPort {

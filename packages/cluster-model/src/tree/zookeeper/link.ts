@@ -26,6 +26,7 @@ export interface LinkOptions {
   readonly sessionTimeoutMs: number
   readonly log: TreeLog
   readonly choice: ClientChoice
+  readonly logins?: readonly string[] | undefined
   /** Asked before each connection after the first is used. Until it agrees, the link stays away. It must not reject. */
   readonly admits?: ((client: ZooKeeperClient) => Promise<boolean>) | undefined
 }
@@ -123,7 +124,7 @@ export class ZooKeeperLink {
 
   /** A client with a new session. Undefined when there is none in time. */
   async #attempt(): Promise<ZooKeeperClient | undefined> {
-    const { sessionTimeoutMs } = this.#options
+    const { sessionTimeoutMs, logins } = this.#options
     const addresses = await this.#addresses.resolve(
       anySignal([this.#closing.signal, AbortSignal.timeout(resolveMsMax)]),
     )
@@ -133,7 +134,7 @@ export class ZooKeeperLink {
     const holder: { client?: ZooKeeperClient } = {}
     const isCurrent = () => begun && holder.client !== undefined && holder.client === this.#client
     const client = this.#options.choice.start(
-      { addresses, timeoutMs: sessionTimeoutMs },
+      { addresses, timeoutMs: sessionTimeoutMs, logins },
       {
         connected: () => (isCurrent() ? this.#reconnected() : attempt.abort()),
         lost: () => {

@@ -3,8 +3,10 @@
 import type { EventEmitter } from 'node:events'
 import { HeldDescriptors } from './held-descriptors.js'
 import {
+  aclOf,
   type ClientEvents,
   type ClientOptions,
+  type CreateOptions,
   type StartClient,
   type ZooKeeperChildren,
   type ZooKeeperClient,
@@ -36,6 +38,8 @@ interface NativeClient extends EventEmitter {
   a_get_children2(path: string, watch: boolean, callback: Callback<[string[], ZooKeeperStat]>): number
   a_create(path: string, data: Buffer, flags: number, callback: Callback<[string]>): number
   a_set(path: string, data: Buffer, version: number, callback: Callback<[ZooKeeperStat]>): number
+  a_set_acl(path: string, version: number, acl: ReturnType<typeof aclOf>, callback: Callback<[]>): number
+  add_auth(scheme: string, login: string, callback: Callback<[]>): number
   a_delete_(path: string, version: number, callback: Callback<[]>): number
 }
 
@@ -63,7 +67,7 @@ class NativeZooKeeperClient implements ZooKeeperClient {
 
   static start(
     Client: ClientConstructor,
-    { addresses, timeoutMs }: ClientOptions,
+    { addresses, timeoutMs, logins = [] }: ClientOptions,
     events: ClientEvents,
   ): ZooKeeperClient | undefined {
     const native = new Client({
@@ -72,6 +76,10 @@ class NativeZooKeeperClient implements ZooKeeperClient {
       response_counter_limit: partialReadsMax,
     })
     const client = new NativeZooKeeperClient(native, events)
+    // The client sends them first on this connection, and on each later one.
+    native.once('connect', () => {
+      for (const login of logins) native.add_auth('digest', login, () => undefined)
+    })
     native.on('connect', () => {
       client.#descriptors.note()
       events.connected()
@@ -126,14 +134,24 @@ class NativeZooKeeperClient implements ZooKeeperClient {
     })
   }
 
-  create(
+  /** The package creates only open nodes. So the ACL follows at once, also for a node that exists: an attempt that was lost may have made it. */
+  async create(
     path: string,
     data: Buffer,
-    { ephemeral }: { readonly ephemeral: boolean },
+    { ephemeral, admits = [] }: CreateOptions,
   ): Promise<ZooKeeperResponse<void>> {
-    return this.#request((done) => {
+    const creating = this.#request<void>((done) => {
       return this.#native.a_create(path, data, ephemeral ? ephemeralFlag : 0, (code) => done(code))
     })
+    const restricted = admits.length === 0 ? undefined : await this.setAcl(path, admits)
+    const created = await creating
+    return created.outcome === 'done' && restricted?.outcome === 'lost' ? restricted : created
+  }
+
+  setAcl(path: string, admits: readonly string[]): Promise<ZooKeeperResponse<void>> {
+    return this.#request((done) =>
+      this.#native.a_set_acl(path, anyVersion, aclOf(admits), (code) => done(code)),
+    )
   }
 
   set(path: string, data: Buffer, version: number): Promise<ZooKeeperResponse<ZooKeeperStat>> {

@@ -3,7 +3,13 @@
 import { sleep, within } from '@backpack/system'
 import { ClusterError, codeOf } from '@backpack/protocol'
 import { operationMs, treeErrors } from '../tree-rules.js'
-import { type ZooKeeperClient, type ZooKeeperNode, type ZooKeeperResponse, errorOf } from './client.js'
+import {
+  type CreateOptions,
+  type ZooKeeperClient,
+  type ZooKeeperNode,
+  type ZooKeeperResponse,
+  errorOf,
+} from './client.js'
 import type { ZooKeeperLink } from './link.js'
 
 /** The wait after a lost request. The client reports the request before it reports the lost connection. */
@@ -60,7 +66,11 @@ export class ZooKeeperRequests {
     })
   }
 
-  async create(path: string, data: Buffer, { ephemeral }: { readonly ephemeral: boolean }): Promise<void> {
+  async setAcl(path: string, admits: readonly string[]): Promise<void> {
+    return this.#run(path, ({ client }) => client.setAcl(path, admits))
+  }
+
+  async create(path: string, data: Buffer, { ephemeral, admits }: CreateOptions): Promise<void> {
     let last: Promise<ZooKeeperResponse<void>> | undefined
     let session = ''
     try {
@@ -68,7 +78,7 @@ export class ZooKeeperRequests {
         await this.#removeUnconfirmed(client, path)
         if (isPastDeadline()) return failed(lostResponse)
         session = client.sessionId
-        last = client.create(path, data, { ephemeral })
+        last = client.create(path, data, { ephemeral, admits })
         const response = await last
         if (response.outcome !== 'exists' || !wasLost) return response
         const node = await client.get(path)

@@ -11,9 +11,11 @@ export const opcodes = {
   exists: 3,
   getData: 4,
   setData: 5,
+  setAcl: 7,
   sync: 9,
   ping: 11,
   getChildren2: 12,
+  auth: 100,
   closeSession: -11,
 } as const
 

@@ -1,9 +1,10 @@
 // The model of a cluster in ZooKeeper, below its own root.
-import { ClusterError, codeOf } from '@backpack/protocol'
+import { ClusterError, codeOf, Secret } from '@backpack/protocol'
 import { parseOptions, silentLog } from '@backpack/system'
 import * as z from 'zod'
 import { addressListSchema } from '../../schema/addresses.js'
-import type { ShapeOf } from '../../schema/option-schemas.js'
+import { clusterSecretSchema, type ShapeOf } from '../../schema/option-schemas.js'
+import { loginOf, ZooKeeperAccess } from './access.js'
 import { chooseZooKeeperClient } from './choose-client.js'
 import { errorOf, type ZooKeeperClient } from './client.js'
 import type { ClusterTree, OwnMachine, TreeNode, TreeState } from '../cluster-tree.js'
@@ -18,6 +19,10 @@ export interface ZooKeeperTreeOptions {
   servers: string
   /** For example `/backpack`. */
   root: string
+  /** The tree logs in with it. A cluster whose daemons have a secret admits nobody else. */
+  clusterSecret?: string | Secret | undefined
+  /** @internal For one more login, which restrict() does not admit. */
+  formerSecret?: Secret | undefined
   /** Whether each missing part of the root is created. Default: true. */
   createsRoot?: boolean | undefined
   /** For a member: its machine and its absolute data directory. */
@@ -34,6 +39,11 @@ export interface ZooKeeperTreeOptions {
 const optionsSchema = z.strictObject({
   servers: addressListSchema,
   root: z.string().refine(isPath, 'must be a path such as /backpack'),
+  clusterSecret: z
+    .custom<Secret>((value) => value instanceof Secret)
+    .or(clusterSecretSchema)
+    .optional(),
+  formerSecret: z.instanceof(Secret).optional(),
   createsRoot: z.boolean().default(true),
   member: z.custom<ZooKeeperTreeOptions['member']>().optional(),
   sessionTimeoutMs: z.int().min(100).max(600_000).default(4_000),
@@ -46,6 +56,8 @@ export class ZooKeeperTree implements ClusterTree {
   readonly directory?: string | undefined
   readonly machine?: OwnMachine | undefined
   readonly servers?: ClusterTree['servers']
+  /** @internal */
+  readonly access: ZooKeeperAccess | undefined
   /** Precedes each path at the server. '' when the root is that of ZooKeeper. */
   readonly #prefix: string
   readonly #listeners = new TreeListeners()
@@ -53,7 +65,11 @@ export class ZooKeeperTree implements ClusterTree {
   readonly #link: ZooKeeperLink
   readonly #requests: ZooKeeperRequests
 
-  private constructor(root: string, linkOptions: LinkOptions, member: ZooKeeperTreeOptions['member']) {
+  private constructor(
+    root: string,
+    linkOptions: LinkOptions,
+    { member, secret }: { member: ZooKeeperTreeOptions['member']; secret: Secret | undefined },
+  ) {
     this.directory = member?.directory
     this.machine = member?.machine
     this.servers = linkOptions.servers
@@ -72,26 +88,38 @@ export class ZooKeeperTree implements ClusterTree {
       },
     })
     this.#requests = new ZooKeeperRequests(this.#link)
+    this.access = secret && new ZooKeeperAccess(this.#requests, root, secret)
   }
 
   /**
    * Resolves when there is a session and the root exists. Throws INVALID_OPTIONS, CLIENT_MISSING (the native client is required and
-   * does not load), TREE_AWAY when no server responds within `connectTimeoutMs`.
+   * does not load), TREE_AWAY when no server responds within `connectTimeoutMs`, TREE_REFUSED if the cluster secret is missing or wrong.
    */
   static async open(options: ZooKeeperTreeOptions): Promise<ZooKeeperTree> {
-    const { root, createsRoot, member, connectTimeoutMs, admits, ...linkOptions } = parseOptions(
-      optionsSchema,
-      options,
-      ClusterError,
-    )
+    const {
+      root,
+      createsRoot,
+      member,
+      connectTimeoutMs,
+      admits,
+      clusterSecret,
+      formerSecret,
+      ...linkOptions
+    } = parseOptions(optionsSchema, options, ClusterError)
+    const secrets = [clusterSecret, formerSecret].flatMap((each) => each?.all ?? [])
+    const distinct = new Map(secrets.map((each) => [each.reveal(), each]))
     const tree: ZooKeeperTree = new ZooKeeperTree(
       root,
       {
         ...linkOptions,
-        choice: await chooseZooKeeperClient({ isMember: member !== undefined }),
+        choice: await chooseZooKeeperClient({
+          isMember: member !== undefined,
+          hasSecret: secrets.length > 0,
+        }),
+        logins: await Promise.all([...distinct.values()].map(loginOf)),
         admits: admits && ((client) => admits(tree.#nodesOf(client)).catch(() => false)),
       },
-      member,
+      { member, secret: clusterSecret },
     )
     try {
       await tree.#link.open(connectTimeoutMs)
@@ -127,7 +155,9 @@ export class ZooKeeperTree implements ClusterTree {
     checkPathBelowRoot(path)
     checkData(path, data)
     const ephemeral = options.ephemeral === true
-    await this.#requests.create(this.#absolute(path), Buffer.from(data), { ephemeral })
+    if (this.access !== undefined)
+      await this.access.create(this.#absolute(path), Buffer.from(data), ephemeral)
+    else await this.#requests.create(this.#absolute(path), Buffer.from(data), { ephemeral })
   }
 
   async remove(path: string, version?: number): Promise<void> {

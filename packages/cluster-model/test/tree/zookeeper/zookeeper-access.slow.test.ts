@@ -5,11 +5,11 @@ import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest'
 import { ZooKeeperConnection } from '../../../src/tree/zookeeper/connection.js'
 import { ZooKeeperLink } from '../../../src/tree/zookeeper/link.js'
 import { chooseZooKeeperClient } from '../../../src/tree/zookeeper/choose-client.js'
+import { opcodes } from '../../../src/tree/zookeeper/wire.js'
 import { useZooKeeper } from './zookeeper-backend.js'
 import { describeEachClient } from './zookeeper-clients.js'
 
 const zooKeeper = useZooKeeper()
-const setAclOpcode = 7
 const permissions = { read: 1, create: 4 }
 
 let guarded: ZooKeeperEnsemble
@@ -38,7 +38,11 @@ async function restrict(path: string, allowed: number): Promise<void> {
     changed() {},
   })
   await expect.poll(() => connected).toHaveBeenCalled()
-  const response = await connection.request(setAclOpcode, [path, 1, allowed, 'world', 'anyone', -1], () => {})
+  const response = await connection.request(
+    opcodes.setAcl,
+    [path, 1, allowed, 'world', 'anyone', -1],
+    () => {},
+  )
   connection.destroy()
   expect(response.outcome).toBe('done')
 }

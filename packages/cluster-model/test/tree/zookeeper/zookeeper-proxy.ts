@@ -3,7 +3,7 @@
 import { TcpProxy } from '@backpack/test-cluster/tcp-proxy'
 import type { Socket } from 'node:net'
 
-const kinds = { create: 1, delete: 2, exists: 3, set: 5, ping: 11 } as const
+const kinds = { create: 1, delete: 2, exists: 3, set: 5, setAcl: 7, ping: 11 } as const
 
 const frameBytesMax = 2 * 1024 * 1024
 

@@ -53,7 +53,7 @@ const explanations: readonly Explanation[] = [
       'model-copy',
     ],
   },
-  { alarms: ['ZOOKEEPER_AWAY'], failures: ['TREE_AWAY', 'TREE_DAMAGED', 'MODEL_OUTDATED'] },
+  { alarms: ['ZOOKEEPER_AWAY'], failures: ['TREE_AWAY', 'TREE_REFUSED', 'TREE_DAMAGED', 'MODEL_OUTDATED'] },
   { alarms: ['MODEL_PROBLEM'], failures: ['MODEL_INVALID', 'MODEL_MISSING'] },
   { alarms: ['QUEUE_AWAY', 'QUEUE_SERVER_AWAY', 'EVENTS_DELAYED'], failures: ['QUEUE_AWAY'] },
   { alarms: ['CLOCK_DIFFERS', 'TIME_IN_FUTURE'], failures: [skewedCode, 'clock-check'] },

@@ -15,23 +15,24 @@ const check = 'zookeeper'
 /** A daemon's session expires after a few seconds without contact. */
 const latencyMsMax = 100
 
+type ClientNeeds = Parameters<typeof chooseZooKeeperClient>[0]
 type QueriedServer = { readonly name: string } & (ZooKeeperState | { readonly problem: string })
 
 export async function examineZooKeeper(
   servers: readonly HostAndPort[],
-  { isMember = false } = {},
+  client: ClientNeeds = {},
 ): Promise<Finding[]> {
   const query = async (server: HostAndPort): Promise<QueriedServer> => {
     const name = showAddress(server)
     const state = await queryZooKeeper(server).catch((error: unknown) => ({ problem: messageOf(error) }))
     return { name, ...state }
   }
-  return [...judgeZooKeeper(await Promise.all(servers.map(query))), await describeClient(isMember)]
+  return [...judgeZooKeeper(await Promise.all(servers.map(query))), await describeClient(client)]
 }
 
 /** Either client is fine. Daemons of another installation name theirs in their logs. */
-async function describeClient(isMember: boolean): Promise<Finding> {
-  const { name, reason } = await chooseZooKeeperClient({ isMember })
+async function describeClient(needs: ClientNeeds): Promise<Finding> {
+  const { name, reason } = await chooseZooKeeperClient(needs)
   const says = `This installation uses the ${name} client: ${reason}`
   return { check: 'zookeeper client', state: 'ok', says }
 }

@@ -13,7 +13,6 @@ import { editShape, runEdits } from '../run-edit.js'
 
 const schema = z.object({
   declaration: pathArgument,
-  clusterSecretFile: pathArgument.optional(),
   ...editShape,
 })
 

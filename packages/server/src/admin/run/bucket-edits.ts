@@ -41,13 +41,12 @@ import { describeUnused, surveyNamespaces } from '../../start/survey-namespaces.
 
 const anybody = '*'
 
-const bucketSchema = z.object({ name: z.string(), ...editShape })
+export const bucketSchema = z.object({ name: z.string(), ...editShape })
 const idList = z.string().transform((text) => text.split(',').map((id) => id.trim()))
 
 const addSchema = bucketSchema.extend({
   shards: idList.optional(),
   namespace: z.string().optional(),
-  clusterSecretFile: pathArgument.optional(),
 })
 
 export async function runBucketAdd(given: unknown, signal: AbortSignal): Promise<void> {
@@ -150,10 +149,8 @@ export async function runBucketCors(given: unknown, signal: AbortSignal): Promis
   ])
 }
 
-export const settingSchema = bucketSchema.extend({ clusterSecretFile: pathArgument.optional() })
-
 export async function runBucketObjectAcls(given: unknown, signal: AbortSignal): Promise<void> {
-  const schema = settingSchema.extend({
+  const schema = bucketSchema.extend({
     ...coreShape,
     off: z.boolean(),
     force: z.boolean(),
@@ -211,20 +208,20 @@ async function findEmptyPrefixes(
 }
 
 export async function runBucketEtags(given: unknown, signal: AbortSignal): Promise<void> {
-  const schema = settingSchema.extend({ form: z.enum(['md5', 'opaque'], 'must be md5 or opaque') })
+  const schema = bucketSchema.extend({ form: z.enum(['md5', 'opaque'], 'must be md5 or opaque') })
   const { name, form, ...args } = parseArguments(schema, given)
   const settings = { etags: form === 'md5' ? form : undefined }
   return runEdits(args, signal, [(tree, options) => setBucketSettings(tree, { name, settings }, options)])
 }
 
 export async function runBucketAccept(given: unknown, signal: AbortSignal): Promise<void> {
-  const { name, ...args } = parseArguments(settingSchema.extend(acceptSchema.shape), given)
+  const { name, ...args } = parseArguments(bucketSchema.extend(acceptSchema.shape), given)
   const settings = acceptSettings(args)
   return runEdits(args, signal, [(tree, options) => setBucketSettings(tree, { name, settings }, options)])
 }
 
 export async function runBucketVariants(given: unknown, signal: AbortSignal): Promise<void> {
-  const { name, ...args } = parseArguments(settingSchema.extend(variantsSchema.shape), given)
+  const { name, ...args } = parseArguments(bucketSchema.extend(variantsSchema.shape), given)
   const settings = variantsSettings(args)
   return runEdits(args, signal, [
     async (tree, options) => {

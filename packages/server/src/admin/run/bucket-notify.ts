@@ -46,7 +46,6 @@ const schema = z.object({
   test: z.boolean(),
   off: z.boolean(),
   force: z.boolean(),
-  clusterSecretFile: pathArgument.optional(),
   ...editShape,
 })
 

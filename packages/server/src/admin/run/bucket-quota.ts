@@ -14,9 +14,9 @@ import * as z from 'zod'
 import { describeSize, querySizes, sizeOptions } from '../bucket-sizes.js'
 import { runEdits } from '../run-edit.js'
 import { withServer } from '../with-server.js'
-import { settingSchema } from './bucket-edits.js'
+import { bucketSchema } from './bucket-edits.js'
 
-const quotaSchema = settingSchema.extend({ size: capacityArgument.optional(), off: z.boolean() })
+const quotaSchema = bucketSchema.extend({ size: capacityArgument.optional(), off: z.boolean() })
 
 export async function runBucketQuota(given: unknown, signal: AbortSignal): Promise<void> {
   const { name, size: quotaBytes, off, ...args } = parseArguments(quotaSchema, given)

@@ -6,10 +6,10 @@ import { coreShape } from '../cluster-options.js'
 import { commandText } from '../command-text.js'
 import { printReport, withConfirmation } from '../run-edit.js'
 import { type Server, withServer } from '../with-server.js'
-import { settingSchema } from './bucket-edits.js'
+import { bucketSchema } from './bucket-edits.js'
 
 export async function runBucketStripSlashes(given: unknown, signal: AbortSignal): Promise<void> {
-  const { name, ...args } = parseArguments(settingSchema.extend(coreShape), given)
+  const { name, ...args } = parseArguments(bucketSchema.extend(coreShape), given)
   const options = { dryRun: args.dryRun, signal, actor: processActor('command') }
   const refusal = (content: string) =>
     new CliError(`Bucket ${name} has ${content}, so stripping slashes could make objects unreachable.`, {

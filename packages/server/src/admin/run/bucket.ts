@@ -237,8 +237,7 @@ function renderBuckets(shards: readonly Shard[], { adminAccess, buckets }: Clust
 const listSchema = z.object({ json: z.boolean(), ...clusterShape })
 
 export async function runBucketList(given: unknown): Promise<void> {
-  const schema = listSchema.extend({ clusterSecretFile: pathArgument.optional() })
-  const { json, ...args } = parseArguments(schema, given)
+  const { json, ...args } = parseArguments(listSchema, given)
   const { buckets, problems, usage, sizes } = await withServer(
     args,
     async (server) => {
@@ -298,8 +297,7 @@ export async function runBucketList(given: unknown): Promise<void> {
 const namespacesTimeoutMs = 60_000
 
 export async function runBucketNamespaces(given: unknown): Promise<number> {
-  const schema = listSchema.extend({ clusterSecretFile: pathArgument.optional() })
-  const { json, ...args } = parseArguments(schema, given)
+  const { json, ...args } = parseArguments(listSchema, given)
   const { namespaces, unlistedShards } = await surveyNamespaces(await readConfiguration(args), {
     clusterSecret: await clusterSecretOf(args),
     timeoutMs: namespacesTimeoutMs,

@@ -4,7 +4,6 @@ import {
   CliError,
   exitCodes,
   parseArguments,
-  pathArgument,
   printJson,
   printLine,
   printNote,
@@ -30,7 +29,7 @@ import { readConfiguration, type Server, withServer } from '../with-server.js'
 
 const proofMsMax = 30_000
 
-const schema = z.object({ ...compactArguments, clusterSecretFile: pathArgument.optional(), ...clusterShape })
+const schema = z.object({ ...compactArguments, ...clusterShape })
 
 export interface StoreCompaction extends Partial<CompactionReport> {
   readonly id: string

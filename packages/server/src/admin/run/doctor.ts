@@ -32,7 +32,6 @@ const schema = z.object({
   /** Only `backpack doctor` has these two. Its JSON repeats the directory. */
   directory: z.string().optional(),
   reserveBytes: sizeArgument.optional(),
-  clusterSecretFile: z.string().optional(),
   ...clusterShape,
   ...redisAccessArguments,
 })
@@ -76,7 +75,10 @@ export async function runDoctor(given: unknown, signal: AbortSignal): Promise<nu
       stopped === undefined ? examineSecret(snapshot, secret) : [],
       tree.servers === undefined
         ? []
-        : examineZooKeeper(tree.servers, { isMember: tree.machine !== undefined }),
+        : examineZooKeeper(tree.servers, {
+            hasSecret: secret !== undefined,
+            isMember: tree.machine !== undefined,
+          }),
       queue === undefined ? [] : examineQueue(queue, access),
     ])
     const findings: Finding[] = groups.flat()

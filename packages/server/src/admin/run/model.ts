@@ -28,7 +28,6 @@ export async function runModelSave(given: unknown): Promise<void> {
 
 const restoreSchema = z.object({
   path: pathArgument,
-  clusterSecretFile: pathArgument.optional(),
   ...editShape,
 })
 

@@ -4,7 +4,6 @@ import {
   CliError,
   exitCodes,
   parseArguments,
-  pathArgument,
   printJson,
   printLine,
   sizeArgument,
@@ -29,7 +28,6 @@ const schema = z.object({
     'must be from 1b to 1gb',
   ),
   coordinator: urlArgument.optional(),
-  clusterSecretFile: pathArgument.optional(),
   json: z.boolean(),
   ...clusterShape,
 })

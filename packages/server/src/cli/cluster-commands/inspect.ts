@@ -1,11 +1,11 @@
 // The commands that only look at a cluster: doctor and stats.
-import { type Command, jsonOption, redisAccessOptions, clusterSecretOption } from '@backpack/command-line'
+import { type Command, jsonOption, redisAccessOptions } from '@backpack/command-line'
 import { serverWork } from '../server-work.js'
 
 export const doctorCommand: Command = {
   usage: 'doctor',
   describe: 'Check for risks and suggest fixes',
-  options: { ...clusterSecretOption, ...redisAccessOptions, ...jsonOption },
+  options: { ...redisAccessOptions, ...jsonOption },
   examples: [
     [
       '$0 doctor --zookeeper one:2181',

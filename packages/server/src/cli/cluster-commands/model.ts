@@ -3,7 +3,6 @@ import {
   type Command,
   type CommandGroup,
   askingEditOptions,
-  clusterSecretOption,
   jsonOption,
   editOptions,
 } from '@backpack/command-line'
@@ -27,7 +26,7 @@ const restoreCommand: Command = {
   usage: 'restore <path>',
   describe: 'Restore a saved configuration to a cluster that has no servers or shards',
   positionals: { path },
-  options: { ...clusterSecretOption, ...askingEditOptions },
+  options: askingEditOptions,
   examples: [['$0 model restore /backup/model.json', 'Recover after ZooKeeper has lost all its data']],
   load: async () => (await import('../../admin/run/model.js')).runModelRestore,
 }

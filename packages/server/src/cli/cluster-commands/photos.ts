@@ -1,17 +1,11 @@
 // The commands that act on photos: compact and undelete.
-import {
-  clusterSecretOption,
-  type Command,
-  compactOptions,
-  quietOption,
-  jsonOption,
-} from '@backpack/command-line'
+import { type Command, compactOptions, quietOption, jsonOption } from '@backpack/command-line'
 import { serverWork } from '../server-work.js'
 
 export const compactCommand: Command = {
   usage: 'compact',
   describe: 'Reclaim the space of deleted objects',
-  options: { ...compactOptions, ...clusterSecretOption, ...jsonOption, ...quietOption },
+  options: { ...compactOptions, ...jsonOption, ...quietOption },
   examples: [
     ['$0 compact --dry-run', 'Show how much space each store would reclaim'],
     ['$0 compact --min-garbage 5', 'Compact all stores, one after another'],

@@ -1,5 +1,4 @@
 import {
-  clusterSecretOption,
   type Command,
   redisAccessOptions,
   type CommandGroup,
@@ -42,7 +41,6 @@ const leavingOptions = {
     default: false,
     describe: 'Give up the restorable photos that only the trash of this server has',
   },
-  ...clusterSecretOption,
   ...redisAccessOptions,
   ...editOptions,
 } as const

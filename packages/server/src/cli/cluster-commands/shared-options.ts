@@ -1,4 +1,4 @@
-import { fileOption } from '@backpack/command-line'
+import { clusterSecretOption, fileOption } from '@backpack/command-line'
 
 const group = 'Cluster:'
 
@@ -15,4 +15,5 @@ export const clusterOptions = {
     describe: "The cluster's root path in ZooKeeper [BACKPACK_ROOT, else /backpack]",
   },
   file: { ...fileOption.file, group },
+  'cluster-secret-file': { ...clusterSecretOption['cluster-secret-file'], group },
 } as const

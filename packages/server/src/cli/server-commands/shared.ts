@@ -1,11 +1,5 @@
 // The commands that `backpack` shares with `backpack-cluster`. Here they always work on the directory of a server.
-import {
-  clusterSecretOption,
-  type Command,
-  fileOption,
-  redisAccessOptions,
-  type SharedCommand,
-} from '@backpack/command-line'
+import { type Command, fileOption, redisAccessOptions, type SharedCommand } from '@backpack/command-line'
 import { loadOwnerWork } from './load-work.js'
 import { bindCommands, commonCommands } from '../shared-commands/index.js'
 import type { WorkName } from '../server-work.js'
@@ -14,11 +8,9 @@ import { shardCommandsOfServer } from '../shared-commands/shard.js'
 import { signCommand } from '../shared-commands/sign.js'
 import { whyCommand } from '../shared-commands/why.js'
 
-/** A server has no Redis, and its directory contains the cluster secret. */
-const clusterOnlyOptions = { ...clusterSecretOption, ...redisAccessOptions }
-
+/** A server has no Redis. */
 export function withoutClusterOptions(options: Command['options'] = {}): NonNullable<Command['options']> {
-  return Object.fromEntries(Object.entries(options).filter(([option]) => !(option in clusterOnlyOptions)))
+  return Object.fromEntries(Object.entries(options).filter(([option]) => !(option in redisAccessOptions)))
 }
 
 function forServer(command: SharedCommand, name: WorkName): Command {

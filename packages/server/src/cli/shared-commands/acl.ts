@@ -1,9 +1,4 @@
-import {
-  clusterSecretOption,
-  jsonOption,
-  redisAccessOptions,
-  type SharedCommand,
-} from '@backpack/command-line'
+import { jsonOption, redisAccessOptions, type SharedCommand } from '@backpack/command-line'
 
 export const aclCommand: SharedCommand = {
   usage: 'acl <objects>',
@@ -22,7 +17,6 @@ export const aclCommand: SharedCommand = {
       describe:
         'A file with one name on each line, or the output of --json, or a JSON array; - is standard input',
     },
-    ...clusterSecretOption,
     ...redisAccessOptions,
     ...jsonOption,
   },

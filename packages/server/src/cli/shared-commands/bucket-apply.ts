@@ -1,4 +1,4 @@
-import { clusterSecretOption, editOptions, type SharedCommand } from '@backpack/command-line'
+import { editOptions, type SharedCommand } from '@backpack/command-line'
 
 export const applyCommand: SharedCommand = {
   usage: 'apply <declaration>',
@@ -6,7 +6,7 @@ export const applyCommand: SharedCommand = {
   positionals: {
     declaration: { type: 'string', describe: 'The file, which has the buckets under the key `buckets`' },
   },
-  options: { ...clusterSecretOption, ...editOptions },
+  options: editOptions,
   examples: [
     ['$0 bucket apply buckets.yaml --dry-run', 'Show what would change, and what would open'],
     ['$0 bucket apply buckets.yaml', 'Make all changes at once'],

@@ -1,4 +1,4 @@
-import { clusterSecretOption, editOptions, type SharedCommand } from '@backpack/command-line'
+import { editOptions, type SharedCommand } from '@backpack/command-line'
 
 export const quotaCommand: SharedCommand = {
   usage: 'quota <name> [size]',
@@ -9,7 +9,6 @@ export const quotaCommand: SharedCommand = {
   },
   options: {
     off: { type: 'boolean', default: false, describe: 'Remove the quota' },
-    ...clusterSecretOption,
     ...editOptions,
   },
   examples: [

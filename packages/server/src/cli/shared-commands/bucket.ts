@@ -1,6 +1,5 @@
 import {
   askingEditOptions,
-  clusterSecretOption,
   editOptions,
   jsonOption,
   redisAccessOptions,
@@ -34,7 +33,6 @@ const addCommand: SharedCommand = {
       type: 'string',
       describe: 'A namespace from `bucket namespaces`, to serve its photos again; default: a new, empty one',
     },
-    ...clusterSecretOption,
     ...askingEditOptions,
   },
   examples: [
@@ -48,7 +46,7 @@ const addCommand: SharedCommand = {
 const listCommand: SharedCommand = {
   usage: 'list',
   describe: 'List the buckets with their objects, sizes, access rules and keys',
-  options: { ...clusterSecretOption, ...jsonOption },
+  options: jsonOption,
   examples: [
     ['$0 bucket list', 'Print a table'],
     ['$0 bucket list --json', 'Print a JSON array'],
@@ -58,7 +56,7 @@ const listCommand: SharedCommand = {
 const namespacesCommand: SharedCommand = {
   usage: 'namespaces',
   describe: 'List the namespaces that have photos in the stores',
-  options: { ...clusterSecretOption, ...jsonOption },
+  options: jsonOption,
   examples: [
     ['$0 bucket namespaces', 'Find photos that belong to no bucket after the configuration was lost'],
   ],
@@ -148,7 +146,6 @@ const objectAclsCommand: SharedCommand = {
     },
     off: { type: 'boolean', default: false, describe: 'Ignore the ACLs of objects again' },
     force: { type: 'boolean', default: false, describe: 'With --off, accept that the ACLs are forgotten' },
-    ...clusterSecretOption,
     ...askingEditOptions,
   },
   examples: [
@@ -170,7 +167,7 @@ const etagsCommand: SharedCommand = {
     name,
     form: { type: 'string', describe: 'md5, as in a new bucket, or opaque, which is the ETag of the store' },
   },
-  options: { ...clusterSecretOption, ...editOptions },
+  options: editOptions,
   examples: [['$0 bucket etags photos md5', 'Let rclone and s3cmd compare the checksums of new objects']],
 }
 
@@ -205,7 +202,6 @@ const variantsCommand: SharedCommand = {
       describe: 'Publish no variant, but let a signed link open exactly one',
     },
     off: { type: 'boolean', default: false, describe: 'Give variants the access of their originals again' },
-    ...clusterSecretOption,
     ...askingEditOptions,
   },
   optionGroups: {
@@ -239,7 +235,6 @@ const acceptCommand: SharedCommand = {
     'max-size': { type: 'string', describe: 'The largest file; default and maximum: 256mb' },
     'max-pixels': { type: 'string', describe: 'The most pixels of all frames together; default: 210000000' },
     anything: { type: 'boolean', default: false, describe: 'Accept any file again' },
-    ...clusterSecretOption,
     ...editOptions,
   },
   examples: [
@@ -298,7 +293,6 @@ const originCommand: SharedCommand = {
       describe:
         'With --off, give up what is only in the origin; when replacing conflicts, also undo uploads and deletes; otherwise, accept that the origin has moved',
     },
-    ...clusterSecretOption,
     ...redisAccessOptions,
     ...askingEditOptions,
   },
@@ -356,7 +350,6 @@ const notifyCommand: SharedCommand = {
     test: { type: 'boolean', default: false, describe: 'Send a test event from this machine' },
     off: { type: 'boolean', default: false, describe: 'Send no more events' },
     force: { type: 'boolean', default: false, describe: 'With --off, discard undelivered events' },
-    ...clusterSecretOption,
     ...editOptions,
   },
   optionGroups: {
@@ -388,7 +381,6 @@ const orphansCommand: SharedCommand = {
       default: false,
       describe: 'Delete them; do not use this while a shard is missing or waiting to be restored',
     },
-    ...clusterSecretOption,
     ...redisAccessOptions,
     ...jsonOption,
   },
@@ -436,7 +428,7 @@ const checkCommand: SharedCommand = {
   positionals: {
     bucket: { type: 'string', describe: 'The name of the bucket to check; default: all buckets' },
   },
-  options: { ...clusterSecretOption, ...redisAccessOptions, ...jsonOption },
+  options: { ...redisAccessOptions, ...jsonOption },
   examples: [
     ['$0 bucket check', 'Check all buckets'],
     ['$0 bucket check photos --json', 'Check one bucket and print a JSON object'],

@@ -1,9 +1,4 @@
-import {
-  clusterSecretOption,
-  jsonOption,
-  redisAccessOptions,
-  type SharedCommand,
-} from '@backpack/command-line'
+import { jsonOption, redisAccessOptions, type SharedCommand } from '@backpack/command-line'
 
 export const lostCommand: SharedCommand = {
   usage: 'lost [photos]',
@@ -26,7 +21,6 @@ export const lostCommand: SharedCommand = {
       default: false,
       describe: 'Carry out --earlier or --delete; by default, only show the plan',
     },
-    ...clusterSecretOption,
     ...redisAccessOptions,
     ...jsonOption,
   },

@@ -1,9 +1,4 @@
-import {
-  clusterSecretOption,
-  jsonOption,
-  redisAccessOptions,
-  type SharedCommand,
-} from '@backpack/command-line'
+import { jsonOption, redisAccessOptions, type SharedCommand } from '@backpack/command-line'
 
 export const repairCommand: SharedCommand = {
   usage: 'repair',
@@ -13,13 +8,12 @@ export const repairCommand: SharedCommand = {
     node: { type: 'string', describe: 'Copy missing photos only to the server with this ID' },
     'dry-run': { type: 'boolean', default: false, describe: 'Report the differences without repairing them' },
     watch: { type: 'boolean', default: false, describe: 'Show progress until the repair finishes' },
-    ...clusterSecretOption,
     ...redisAccessOptions,
     ...jsonOption,
   },
   optionGroups: {
     'The repair': ['shard', 'node', 'dry-run', 'watch'],
-    'Access to the stores and Redis': ['cluster-secret-file', ...Object.keys(redisAccessOptions)],
+    'Access to Redis': Object.keys(redisAccessOptions),
   },
   examples: [
     ['$0 repair', 'Start a repair of all shards'],

@@ -1,6 +1,5 @@
 import {
   backupKeyOption,
-  clusterSecretOption,
   jsonOption,
   redisAccessOptions,
   s3Options,
@@ -53,7 +52,6 @@ export const rewindCommand: SharedCommand = {
     },
     ...backupKeyOption,
     ...s3Options,
-    ...clusterSecretOption,
     ...redisAccessOptions,
     ...jsonOption,
   },

@@ -1,5 +1,4 @@
 import {
-  clusterSecretOption,
   type SharedCommand,
   jsonOption,
   quietOption,
@@ -44,7 +43,6 @@ const transferOptions = {
     type: 'string',
     describe: 'A file that contains the secret of the store at an http:// location',
   },
-  ...clusterSecretOption,
   ...redisAccessOptions,
   yes: { type: 'boolean', default: false, describe: 'Do not ask if private objects may become readable' },
   ...jsonOption,
@@ -75,7 +73,7 @@ export const importCommand: SharedCommand = {
     'From a directory': ['follow-links', 'exclude-hidden', 'hidden-images', 'layout', 'name-encoding'],
     'From S3 or a store': ['s3-endpoint', 's3-region', 'ignore-etags', 'store-secret-file'],
     'Copying and verifying': ['verify', 'map', 'parallel', 'wait', 'spool'],
-    'Access to the stores and Redis': ['cluster-secret-file', ...Object.keys(redisAccessOptions)],
+    'Access to Redis': Object.keys(redisAccessOptions),
   },
   examples: [
     ['$0 import ./pictures photos', 'Store ./pictures/pets/1.jpg as pets/1.jpg, and so on'],
@@ -103,7 +101,7 @@ export const exportCommand: SharedCommand = {
     'What to write': ['prefix', 'keep', 'replace'],
     'To S3 or a store': ['s3-endpoint', 's3-region', 'store-secret-file'],
     'Copying and verifying': ['verify', 'map', 'parallel', 'wait'],
-    'Access to the stores and Redis': ['cluster-secret-file', ...Object.keys(redisAccessOptions)],
+    'Access to Redis': Object.keys(redisAccessOptions),
   },
   examples: [
     ['$0 export photos ./backup', 'Write every photo as a file; later runs copy only what is new'],

@@ -1,5 +1,4 @@
 import {
-  clusterSecretOption,
   compactOptions,
   jsonOption,
   redisAccessOptions,
@@ -19,7 +18,6 @@ const listCommand: SharedCommand = {
       describe:
         'Only changes after this time: ISO 8601, a local time such as "2026-01-31 14:30", or a duration such as 2h',
     },
-    ...clusterSecretOption,
     ...redisAccessOptions,
     json: { type: 'boolean', default: false, describe: 'Print one line of JSON for each version' },
   },
@@ -43,7 +41,6 @@ const emptyCommand: SharedCommand = {
       describe: 'Empty it; by default, only show what that would free and cost',
     },
     'min-garbage': { ...compactOptions['min-garbage'], default: '0' },
-    ...clusterSecretOption,
     ...redisAccessOptions,
     ...jsonOption,
   },

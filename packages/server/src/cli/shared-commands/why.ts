@@ -1,4 +1,4 @@
-import { type SharedCommand, jsonOption, clusterSecretOption } from '@backpack/command-line'
+import { type SharedCommand, jsonOption } from '@backpack/command-line'
 
 export const whyCommand: SharedCommand = {
   usage: 'why <what>',
@@ -15,7 +15,6 @@ export const whyCommand: SharedCommand = {
       type: 'string',
       describe: 'The URL of the coordinator to query; default: all registered coordinators',
     },
-    ...clusterSecretOption,
     ...jsonOption,
   },
   examples: [

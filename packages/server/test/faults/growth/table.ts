@@ -306,6 +306,7 @@ export const table: Readonly<Record<string, Entry>> = {
   'job open-files-check': unmeasured('nothing', 'It reads only figures of the kernel'),
   'job worker-crashes': unmeasured('nothing', needs.option),
   'job workers': unmeasured('nothing', needs.option),
+  'job zookeeper-access': unmeasured('nothing', 'After its first run, it reads one small znode'),
   'job saved-configuration': unmeasured('nothing', needs.machines),
 }
 
