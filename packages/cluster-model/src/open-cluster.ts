@@ -59,7 +59,10 @@ export async function openCluster(
   { cluster, queue: given, redis, clusterSecret, log }: ClusterPlace,
   closers: Closer[],
 ): Promise<OpenCluster> {
-  const tree = 'watchNode' in cluster ? cluster : await openTree(cluster, { clusterSecret, log })
+  const tree =
+    'watchNode' in cluster
+      ? cluster
+      : await openTree(cluster, { clusterSecret: clusterSecret?.revealAll(), log })
   if (tree !== cluster) {
     closers.push(() => tree.close())
     await migrateConfiguration(tree)

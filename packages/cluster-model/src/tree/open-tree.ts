@@ -50,7 +50,7 @@ export async function openMemberTree(
     environment: undefined,
     noun: 'cluster secret',
   })
-  const secrets = { formerSecret, clusterSecret: options.clusterSecret ?? formerSecret }
+  const secrets = { formerSecret, clusterSecret: options.clusterSecret ?? formerSecret?.revealAll() }
   return ZooKeeperTree.open({
     createsRoot: false,
     ...options,

@@ -59,7 +59,7 @@ export async function withServer<Result>(
   const checkMembership = 'file' in address ? await membershipCheckOf(address.file) : undefined
   const tree = await ('file' in address
     ? openServerTree(address.file)
-    : openTree(address, { clusterSecret: await loginSecretOf(args) }))
+    : openTree(address, { clusterSecret: (await loginSecretOf(args))?.revealAll() }))
   const closers: Closer[] = [() => tree.close()]
   try {
     await checkMembership?.(tree)

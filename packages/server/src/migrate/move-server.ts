@@ -113,7 +113,7 @@ async function openTarget(
   if (serversTaking < servers)
     refuse('A Redis server rejects writes', 'It may be full, unable to save, or a replica.')
   const place = `${zookeeper}${root}`
-  const clusterSecret = await readDirectorySecret(options.directory)
+  const clusterSecret = (await readDirectorySecret(options.directory))?.revealAll()
   const tree = await openTree({ zookeeper, root }, { clusterSecret }).catch((error: unknown) => {
     if (codeOf(error) !== 'TREE_REFUSED') throw error
     return refuse(

@@ -131,7 +131,7 @@ export async function openMember(
   const createsRoot = recorded?.cluster === undefined
   const onOlder = (olderThan: string) => membership.noteOlderTree(olderThan)
   const tree = await openMemberTree(file, directory, {
-    clusterSecret: secret,
+    clusterSecret: secret.revealAll(),
     log,
     connectTimeoutMs,
     createsRoot,
@@ -170,7 +170,7 @@ async function checkStart(
   const address = { host: member.advertise, firstPort: options.storePort || defaultFirstPort }
   const openAs = (id: string) =>
     openMemberTree({ ...member, machine: { id, ...address } }, directory, {
-      clusterSecret: secret,
+      clusterSecret: secret.revealAll(),
       log,
       connectTimeoutMs,
     })

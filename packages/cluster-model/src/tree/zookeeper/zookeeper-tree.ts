@@ -20,7 +20,7 @@ export interface ZooKeeperTreeOptions {
   /** For example `/backpack`. */
   root: string
   /** The tree logs in with it. A cluster whose daemons have a secret admits nobody else. */
-  clusterSecret?: string | Secret | undefined
+  clusterSecret?: string | undefined
   /** @internal For one more login, which restrict() does not admit. */
   formerSecret?: Secret | undefined
   /** Whether each missing part of the root is created. Default: true. */
@@ -39,10 +39,7 @@ export interface ZooKeeperTreeOptions {
 const optionsSchema = z.strictObject({
   servers: addressListSchema,
   root: z.string().refine(isPath, 'must be a path such as /backpack'),
-  clusterSecret: z
-    .custom<Secret>((value) => value instanceof Secret)
-    .or(clusterSecretSchema)
-    .optional(),
+  clusterSecret: clusterSecretSchema.optional(),
   formerSecret: z.instanceof(Secret).optional(),
   createsRoot: z.boolean().default(true),
   member: z.custom<ZooKeeperTreeOptions['member']>().optional(),
