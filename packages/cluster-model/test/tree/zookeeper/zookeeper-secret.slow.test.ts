@@ -101,15 +101,20 @@ describeEachClient('ZooKeeper with a cluster secret', () => {
   })
 
   test('a restriction that was killed is completed by the next one, also during a change of the secret', async () => {
-    await createOpenZnodes()
     const { proxy, root } = zooKeeper
-    for (const [clusterSecret, outsider] of [
-      [secret, undefined],
-      [`${next}\n${secret}`, undefined],
-      [next, secret],
-    ] as const) {
+    const step = async (clusterSecret: string, outsider?: string) => {
+      const options = { clusterSecret, sessionTimeoutMs: lastingSessionMs }
+      return {
+        clusterSecret,
+        outsider,
+        child: await TreeProcess.start({ zookeeper: proxy.address, root }, options),
+      }
+    }
+    // The processes start first, because they must not inherit the socket of a native client.
+    const steps = [await step(secret), await step(`${next}\n${secret}`), await step(next, secret)]
+    await createOpenZnodes()
+    for (const { clusterSecret, outsider, child } of steps) {
       const before = await readableWith(outsider)
-      const child = await TreeProcess.start({ zookeeper: proxy.address, root }, { clusterSecret })
       proxy.delayNext('setAcl', async () => proxy.loseNext('setAcl', 'answer', () => child.kill()))
       await expect(child.ask({ what: 'restrict' })).rejects.toThrow(/./)
       expect(await readableWith(outsider)).toEqual(before.slice(2))
