@@ -105,8 +105,8 @@ export const mutants: readonly HistoryMutant[] = [
     symptom: staleRead,
     edits: [
       {
-        file: 'coordinator/src/core/consistency/incomplete-shards.ts',
-        text: 'return this.#recorded.has(shardId) || this.#unrecorded.has(shardId)',
+        file: 'coordinator/src/core/consistency/completeness.ts',
+        text: 'if (unreachable.every((other) => other === shard)) return false',
         replacement: 'return false',
       },
     ],

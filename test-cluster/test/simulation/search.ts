@@ -1,33 +1,21 @@
-// Plays seeds until one fails, and reduces a failure to the faults that matter.
+// Chooses the seeds of a search, and reduces a failure to the faults that matter.
 import type { PlaySeed } from './load-simulation.js'
+import { planOf } from './play/plan.js'
 import type { Outcome } from './play/play-seed.js'
-
-export interface SearchResult {
-  readonly seeds: number
-  readonly faults: number
-  readonly operations: number
-  readonly failedSeed: number | undefined
-}
 
 const traceLinesMax = 40
 /** The lines of a trace that are not about single messages. */
 const notableLine = /: (?:begins|ends|stores|logs|crashes|starts)|records/
 
-/** `hasMore` gets the number of seeds that were played. */
-export async function search(
-  play: PlaySeed,
-  firstSeed: number,
-  hasMore: (seeds: number) => boolean,
-): Promise<SearchResult> {
-  const totals = { seeds: 0, faults: 0, operations: 0 }
-  while (hasMore(totals.seeds)) {
-    const seed = firstSeed + totals.seeds++
-    const { problems, faults, operations } = await play(seed)
-    totals.faults += faults.length
-    totals.operations += operations
-    if (problems.length > 0) return { ...totals, failedSeed: seed }
-  }
-  return { ...totals, failedSeed: undefined }
+/** Without an end. With a timeline, it skips the seeds that have another one. */
+export function* seedsFrom(firstSeed: number, timeline?: string): Generator<number, undefined> {
+  for (let seed = firstSeed; ; seed++)
+    if (timeline === undefined || timeline === (planOf(seed).timeline ?? 'none')) yield seed
+}
+
+/** Checking a history can take exponential time, so the checker gives up on a rare seed. That says nothing about the product. */
+export function isUndecided({ problems }: Outcome): boolean {
+  return /The history has more than \d+ possible states/.test(problems[0] ?? '')
 }
 
 /** Leaves out ever smaller groups of faults for as long as the seed fails in the same way. */

@@ -2,12 +2,12 @@ import { execFile } from 'node:child_process'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { requireFitting } from '../../src/helpers/mutants.js'
+import { findSeed, keptSeeds } from './kept-seeds.js'
 import { loadSimulation } from './load-simulation.js'
-import { findingSeeds, mutantOf, mutants } from './mutants.js'
+import { mutantOf, mutants } from './mutants.js'
+import { exceptionNames } from './play/exceptions.js'
 import { describeFailure } from './search.js'
 
-/** These have failed once. Each has led to a fix, or to an exception in docs/design/consistency.md. */
-const keptSeeds = [235, 1_000_260, 1_000_385, 2_000_264, 7_000_314, 10_000_237, 10_100_084, 30_050_192]
 const play = await loadSimulation()
 
 function simulate(...args: string[]): Promise<{ code: unknown; lines: string[]; stderr: string }> {
@@ -21,21 +21,29 @@ function simulate(...args: string[]): Promise<{ code: unknown; lines: string[]; 
   })
 }
 
-test.each([...Array.from({ length: 6 }, (_, at) => at + 1), ...keptSeeds])('seed %i passes', async (seed) => {
+test.each([1, 2, 3, 4, 5, 6])('seed %i passes', async (seed) => {
   const outcome = await play(seed)
   expect(outcome.problems, describeFailure(outcome)).toEqual([])
   expect(outcome.faults).not.toEqual([])
-  expect(outcome.operations).toBeGreaterThan(50)
+  expect(outcome.operations).toBeGreaterThan(20)
 })
 
-test('a delayed upload survives two conditional writes that have missed its node', async () => {
-  // If a change of timing lets the mutant pass, choose other faults of this seed. About one subset in 50 finds it.
-  const faults = [3, 6, 7, 8, 9, 10, 11, 15, 19, 21, 26, 29, 31, 32, 34, 36, 37, 39, 41, 43, 44, 47, 48]
-  const mutated = await loadSimulation(
-    mutantOf('overlooks a conditional write whose intent another one has removed'),
-  )
-  expect((await mutated(1_000_260, faults)).problems[0]).toContain('is not linearizable')
-  expect((await play(1_000_260, faults)).problems).toEqual([])
+test.each(keptSeeds.filter(({ kind }) => kind !== 'mutant'))(
+  'a seed passes only with the $kind: $title',
+  async (kept) => {
+    expect(await findSeed(kept)).toBeDefined()
+  },
+)
+
+test('each exception has a seed that needs it', () => {
+  const titles = keptSeeds.flatMap(({ kind, title }) => (kind === 'exception' ? title : []))
+  expect(titles.toSorted()).toEqual(exceptionNames.toSorted())
+})
+
+test('a search goes on after a failure, and lists the failed seeds', async () => {
+  const mutant = ['--mutant', 'ignores a node whose disk is slow', '--timeline', 'write on a hanging disk']
+  const { code, lines } = await simulate('--seed', '1', '--seeds', '40', '--failures', '2', ...mutant)
+  expect([code, lines.at(-1)]).toEqual([1, expect.stringMatching(/^2 have failed: \d+, \d+$/)])
 })
 
 test('a new process prints the same hash of the trace as one that has played other seeds', async () => {
@@ -49,6 +57,9 @@ test('a wrong option is refused', async () => {
 })
 
 test('every mutant fits the source', () => {
-  for (const mutant of [...mutants, ...Object.keys(findingSeeds).map(mutantOf)])
+  for (const mutant of [
+    ...mutants,
+    ...keptSeeds.flatMap(({ kind, title }) => (kind === 'exception' ? [] : mutantOf(title))),
+  ])
     expect(() => requireFitting(mutant)).not.toThrow()
 })

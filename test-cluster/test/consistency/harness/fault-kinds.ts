@@ -28,5 +28,5 @@ export const faultWeights = {
   'restore an old configuration': 0.5,
 }
 
-/** The last one delays requests without a log entry that could exempt them, so it is not combined with other faults. */
+/** The last one is not combined with other faults. Only the mutants and their control run it. */
 export type FaultKind = keyof typeof faultWeights | 'overtake a conditional write'

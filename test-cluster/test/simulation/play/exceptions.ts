@@ -145,7 +145,7 @@ function sentTwice(operation: Operation, history: SimulatedHistory): Operation[]
 }
 
 /** The needles that stores have got from the coordinator of this write. */
-function sentBy(operation: Operation, { operations, replicas }: SimulatedHistory): SentReplica[] {
+export function sentBy(operation: Operation, { operations, replicas }: SimulatedHistory): SentReplica[] {
   const { writes, expects, coordinator, startMs, endMs, isIndeterminate } = operation
   const laterDeletes = operations.filter(
     (each) => each.writes === null && each.coordinator === coordinator && each.startMs >= endMs,
@@ -199,7 +199,7 @@ function isCertainBefore({ isIndeterminate, endMs }: Operation, atMs: number): b
   return isIndeterminate !== true && endMs <= atMs
 }
 
-function shardOf(node: number, { shards }: SimulatedHistory): readonly number[] {
+export function shardOf(node: number, { shards }: SimulatedHistory): readonly number[] {
   return shards.find((nodes) => nodes.includes(node)) ?? []
 }
 

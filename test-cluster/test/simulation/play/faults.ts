@@ -1,5 +1,5 @@
 // Begins and ends the planned faults, and records for the history checker whom each has cut off.
-import { sleep, within } from '../../../../packages/system/src/index.js'
+import { sleep } from '../../../../packages/system/src/index.js'
 import { network, retransmitMsMax } from '../runtime/network.js'
 import { scheduler } from '../runtime/scheduler.js'
 import type { Outage } from './exceptions.js'
@@ -15,7 +15,6 @@ export interface PlayedFault {
 /** A coordinator asks a silent node every 100 ms. See "Leases and rechecks" in docs/design/protocol.md. */
 const silenceNoticedMs = 100 + retransmitMsMax
 const sessionTimeoutMs = 4_000
-const writeWaitMsMax = 1_000
 const usualRoundTripMs = 5
 
 export class Faults {
@@ -30,16 +29,8 @@ export class Faults {
 
   /** Resolves when the fault has ended. */
   async play(planned: PlannedFault): Promise<void> {
-    const { targets, atMs, afterWriteMs, forMs } = planned
-    await sleep(atMs)
-    if (afterWriteMs !== undefined) {
-      await within(
-        writeWaitMsMax,
-        new Promise<void>((begin) => {
-          this.#site.afterNextWrite.push(() => scheduler.outside.run(begin, afterWriteMs))
-        }),
-      )
-    }
+    const { targets, forMs } = planned
+    await this.#site.until(planned)
     const startMs = scheduler.nowMs
     scheduler.note(`begins ${describeFault(planned)}`)
     const ends =

@@ -1,9 +1,10 @@
 // Draws everything that a seed decides beforehand: the site, its limits, its clients and its faults. Pure.
 //
 // A bug needs a few particular faults at once, and most other faults hide it. So each seed repeats only a few kinds of fault, each on
-// its own targets and in its own rhythm (Groce et al., "Swarm testing", 2012).
+// its own targets and in its own rhythm (Groce et al., "Swarm testing", 2012). Other seeds repeat one of timelines.ts.
 import type { CoordinatorLimits } from '../../../../packages/coordinator/src/core/limits.js'
 import { SeededRandom } from '../../../src/helpers/seeded-random.js'
+import { type Timeline, type TimelineName, timelineNames, timelines } from './timelines.js'
 
 export type FaultKind =
   | ('kill' | 'pause')
@@ -11,7 +12,13 @@ export type FaultKind =
   | ('hang disk' | 'slow disk')
   | ('expire session' | 'lose majority')
 
-export interface PlannedFault {
+export interface Timing {
+  readonly atMs: number
+  /** If set, it then waits for this event, and begins so long afterwards: in the middle of a request or a join. */
+  readonly after?: { readonly event: SiteEvent; readonly ms: number } | undefined
+}
+
+export interface PlannedFault extends Timing {
   /** Its position among all faults of the seed. */
   readonly number: number
   readonly kind: FaultKind
@@ -23,16 +30,23 @@ export interface PlannedFault {
   readonly isOneWay: boolean
   /** Milliseconds for a delay or a slow disk, and a share for lost messages. */
   readonly amount: number
-  readonly atMs: number
-  /** If set, the fault waits for the next write to any store, and begins this long afterwards: in the middle of a request. */
-  readonly afterWriteMs: number | undefined
   readonly forMs: number
 }
 
+/** A write arrives at a store, a store has made one durable, or a replicator is comparing nodes that are equal. */
+export type SiteEvent = 'arrival' | 'write' | 'comparison'
+
+type UnnumberedFault = Omit<PlannedFault, 'number'>
 type Shape = Pick<PlannedFault, 'kind' | 'targets' | 'others' | 'isOneWay' | 'amount'>
 
 export type Request =
   'get' | 'head' | 'list' | 'put' | 'put new' | 'delete' | 'conditional put' | 'conditional delete'
+
+/** For the first key. */
+export interface PlannedRequest extends Timing {
+  readonly coordinator: number
+  readonly request: Request
+}
 
 export interface PlannedClient {
   readonly coordinator: number
@@ -45,7 +59,7 @@ export interface PlannedClient {
 }
 
 export interface Layout {
-  /** Machines keep the record of current copies, as `backpack start` does. */
+  /** A machine has a coordinator, a replicator and a store of each shard, as with `backpack start`. */
   readonly setup: 'daemons' | 'machines'
   /** The node ids of each shard. The first digit is the shard, and the second is the machine. */
   readonly shards: readonly (readonly number[])[]
@@ -54,28 +68,54 @@ export interface Layout {
 }
 
 export interface Plan extends Layout {
+  readonly timeline: TimelineName | undefined
+  /** An aged site has objects that are older than a minute. An upgraded one has those too, but no record of current copies. */
+  readonly start: 'empty' | 'aged' | 'upgraded'
   readonly limits: Partial<CoordinatorLimits>
   readonly cacheMs: number
   readonly keys: readonly string[]
+  /** Clients also read these keys, but only the start writes them. */
+  readonly quietKeys: readonly string[]
   readonly clients: readonly PlannedClient[]
+  readonly requests: readonly PlannedRequest[]
   readonly faults: readonly PlannedFault[]
 }
 
-/** The faults begin and end within this time. */
+/** The faults are due within this time. */
 export const playMs = 20_000
 /** A round trip stays below the 500 ms for which a read waits for a node, so a delay makes no node unreachable. */
 export const delayMsMax = 200
 const repetitionsMax = 12
+const roundMs = 3_000
+
+const writeMixes: readonly (readonly Request[])[] = [
+  ['put'],
+  ['put', 'put', 'delete'],
+  ['conditional put', 'conditional put', 'conditional delete'],
+  ['put', 'delete', 'conditional put', 'conditional put', 'conditional delete'],
+]
+const readMixes: readonly (readonly Request[])[] = [
+  ['get', 'head'],
+  ['get', 'get', 'get', 'list'],
+  ['get', 'get', 'head', 'list'],
+  ['get', 'list'],
+]
 
 export const storeName = (node: number): string => `store${node}`
 
 export function planOf(seed: number): Plan {
   const random = new SeededRandom(Math.imul(seed, 0x9e3779b1))
-  const setup = random.pick(['daemons', 'machines'] as const)
-  const machines = count(random.pick([2, 2, 2, 2, 3]))
+  const timelineName = random.chance(0.5) ? random.pick(timelineNames) : undefined
+  const timeline: Timeline | undefined = timelineName && timelines[timelineName]
+  const isUncompared = random.chance(timeline?.uncomparedShare ?? 0)
+  const setup = isUncompared ? 'daemons' : random.pick(['daemons', 'machines'] as const)
+  const start = isUncompared
+    ? 'upgraded'
+    : random.pick(['empty', 'aged', setup === 'daemons' ? 'upgraded' : 'aged'] as const)
+  const machines = count(timeline?.machines ?? random.pick([2, 2, 2, 2, 3]))
   const layout: Layout = {
     setup,
-    shards: count(random.pick([1, 1, 1, 2, 3])).map((shard) =>
+    shards: count(timeline?.shards ?? random.pick([1, 1, 1, 2, 3])).map((shard) =>
       machines.map((machine) => 10 * shard + machine),
     ),
     coordinators: machines.map((machine) => `coordinator${machine}`),
@@ -83,49 +123,86 @@ export function planOf(seed: number): Plan {
       (at) => `replicator${at}`,
     ),
   }
-  const [suspect, other] = random.pick([
-    [1, 2],
-    [2, 1],
-  ] as const)
-  const shapes = count(random.between(1, 4)).map(() =>
-    shapeOf(random, layout, random.chance(0.7) ? suspect : random.pick(machines)),
-  )
-  let faults = [
-    ...shapes.flatMap((shape) => repeatedFault(random, shape, 150)),
-    ...lastingShapesOf(random, layout, other).flatMap((shape) => repeatedFault(random, shape, 1_500)),
-  ]
-  const splitting = new SeededRandom(~seed)
-  if ((setup === 'machines' || layout.shards.length > 1) && splitting.chance(0.4))
-    faults = [...faults.slice(0, splitting.between(0, 10)), ...splitFaults(splitting, layout)]
+  const { faults, clients, requests } =
+    timeline === undefined
+      ? { faults: independentFaults(random, layout), clients: clientsOf(random, machines), requests: [] }
+      : repeatedTimeline(random, layout, timeline)
+  if (start === 'upgraded') {
+    const forMs = random.between(isUncompared ? playMs / 2 : 1, playMs)
+    const plain = { others: [], isOneWay: false, amount: 0 }
+    faults.push({ ...plain, kind: 'kill', targets: layout.replicators, atMs: 0, forMs })
+  }
   return {
     ...layout,
+    timeline: timelineName,
+    start,
     limits: {
       furtherCopiesMs: random.pick([2_000, 2_000, 300, 50]),
       lateNodeTriedEveryMs: random.pick([10_000, 100]),
       probeFailedEveryMs: random.pick([1_000, 1_000, 4_000]),
     },
-    cacheMs: random.pick([0, 300, 60_000]),
-    keys: count(random.pick([1, 2, 4, 8])).map((at) => `key${at}`),
-    clients: clientsOf(random, machines),
+    cacheMs: timeline?.cacheMs ?? random.pick([0, 300, 60_000]),
+    keys: count(random.pick(timeline === undefined ? [1, 2, 4, 8] : [1, 1, 2])).map((at) => `key${at}`),
+    quietKeys: start !== 'empty' && timeline === undefined ? ['key0'] : [],
+    clients,
+    requests,
     faults: faults
       .sort((one, other) => one.atMs - other.atMs)
       .map((fault, at) => ({ ...fault, number: at + 1 })),
   }
 }
 
+function independentFaults(random: SeededRandom, layout: Layout): UnnumberedFault[] {
+  const [suspect, other] = random.pick([
+    [1, 2],
+    [2, 1],
+  ] as const)
+  const shapes = count(random.between(1, 4)).map(() =>
+    shapeOf(random, layout, random.chance(0.7) ? suspect : random.between(1, layout.coordinators.length)),
+  )
+  const faults = [
+    ...shapes.flatMap((shape) => repeatedFault(random, shape, 150)),
+    ...lastingShapesOf(random, layout, other).flatMap((shape) => repeatedFault(random, shape, 1_500)),
+  ]
+  if (random.chance(0.6)) return faults
+  return [...faults.slice(0, random.between(0, 10)), ...splitFaults(random, layout)]
+}
+
+/** The site gets time to heal between two rounds. Some seeds add clients, or an unrelated fault. */
+function repeatedTimeline(random: SeededRandom, layout: Layout, timeline: Timeline) {
+  const { shards, replicators } = layout
+  const storesOf = (machine: number) =>
+    shards.flatMap((nodes) => nodes.slice(machine - 1, machine).map(storeName))
+  const faults: UnnumberedFault[] = []
+  const requests: PlannedRequest[] = [{ coordinator: 1, request: 'put', atMs: 100 }]
+  for (let startMs = 300; startMs < playMs - roundMs; startMs += roundMs + random.between(0, 1_500)) {
+    const machine = random.between(1, 2)
+    const shard = random.pick(shards).map(storeName)
+    const otherShards = shards
+      .flat()
+      .map(storeName)
+      .filter((name) => !shard.includes(name))
+    const cast = {
+      a: storesOf(machine),
+      b: storesOf(3 - machine),
+      c: storesOf(3),
+      shard,
+      otherShards,
+      replicators,
+    }
+    for (const step of timeline.round(cast, random)) {
+      const timed = { ...step, atMs: startMs + step.atMs }
+      if ('request' in timed) requests.push(timed)
+      else faults.push(timed)
+    }
+  }
+  if (random.chance(0.25))
+    faults.push(...repeatedFault(random, shapeOf(random, layout, random.between(1, 2)), 150))
+  return { faults, requests, clients: random.chance(0.25) ? clientsOf(random, [1, 2]) : [] }
+}
+
 function clientsOf(random: SeededRandom, coordinators: readonly number[]): PlannedClient[] {
-  const writes = random.pick<Request[]>([
-    ['put'],
-    ['put', 'put', 'delete'],
-    ['conditional put', 'conditional put', 'conditional delete'],
-    ['put', 'delete', 'conditional put', 'conditional put', 'conditional delete'],
-  ])
-  const reads = random.pick<Request[]>([
-    ['get', 'head'],
-    ['get', 'get', 'get', 'list'],
-    ['get', 'get', 'head', 'list'],
-    ['get', 'list'],
-  ])
+  const [writes, reads] = [random.pick(writeMixes), random.pick(readMixes)]
   return coordinators.flatMap((coordinator) => {
     const burstLength = random.pick([1, 1, 40])
     return [
@@ -143,16 +220,13 @@ function clientsOf(random: SeededRandom, coordinators: readonly number[]): Plann
   })
 }
 
-function repeatedFault(
-  random: SeededRandom,
-  shape: Shape,
-  usualMsMin: number,
-): Omit<PlannedFault, 'number'>[] {
+function repeatedFault(random: SeededRandom, shape: Shape, usualMsMin: number): UnnumberedFault[] {
   const [usualMs, gapMs] = [spread(random, usualMsMin, 40 * usualMsMin), spread(random, 200, 3_000)]
   const faults = []
   for (let atMs = spread(random, 50, 3_000); atMs < playMs && faults.length < repetitionsMax;) {
     const forMs = Math.min(spread(random, usualMs / 2, usualMs * 2), playMs - atMs)
-    faults.push({ ...shape, atMs, forMs, afterWriteMs: random.chance(0.7) ? 3 * random.next() : undefined })
+    const after = random.chance(0.7) ? ({ event: 'write', ms: 3 * random.next() } as const) : undefined
+    faults.push({ ...shape, atMs, forMs, after })
     atMs += forMs + spread(random, gapMs / 2, gapMs * 2)
   }
   return faults
@@ -181,8 +255,8 @@ function lastingShapesOf(
 }
 
 /** Two coordinators lose different stores, each in its own rhythm. One of them may also learn late what the other has recorded. */
-function splitFaults(random: SeededRandom, { setup, shards, coordinators, replicators }: Layout) {
-  const isByShard = shards.length > 1 && (setup === 'daemons' || random.chance(0.3))
+function splitFaults(random: SeededRandom, { shards, coordinators, replicators }: Layout) {
+  const isByShard = shards.length > 1 && random.chance(0.5)
   const plain = { others: [], isOneWay: false, amount: delayMsMax }
   const shapes = coordinators.slice(0, 2).map((name, at): Shape => {
     const nodes = isByShard

@@ -1,9 +1,9 @@
 // The processes of a simulated site. Coordinators and replicators are the real ones, and the others are models.
 import * as model from '../../../../packages/cluster-model/src/index.js'
 import { Coordinator } from '../../../../packages/coordinator/src/coordinator.js'
-import { codeOf, formatVersion } from '../../../../packages/protocol/src/index.js'
+import { codeOf, formatVersion, leaseTarget } from '../../../../packages/protocol/src/index.js'
 import { Replicator } from '../../../../packages/replicator/src/replicator.js'
-import type { DaemonLog } from '../../../../packages/system/src/index.js'
+import { type DaemonLog, sleep } from '../../../../packages/system/src/index.js'
 import { randomUUID } from 'node:crypto'
 import type { Replica } from '../../consistency/checker/history.js'
 import { connectToQueue, serveQueue } from '../models/queue-model.js'
@@ -13,17 +13,25 @@ import { respond } from '../models/store-routes.js'
 import { ZooKeeperModel } from '../models/zookeeper-model.js'
 import { network } from '../runtime/network.js'
 import { scheduler, SimulatedProcess } from '../runtime/scheduler.js'
-import { type Plan, storeName } from './plan.js'
+import { type Plan, type SiteEvent, storeName, type Timing } from './plan.js'
 
 export interface SentReplica extends Replica {
   /** The name of the process that has sent it to the store. */
   readonly sender: string
 }
 
+/** A time in which a node was recorded as current. */
+export interface CurrentPeriod {
+  readonly node: number
+  readonly fromMs: number
+  toMs: number
+}
+
 export const bucketName = 'photos'
 const cluster = { zookeeper: '127.0.0.1:2181', root: '/backpack' }
 /** A daemon that cannot start is started again after this time, as by systemd. */
 const restartMs = 1_000
+const eventMsMax = { arrival: 1_000, write: 1_000, comparison: 2_000 }
 
 export class Site {
   readonly plan: Plan
@@ -35,8 +43,9 @@ export class Site {
   readonly replicas: SentReplica[] = []
   /** Each time that a node was recorded as outdated, and by whom. */
   readonly outdated: { readonly node: string; readonly by: string; readonly atMs: number }[] = []
-  /** Each is called once, when the next needle is stored. */
-  readonly afterNextWrite: (() => void)[] = []
+  readonly currentPeriods: CurrentPeriod[] = []
+  /** Each is called once. */
+  readonly #onNext: Record<SiteEvent, (() => void)[]> = { arrival: [], write: [], comparison: [] }
   readonly #processes = new Map<string, SimulatedProcess>()
   #copies = model.emptyCopyRecord
 
@@ -55,6 +64,29 @@ export class Site {
 
   get copies(): model.CopyRecord {
     return this.#copies
+  }
+
+  /** Stops the coordinators and replicators for this time. An upgrade from a version without the record of current copies does so too. */
+  async rest(forMs: number, { isUpgrade }: { readonly isUpgrade: boolean }): Promise<void> {
+    const daemons = [...this.plan.coordinators, ...this.plan.replicators]
+    for (const name of daemons) this.kill(name)
+    await sleep(forMs)
+    if (isUpgrade) {
+      await using tree = await model.openTree(cluster)
+      await tree.remove(model.treePaths.currentCopies)
+    }
+    for (const name of daemons) this.startProcess(name)
+  }
+
+  /** Resolves when a fault or a request is due. It does not wait long for an event. */
+  async until({ atMs, after }: Timing): Promise<void> {
+    await sleep(atMs)
+    if (after === undefined) return
+    const { promise, resolve } = Promise.withResolvers<void>()
+    const begin = () => scheduler.outside.run(resolve, after.ms)
+    this.#onNext[after.event].push(begin)
+    setTimeout(begin, eventMsMax[after.event])
+    await promise
   }
 
   /** The last one of this name, which may be dead. */
@@ -106,9 +138,10 @@ export class Site {
       end.onClose = () => client.closed()
     })
     this.zooKeeper.onChange = ({ peer, path, data }) => {
-      if (path !== cluster.root + model.treePaths.currentCopies || data === undefined)
+      if (path !== cluster.root + model.treePaths.currentCopies)
         return scheduler.note(`${peer} ${data === undefined ? 'removes' : 'writes'} ${path}`)
-      const record = JSON.parse(data.toString()) as model.CopyRecord
+      const record =
+        data === undefined ? model.emptyCopyRecord : (JSON.parse(data.toString()) as model.CopyRecord)
       const states = Object.entries(record.stores).map(([node, { state, joining }]) => {
         if (state === 'outdated' && this.#copies.stores[node]?.state === 'current')
           this.outdated.push({ node, by: peer, atMs: scheduler.nowMs })
@@ -116,7 +149,33 @@ export class Site {
       })
       scheduler.note(`${peer} records ${states.join(', ')}`)
       this.#copies = record
+      this.#notePeriods()
     }
+  }
+
+  #announce(event: SiteEvent): void {
+    for (const work of this.#onNext[event].splice(0)) work()
+  }
+
+  #notePeriods(): void {
+    for (const node of this.plan.shards.flat()) {
+      const open = this.currentPeriods.find((each) => each.node === node && each.toMs === Infinity)
+      const isCurrent = this.#copies.stores[node]?.state === 'current'
+      if (isCurrent && open === undefined)
+        this.currentPeriods.push({ node, fromMs: scheduler.nowMs, toMs: Infinity })
+      if (!isCurrent && open !== undefined) open.toMs = scheduler.nowMs
+    }
+  }
+
+  /** Whether the node is not current, although it has the same versions as its siblings. */
+  #mayJoin(node: number): boolean {
+    if (this.#copies.stores[node]?.state === 'current') return false
+    const versionsOn = (each: number) =>
+      [...(this.files.get(storeName(each))?.needles.values() ?? [])].reduce(
+        (sum, { version }) => sum + version,
+        0n,
+      )
+    return new Set(this.plan.shards.find((nodes) => nodes.includes(node))?.map(versionsOn)).size === 1
   }
 
   #serveStore(process: SimulatedProcess): void {
@@ -128,16 +187,19 @@ export class Site {
         const period = { fromMs: scheduler.nowMs, toMs: Infinity }
         this.replicas.push({ key, node, version: formatVersion(version), value, sender, ...period })
         scheduler.note(`stores ${key} = ${value} as ${formatVersion(version)} from ${sender}`)
-        for (const work of this.afterNextWrite.splice(0)) work()
+        this.#announce('write')
       },
     })
     process.onKill.add(() => store.crash(() => process.random.chance(0.5)))
     network.listen((end) => {
       end.onMessage = (message) => {
         const request = message as StoreRequest
+        if (request.method === 'PUT' || request.method === 'DELETE') this.#announce('arrival')
         void respond(store, request, end.peerName).then((response) => {
           scheduler.note(`${response.status} to ${end.peerName} for ${request.method} ${request.path}`)
           end.send(response)
+          const isComparison = end.peerName.startsWith('replicator') && request.path.startsWith(leaseTarget)
+          if (isComparison && this.#mayJoin(node)) this.#announce('comparison')
         })
       }
     })

@@ -5,7 +5,7 @@ import { sleep } from '../../../../packages/system/src/index.js'
 import type { SeededRandom } from '../../../src/helpers/seeded-random.js'
 import type { Operation, Value } from '../../consistency/checker/history.js'
 import { scheduler } from '../runtime/scheduler.js'
-import type { PlannedClient, Request } from './plan.js'
+import type { PlannedClient, PlannedRequest, Request } from './plan.js'
 import { bucketName, type Site } from './site.js'
 
 type Step = Pick<Operation, 'key' | 'expects' | 'writes' | 'version' | 'isIndeterminate'>
@@ -31,6 +31,8 @@ export class Workload {
   readonly problems: string[] = []
   /** The planned keys, and the keys that are written only once. */
   readonly keys: string[]
+  /** Only the planned keys. */
+  readonly readKeys: readonly string[]
   inFlight = 0
   readonly #site: Site
   readonly #lastSeen = new Map<
@@ -44,7 +46,8 @@ export class Workload {
 
   constructor(site: Site) {
     this.#site = site
-    this.keys = [...site.plan.keys]
+    this.keys = [...site.plan.keys, ...site.plan.quietKeys]
+    this.readKeys = [...this.keys]
   }
 
   /** It does not wait for responses, so requests pile up behind a fault, as those of visitors do. */
@@ -59,8 +62,10 @@ export class Workload {
       for (let left = burstLength; left > 0; left--) {
         if (scheduler.nowMs >= untilMs) return
         const request = random.pick(requests)
-        const key = request === 'put new' ? `new${this.keys.length}` : random.pick(this.#site.plan.keys)
-        if (request === 'put new') this.keys.push(key)
+        const key = this.#keyFor(
+          request,
+          random.pick(request === 'get' || request === 'head' ? this.readKeys : this.#site.plan.keys),
+        )
         if (open < requestsPerClientMax) {
           open++
           void this.send(coordinator, request, key).then(() => open--)
@@ -68,6 +73,13 @@ export class Workload {
         if (left > 1) await sleep(burstGapMs)
       }
     }
+  }
+
+  /** Resolves when the request has begun. */
+  async begin(planned: PlannedRequest): Promise<void> {
+    const { coordinator, request } = planned
+    await this.#site.until(planned)
+    void this.send(coordinator, request, this.#keyFor(request, 'key1'))
   }
 
   /** Returns whether the result is definite. Call it outside of the site. */
@@ -123,6 +135,13 @@ export class Workload {
     return isDefinite
   }
 
+  #keyFor(request: Request, usual: string): string {
+    if (request !== 'put new') return usual
+    const key = `new${this.keys.length}`
+    this.keys.push(key)
+    return key
+  }
+
   #callOf(request: Request, key: string): Call {
     if (request === 'list') return { label: request, send: (bucket) => this.#list(bucket) }
     if (request === 'head')
@@ -166,7 +185,7 @@ export class Workload {
   /** A listing counts as a read of every planned key. */
   async #list(bucket: Bucket): Promise<Step[]> {
     const { photos } = await bucket.list({ prefix: 'key' })
-    return this.#site.plan.keys.map((key) =>
+    return this.readKeys.map((key) =>
       this.#seen(
         key,
         photos.find(({ name }) => name === key),

@@ -138,7 +138,8 @@ export class ConnectionEnd<Message = unknown> {
     this.#process.run(() => {
       if (this.#isClosed) return
       this.#end()
-      this.onClose(Object.assign(new Error(code), { code }))
+      // The stack of a new error would cost a twentieth of a seed's time.
+      this.onClose(Object.assign(Object.create(Error.prototype) as Error, { message: code, code }))
     }, afterMs)
   }
 
