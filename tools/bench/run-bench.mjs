@@ -2,7 +2,7 @@
 // something could not be measured.
 import { mkdirSync, mkdtempSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join, resolve } from 'node:path'
+import { join, matchesGlob, resolve } from 'node:path'
 import { parseArgs } from 'node:util'
 import { sayError } from '../setup/console.mjs'
 import { ensurePrograms } from '../setup/programs.mjs'
@@ -88,10 +88,13 @@ function readOptions({ usage, flags, parse }) {
   }
 }
 
-/** The options --only and --earlier. @template {string} Key @param {Flags} values @param {Record<Key, unknown>} rows */
+/** The options --only, which may have wildcards, and --earlier. @template {string} Key @param {Flags} values @param {Record<Key, unknown>} rows */
 export function rowOptions({ only = '', earlier }, rows) {
-  const keys = only.split(',').map((key) => key.trim())
-  const unknown = keys.filter((key) => !Object.hasOwn(rows, key))
+  const patterns = only.split(',').map((key) => key.trim())
+  const matching = (/** @type {string} */ pattern) =>
+    Object.keys(rows).filter((key) => matchesGlob(key, pattern))
+  const keys = [...new Set(patterns.flatMap(matching))]
+  const unknown = patterns.filter((pattern) => matching(pattern).length === 0)
   if (unknown.length > 0)
     throw new TypeError(`--only: no row ${unknown.join(', ')}; rows are ${Object.keys(rows).join(', ')}`)
   return { only: /** @type {Key[]} */ (keys), ...(earlier !== undefined && { earlier: resolve(earlier) }) }

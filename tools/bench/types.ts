@@ -16,6 +16,8 @@ export type ProgramName =
   | 'garage'
   | 'minio'
   | 'ipx'
+  | 's3-clients'
+  | 'boto3'
   | 'curl'
   | 'haproxy'
   | 'namespaces'

@@ -1,18 +1,17 @@
-// `npm run bench:rivals`: compares Backpack with SeaweedFS and Garage through S3, with presigned links.
+// `npm run bench:rivals`: compares Backpack with SeaweedFS and Garage through S3, with presigned links and through SDKs.
 import { readFileSync } from 'node:fs'
 import { setTimeout as delay } from 'node:timers/promises'
 import { required, sum } from '../lists.mjs'
 import { rowOptions, runBench, wholeNumber } from '../run-bench.mjs'
-import { withScope } from '../scope.mjs'
 import { processTree, readCpu } from '../store/measure/process-cpu.mjs'
 import { kinds, startContenders } from './contenders.mjs'
 import { linesOf } from './lines.mjs'
 import { pageKeys } from './loads.mjs'
-import { BusyRival, bytesStoredMax, rowMeter, rows, stageOf, takesPart } from './rows.mjs'
+import { bytesStoredMax, rowMeter, rows, stageOf, takesPart, withFreshServers } from './rows.mjs'
+import { measureSdkRows, sdkBytesMax, sdkRows, sharedBytesMax } from './sdk-rows.mjs'
 /** @import { Contender } from './contenders.mjs' */
 
 const idleMs = 2_000
-const attemptsMax = 4
 const flags = {
   only: Object.keys(rows).join(','),
   contenders: Object.keys(kinds).join(','),
@@ -26,7 +25,10 @@ const flags = {
 
 const usage = `Usage: npm run bench:rivals -- [options]
 SeaweedFS (weed) and Garage come from PATH, or else micromamba installs them from conda-forge.
-  --only ROWS       some rows only (all: ${flags.only})
+  --only ROWS       the rows, with * as a wildcard. By default, those of wrk: ${flags.only}
+                    The SDK for JavaScript and boto3 send the rows js-NAME and boto-NAME. A row with several requests
+                    at once also has NAME-serial. They compare start with weed, start-tls with weed-tls, and two with
+                    seaweedfs. The names: ${Object.keys(sdkRows).flatMap((key) => /^js-(.*)(?<!-serial)$/.exec(key)?.[1] ?? [])}
   --contenders LIST some contenders only (all: ${flags.contenders}):
                     with two copies, backpack start on 2 disks, on 24 disks and on two machines, separate daemons
                     with one and three shards, and their rivals; with one copy, backpack start with 1, auto, 2 and 8
@@ -40,6 +42,7 @@ SeaweedFS (weed) and Garage come from PATH, or else micromamba installs them fro
 
 const footnote = `The servers of the HTTP and HTTPS rows keep one copy, and all others two. Only Backpack syncs them.
 Medians over the runs; ratio: median of the ratios of each round (A B C A B C …) to the rival with the higher median.
+In the rows of SDKs, the ratio is their CPU time divided by ours, and the bytes written include spool files.
 CPU is user and system time of all daemons by /proc, until they are quiet again, divided by requests.
 Uncached: the page cache is emptied before each run, and no run requests an object twice. Mapped files and inodes stay in memory.
 A projection is not measured: it assumes the same CPU per request on 8 cores, and clients on other machines.`
@@ -54,7 +57,7 @@ await runBench({
     if (unknown.length > 0)
       throw new TypeError(`--contenders: no ${unknown.join(', ')}; contenders are ${flags.contenders}`)
     return {
-      ...rowOptions(values, rows),
+      ...rowOptions(values, { ...rows, ...sdkRows }),
       contenders,
       runs: wholeNumber(values, 'runs', 1, 40),
       seconds: wholeNumber(values, 'seconds', 1, 60),
@@ -63,7 +66,11 @@ await runBench({
       restSeconds: wholeNumber(values, 'rest-seconds', 0, 600),
     }
   },
-  programs: ({ contenders }) => ['wrk', ...contenders.flatMap((key) => required(kinds[key]).programs)],
+  programs: ({ contenders, only }) => [
+    ...only.map((key) => (Object.hasOwn(rows, key) ? 'wrk' : 's3-clients')),
+    ...only.flatMap((key) => (sdkRows[key]?.client === 'boto' ? /** @type {const} */ ('boto3') : [])),
+    ...contenders.flatMap((key) => required(kinds[key]).programs),
+  ],
   needs(options) {
     const all = options.contenders.map((key) => required(kinds[key]))
     const running = [...all, ...all.filter(({ role }) => role === 'ours' && options.earlier !== undefined)]
@@ -83,14 +90,18 @@ await runBench({
         ),
       ),
     )
+    const sdkBytes = options.only
+      .flatMap((key) => sdkRows[key] ?? [])
+      .map((row) => sharedBytesMax + sdkBytesMax(row, options.runs))
+    const sdkCopies = Math.min(6, sum(running.map(({ copies }) => copies)))
     return {
-      memoryBytes: Math.max(...stageMemory),
-      diskBytes: 0.5e9 + Math.max(...stageBytes),
+      memoryBytes: Math.max(...stageMemory, sdkBytes.length > 0 ? 2e9 : 0),
+      diskBytes: 0.5e9 + Math.max(...stageBytes, sdkCopies * Math.max(0, ...sdkBytes)),
     }
   },
   async measure(context) {
     /** @type {import('../types.js').Line[]} */
-    const lines = []
+    const lines = await measureSdkRows(context)
     for (const own of stagesOf(context)) {
       const needed = Object.entries(kinds).filter(
         ([key, kind]) => context.contenders.includes(key) && own.some(({ row }) => takesPart(kind, row)),
@@ -114,15 +125,7 @@ await runBench({
           context.say(`  idle, of a core: ${await idleShares(Object.values(contenders))}`)
         return measured
       }
-      for (let attempt = 1; ; attempt++) {
-        try {
-          lines.push(...(await withScope(measureStage)))
-          break
-        } catch (error) {
-          if (!(error instanceof BusyRival) || attempt === attemptsMax) throw error
-          context.say(`  ${error.message}; starting again`)
-        }
-      }
+      lines.push(...(await withFreshServers(context, measureStage)))
     }
     return { lines: context.only.flatMap((key) => lines.filter((line) => line.key === key)) }
   },
@@ -130,8 +133,9 @@ await runBench({
 
 /** The chosen rows, grouped by the servers that they share. @param {{ only: string[], names: number, photos: number }} options */
 function stagesOf({ only, names, photos }) {
-  const chosen = only.map((key) => {
-    const row = required(rows[key])
+  const chosen = only.flatMap((key) => {
+    const row = rows[key]
+    if (row === undefined) return []
     if (row.sample !== undefined) return { key, row: { ...row, count: photos } }
     return { key, row: row.mode === 'list' ? { ...row, count: names } : row }
   })

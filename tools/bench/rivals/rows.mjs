@@ -2,6 +2,7 @@
 import { spawnSync } from 'node:child_process'
 import { setTimeout as delay } from 'node:timers/promises'
 import { required, sum } from '../lists.mjs'
+import { withScope } from '../scope.mjs'
 import { blobBytes } from '../store/blobs.mjs'
 import { runWrk, wrkFaultReason } from '../store/load/wrk.mjs'
 import { interleave } from '../store/measure/interleave.mjs'
@@ -117,13 +118,29 @@ const warmUpSecondsMax = { ours: 30, bare: 15, rival: 1 }
 const fillSecondsMax = 300
 const commandMs = 60_000
 /** A store writes its index up to a second after an upload. */
-const indexDelayMs = 1_100
+export const indexDelayMs = 1_100
 const quiet = { windowMs: 100, cpuUsMax: 10_000, windowsMax: 50 }
 /** A window is longer than the interval at which Backpack checks for a mass deletion. */
 const settled = { windowMs: 6_000, cpuUsMax: 600_000, windowsMax: 20 }
 
-/** With TLS, `weed server` sometimes begins to use all cores for nothing. Its figures would flatter Backpack. */
-export class BusyRival extends Error {}
+/** `weed server` sometimes begins to use all cores for nothing. Its figures would flatter Backpack. */
+class BusyRival extends Error {}
+const attemptsMax = 4
+
+/**
+ * Repeats `work`, which starts its servers, if a rival stays busy.
+ * @template Result @param {Pick<Context, 'say'>} context @param {(scope: import('../types.js').Scope) => Promise<Result>} work
+ */
+export async function withFreshServers({ say }, work) {
+  for (let attempt = 1; ; attempt++) {
+    try {
+      return await withScope(work)
+    } catch (error) {
+      if (!(error instanceof BusyRival) || attempt === attemptsMax) throw error
+      say(`  ${error.message}; starting again`)
+    }
+  }
+}
 
 /** Returns `measureRow` and its steps, for one set of servers. @param {Context} context */
 export function rowMeter(context) {
@@ -285,7 +302,7 @@ function checkCopies({ folder, copies, label }, bytes) {
 }
 
 /** Waits for the work that follows the responses, such as copies and indexes. @param {Contender} contender */
-async function untilQuiet({ pids, role, label, group }, delayMs = 0) {
+export async function untilQuiet({ pids, role, label, group }, delayMs = 0) {
   await delay(delayMs)
   if (await becomesQuiet(pids, quiet)) return
   if (role === 'rival' && group !== undefined) throw new BusyRival(`${label} stays busy without requests`)

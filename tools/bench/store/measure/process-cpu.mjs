@@ -71,10 +71,10 @@ export function programOf(pid) {
   return [program.replace(/\.[cm]?js$/, ''), command].filter(Boolean).join(' ')
 }
 
-/** The bytes that these process trees have read from a device, with read-ahead. @param {number[]} rootPids */
-export function readDeviceBytes(rootPids) {
+/** The bytes that these process trees have read from a device, with read-ahead, or have written to files. @param {number[]} rootPids */
+export function readDeviceBytes(rootPids, field = 'read_bytes') {
   const files = processTree(rootPids).map((pid) => readFileSync(`/proc/${pid}/io`, 'latin1'))
-  return sum(files.map((text) => Number(/^read_bytes: (\d+)$/m.exec(text)?.[1] ?? 0)))
+  return sum(files.map((text) => Number(new RegExp(`^${field}: (\\d+)$`, 'm').exec(text)?.[1] ?? 0)))
 }
 
 /** The busy CPU time of the whole machine in µs: all but idle time and waiting for a disk. */
