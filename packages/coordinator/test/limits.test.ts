@@ -32,6 +32,7 @@ test('unknown names are logged and ignored', () => {
 test('an override changes only its own limit', () => {
   expect(resolve({ knownPlaceMs: 7, clockPollMs: 7 })).toEqual({
     ...coordinatorLimits,
+    bodyMemoryBytesMax: resolve({}).bodyMemoryBytesMax,
     knownPlaceMs: 7,
     clockPollMs: 7,
   })

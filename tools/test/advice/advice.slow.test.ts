@@ -78,7 +78,7 @@ const daemons = knownCommands.filter(({ title }) => ['start', 'serve', ''].inclu
 const exceptions: Record<string, string> = {
   'variantsCommand --no-mark': 'The parser negates an option with a value too',
   'printOverview --all': 'It is an option of the help, not of a command',
-  'collectGarbage --expose-gc': 'It is an option of Node',
+  'collector --expose-gc': 'It is an option of Node',
   'planBeginDrain --copies': 'Only `server drain` demands more than one copy',
   'requireCoordinators --coordinator': 'A server gets other advice',
   'restore --force': 'It says how the backup was made',

@@ -237,7 +237,14 @@ export interface Variants {
 
 export type BodyReceiver = Pick<
   UploadReceiver,
-  'bodies' | 'buffers' | 'checkSize' | 'receiveFrom' | 'receiveParts' | 'receiveRequest' | 'tryHold'
+  | 'bodies'
+  | 'buffers'
+  | 'checkSize'
+  | 'receiveFrom'
+  | 'receiveParts'
+  | 'receiveRequest'
+  | 'receiveStored'
+  | 'tryHold'
 >
 
 export function coreOf(

@@ -1,4 +1,5 @@
 // Every limit and deadline of a coordinator, in one place. docs/reference/limits.md lists the main ones.
+import { usableMemoryBytes } from '@backpack/system'
 
 const mebibyte = 1024 * 1024
 
@@ -9,9 +10,12 @@ export const coordinatorLimits = {
   memoryBodyBytesMax: mebibyte,
   /** So is an upload up to this size, while memory is plenty. If it takes longer than this, it moves to a spool file. */
   quickBodyBytesMax: 16 * mebibyte,
-  quickBodyMs: 500,
-  /** The limit for all bodies in memory together. Beyond this, small ones go to spool files, too. */
-  bodyMemoryBytesMax: 64 * mebibyte,
+  quickBodyMs: 1_000,
+  /**
+   * The limit for all bodies in memory together. Beyond this, small ones go to spool files, too. Large ones get half of it, which holds
+   * the ten parts of 8 MiB that boto3 and the AWS CLI send at once. The default is lower if the machine has less than 3 GiB.
+   */
+  bodyMemoryBytesMax: 192 * mebibyte,
   /**
    * Large uploads that are sent to stores while they arrive. Further ones are received first, so that slow clients cannot occupy all
    * upload slots of a store.
@@ -224,7 +228,9 @@ export function unknownLimitsIn(overrides: object): string[] {
 export function resolveLimits(overrides: Partial<CoordinatorLimits>): CoordinatorLimits {
   const entries = Object.entries(overrides).filter(([, value]) => value !== undefined)
   const given: Partial<CoordinatorLimits> = Object.fromEntries(entries)
-  const limits = { ...coordinatorLimits, ...given }
+  const affordableBytes = Math.max(64 * mebibyte, Math.floor(usableMemoryBytes() / 16))
+  const bodyMemoryBytesMax = Math.min(coordinatorLimits.bodyMemoryBytesMax, affordableBytes)
+  const limits = { ...coordinatorLimits, bodyMemoryBytesMax, ...given }
   const hasRate = (given.bodyBytesPerSecondMin ?? given.answerBytesPerSecondMin) !== undefined
   const share = Math.min(limits.slowClientsMax, limits.uploadsMax / 2, limits.connectionsMax / 4)
   return { ...limits, slowClientsMax: given.slowClientsMax ?? (hasRate ? 0 : Math.floor(share)) }

@@ -1,5 +1,6 @@
 // Reads request bodies. Aborts those that stall for too long or arrive below the minimum rate, because such a client would hold its
 // slot forever.
+import { noteGarbage } from '@backpack/system'
 import type { IncomingMessage } from 'node:http'
 import { DigestCheck } from './body-digests.js'
 import type { ServerLimits } from '../server-limits.js'
@@ -113,6 +114,7 @@ export class BodyReader {
           return
         }
         check?.add(next.value)
+        noteGarbage(next.value.length)
         receivedBytes += next.value.length
         reading.windowBytes += next.value.length
         const usedSinceMs = performance.now()

@@ -30,6 +30,8 @@ export interface FastPathConnection {
   requests: number
   /** A request is in flight. Nothing is read meanwhile, except its body. */
   busy: boolean
+  /** The client has asked to close the connection after this response. */
+  isClosing: boolean
   /** Receives all incoming bytes. */
   body: FastPathBody | undefined
 }
@@ -91,6 +93,7 @@ export class FastPathConnections {
       requests: 0,
       pendingWrites: 0,
       busy: false,
+      isClosing: false,
       body: undefined,
     }
     this.#connections.set(socket, connection)
@@ -141,7 +144,7 @@ export class FastPathConnections {
     connection.busy = false
     if (socket.destroyed) return
     if (unserved !== undefined) this.handOver(connection, unserved)
-    else if (this.#draining) socket.destroySoon()
+    else if (this.#draining || connection.isClosing) socket.destroySoon()
     else connection.reading.release()
   }
 

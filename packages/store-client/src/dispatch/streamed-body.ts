@@ -52,6 +52,24 @@ export class StreamedBody extends Readable {
     return false
   }
 
+  /** Yields the chunks without copying them. Each is valid only until the next one is requested. It destroys the stream at its end. */
+  async *lend(): AsyncGenerator<Buffer, void, undefined> {
+    let next = Promise.withResolvers<[bytes: Buffer, resume: () => void]>()
+    const ended = forwardBody(this, (bytes, resume) => {
+      next.resolve([bytes, resume])
+      return false
+    })
+    try {
+      for (let chunk; (chunk = await Promise.race([next.promise, ended])) !== undefined;) {
+        next = Promise.withResolvers()
+        yield chunk[0]
+        chunk[1]()
+      }
+    } finally {
+      this.destroy()
+    }
+  }
+
   override _read(): void {
     const onRead = this.#onRead
     this.#hasReader = true

@@ -47,7 +47,7 @@ type RoutedHead = RequestHead & { readonly api: Api; readonly client: string; re
 type AcceptedHeaders = NonNullable<ReturnType<typeof acceptHeaders>>
 type HandlerFactory = (fastPath: FastPath) => FastPathHandler
 
-/** For a body that ApiHandler receives. A slower one goes to node:http, where it holds memory only if its sender may write. */
+/** For a body whose sender was not checked yet. A slower one goes to node:http, where it holds memory only if its sender may write. */
 const bodyMsMax = 250
 /** The parser reserves memory for heads of this size. */
 const headBytesMax = 64 * 1024
@@ -133,7 +133,7 @@ export class FastPath {
     { status, headers, onSent }: ApiResponse,
     body?: Buffer | WholeBody,
   ): void {
-    const head = this.head(status, headers, this.connections.isDraining)
+    const head = this.head(status, headers, this.connections.isDraining || connection.isClosing)
     const bytes = joined(head, body)
     const onEncrypted = (error?: Error | null) => {
       if (!error && !connection.socket.destroyed) bodyBuffers.giveBack(bytes)
@@ -218,7 +218,7 @@ export class ApiHandler implements FastPathHandler {
     connection: FastPathConnection,
     bytes: Buffer,
     head: RoutedHead,
-    { bodyBytes, isChunked, expectsContinue }: AcceptedHeaders,
+    { bodyBytes, isChunked, expectsContinue, closes }: AcceptedHeaders,
   ): boolean {
     const { receiver, limits } = this.#fastPath.core
     const { bodyStart, missingBytes, method } = this.#head
@@ -236,6 +236,7 @@ export class ApiHandler implements FastPathHandler {
       return false
     }
     request.set(bytes)
+    connection.isClosing = closes
     const schedule = () =>
       this.#schedule(connection, head, {
         bytes: chunked?.decode(request) ?? request.subarray(bodyStart),
@@ -247,7 +248,8 @@ export class ApiHandler implements FastPathHandler {
     }
     if (isWhole) schedule()
     else {
-      const body = this.#fastPath.receive(connection, request, bytes.length, Date.now() + bodyMsMax, chunked)
+      const untilMs = Date.now() + (needsPermission ? limits.quickBodyMs : bodyMsMax)
+      const body = this.#fastPath.receive(connection, request, bytes.length, untilMs, chunked)
       const onFailure = () => {
         release()
         // Otherwise node:http takes the request, and counts it.
@@ -450,8 +452,11 @@ function acceptHeaders(lines: readonly HeaderLine[]) {
     headers.set(name, value)
   }
   if (lines.length > headers.size || !headers.has('host')) return undefined
-  if ((headers.get('connection')?.toLowerCase() ?? 'keep-alive') !== 'keep-alive') return undefined
   const expectsContinue = headers.has('expect')
+  const connection = headers.get('connection')?.toLowerCase() ?? 'keep-alive'
+  // The SDK for JavaScript sends each upload from 2 MiB on in this way.
+  const closes = expectsContinue && connection === 'close'
+  if (!closes && connection !== 'keep-alive') return undefined
   if (expectsContinue && headers.get('expect')?.toLowerCase() !== '100-continue') return undefined
   const isChunked = headers.has('transfer-encoding')
   if (isChunked && (headers.get('transfer-encoding') !== 'chunked' || headers.has('content-length')))
@@ -463,7 +468,9 @@ function acceptHeaders(lines: readonly HeaderLine[]) {
   const bodyBytes = isChunked
     ? Math.ceil(Number(length) * (1 + framing.ratio)) + framing.bytes
     : Number(length)
-  return expectsContinue && bodyBytes === 0 ? undefined : { headers, bodyBytes, isChunked, expectsContinue }
+  return expectsContinue && bodyBytes === 0
+    ? undefined
+    : { headers, bodyBytes, isChunked, expectsContinue, closes }
 }
 
 function ignore(): void {}

@@ -28,6 +28,8 @@ export interface RequestBody {
   /** All bytes as they were sent. Undefined if the body is too large for memory, or its size is unknown: then use parts(). */
   hold(): Promise<HeldBytes> | undefined
   parts(): AsyncIterable<Buffer>
+  /** For the file of a form, whose size is unknown: the size of the whole form. */
+  readonly bytesMax?: number | undefined
 }
 
 export interface HeldBytes {

@@ -1,6 +1,6 @@
 // Receives a whole body before any store sees it, so that it can be sent again if a node fails. Small bodies are held in
 // memory as one Buffer, and so are medium ones that arrive quickly. Others go to a spool file, and so do all while memory is short.
-import type { ResendableBody } from '@backpack/store-client'
+import { type ResendableBody, StreamedBody } from '@backpack/store-client'
 import { type BodyErrors, type BodyReader, type BodySender, FairShares } from '@backpack/http-server'
 import { formatChecksum, ClusterError, crc32 } from '@backpack/protocol'
 import type { SpaceGuard } from '@backpack/system'
@@ -11,6 +11,7 @@ import type { BodyAttributes } from '../object-attributes.js'
 import type { ImageFacts } from '../image-options.js'
 import type { CoordinatorLimits } from '../limits.js'
 import { isForm, openForm } from './form-file.js'
+import { hashInThread } from './hash-threads.js'
 import { SpoolFile } from './spool-file.js'
 import { UploadBuffers } from './upload-buffers.js'
 
@@ -29,6 +30,11 @@ export interface ReceivedBody {
   /** For an object or a part. A `receive` function adds them. */
   readonly attributes?: BodyAttributes | undefined
   release(): void
+}
+
+/** What is known about stored bytes. A range has only its size. */
+export interface StoredSums extends Pick<ReceivedBody, 'sizeBytes' | 'md5'> {
+  readonly checksum?: string | undefined
 }
 
 /** Stands for the CRC-32 of a body that has not arrived yet. */
@@ -56,6 +62,8 @@ export interface UploadSender extends BodySender {
   readonly needsMd5?: boolean | undefined
   /** receiveParts() calls it with the number of bytes so far. It throws to end the upload. */
   readonly checkSize?: ((sizeBytes: number) => void) | undefined
+  /** If the size is unknown, an upper bound. It lets receiveParts() keep a large body in memory. */
+  readonly bytesMax?: number | undefined
   /** Default: no. The plain API responds with 411, as in 2013. */
   readonly mayBeEmpty?: boolean | undefined
 }
@@ -86,7 +94,7 @@ interface BodyMemory {
 }
 
 export class UploadReceiver {
-  readonly buffers = new UploadBuffers()
+  readonly buffers: UploadBuffers
   readonly #limits: CoordinatorLimits
   readonly #spoolDirectory: string
   readonly #bodies: BodyReader
@@ -97,6 +105,7 @@ export class UploadReceiver {
 
   constructor({ limits, spoolDirectory, spoolSpace, bodies }: ReceiverContext) {
     this.#limits = limits
+    this.buffers = new UploadBuffers(limits.bodyMemoryBytesMax / 2)
     this.#memory = new FairShares({ max: limits.bodyMemoryBytesMax, spareRatio: limits.spareRatio })
     this.#spoolDirectory = spoolDirectory
     this.#bodies = bodies
@@ -133,7 +142,7 @@ export class UploadReceiver {
     this.checkSize(sizeBytes)
     const { method, headers } = request
     if (method === 'POST' && isForm(headers['content-type'])) {
-      return this.#receiveForm(request, headers['content-type'], sender)
+      return this.#receiveForm(request, headers['content-type'], { ...sender, bytesMax: sizeBytes })
     }
     if (sizeBytes !== undefined && this.#takeMemory(client, sizeBytes))
       return this.#collect(request, sizeBytes, sender)
@@ -160,13 +169,36 @@ export class UploadReceiver {
   ): Promise<ReceivedBody> {
     if (!(source instanceof Uint8Array)) {
       this.checkSize(sizeBytes)
-      return this.receiveParts(source, sizeBytes, { client: '', mayBeEmpty: true, needsMd5, checkSize })
+      // Only the chunks of a small body are kept. A large one is copied to its own memory, or to a file.
+      const isLent = source instanceof StreamedBody && (sizeBytes ?? 0) > this.#limits.memoryBodyBytesMax
+      return this.receiveParts(isLent ? source.lend() : source, sizeBytes, {
+        client: '',
+        mayBeEmpty: true,
+        needsMd5,
+        checkSize,
+      })
     }
     this.checkSize(source.byteLength)
     if (sizeBytes !== undefined && sizeBytes !== source.byteLength)
       throw mismatch(sizeBytes, source.byteLength)
     const body = Buffer.from(source.buffer, source.byteOffset, source.byteLength)
     return { sizeBytes: body.length, body, checksum: formatChecksum(crc32(body)), release: () => undefined }
+  }
+
+  /**
+   * Like receiveFrom(), for bytes from a store whose checksums are known. It verifies their CRC-32, and trusts their MD5, which takes
+   * many times as long. Also throws COPY_DAMAGED.
+   */
+  async receiveStored(
+    source: AsyncIterable<Uint8Array>,
+    { sizeBytes, checksum, md5 }: StoredSums,
+    needsMd5 = false,
+  ): Promise<ReceivedBody> {
+    const received = await this.receiveFrom(source, sizeBytes, needsMd5 && md5 === undefined)
+    if (received.checksum === (checksum ?? received.checksum))
+      return { ...received, md5: md5 ?? received.md5 }
+    received.release()
+    throw new ClusterError('COPY_DAMAGED', 'The bytes that were read do not match their checksum: try again')
   }
 
   /** Whether the disk has room for a body that goes to a spool file. Throws SPOOL_FAILED. */
@@ -191,12 +223,12 @@ export class UploadReceiver {
   async #receiveForm(
     request: IncomingMessage,
     formType: string,
-    { client, silenceMs, mayBeEmpty }: UploadSender,
+    { client, silenceMs, mayBeEmpty, bytesMax }: UploadSender,
   ): Promise<ReceivedBody> {
     const file = await openForm(this.#bodies.chunks(request, silenceMs), formType)
     try {
       return {
-        ...(await this.receiveParts(file.bytes, undefined, { client, mayBeEmpty })),
+        ...(await this.receiveParts(file.bytes, undefined, { client, mayBeEmpty, bytesMax })),
         contentType: file.type,
       }
     } finally {
@@ -224,11 +256,12 @@ export class UploadReceiver {
   async receiveParts(
     source: AsyncIterable<Uint8Array>,
     sizeBytes: number | undefined,
-    { client, mayBeEmpty, onArriving, needsMd5, checkSize }: Omit<UploadSender, 'silenceMs'>,
+    { client, mayBeEmpty, onArriving, needsMd5, checkSize, bytesMax = 0 }: Omit<UploadSender, 'silenceMs'>,
   ): Promise<ReceivedBody> {
     const { memoryBodyBytesMax, blobBytesMax, quickBodyMs } = this.#limits
-    const isLarge = sizeBytes !== undefined && sizeBytes > memoryBodyBytesMax
-    let memory = isLarge ? this.#memoryOfLarge(client, sizeBytes) : this.#memoryOfSmall(client)
+    const roomBytes = sizeBytes ?? bytesMax
+    const isLarge = roomBytes > memoryBodyBytesMax
+    let memory = isLarge ? this.#memoryOfLarge(client, roomBytes) : this.#memoryOfSmall(client)
     let receivedBytes = 0
     let sum = 0
     const md5 = needsMd5 === true ? createHash('md5') : undefined
@@ -243,7 +276,8 @@ export class UploadReceiver {
       await this.checkSpace(sizeBytes ?? 0)
       const file = (spool = new SpoolFile(this.#spoolDirectory, this.#spoolSpace))
       this.#spoolFiles++
-      isSentEarly = onArriving !== undefined && isLarge && this.#arriving < this.#limits.sentEarlyMax
+      const maySendEarly = onArriving !== undefined && isLarge && sizeBytes !== undefined
+      isSentEarly = maySendEarly && this.#arriving < this.#limits.sentEarlyMax
       if (isSentEarly) {
         this.#arriving++
         onArriving?.(arrivingIn(file, sizeBytes ?? 0))
@@ -343,17 +377,19 @@ export class UploadReceiver {
   }
 }
 
-/** How much of a body is hashed before yielding to the event loop. */
-const hashedAtOnceBytes = 1024 * 1024
+/** The main thread hashes at most so much of a body before it yields to the event loop. */
+export const hashedAtOnceBytes = 1024 * 1024
 
 /** Adds `md5` if the body lacks it. Throws SPOOL_FAILED. */
 export async function withMd5(received: ReceivedBody): Promise<ReceivedBody> {
   const { body, sizeBytes } = received
   if (received.md5 !== undefined) return received
-  if (Buffer.isBuffer(body) && sizeBytes <= hashedAtOnceBytes)
-    return Object.assign(received, { md5: hash('md5', body) })
+  if (Buffer.isBuffer(body)) {
+    const [md5] = sizeBytes <= hashedAtOnceBytes ? [hash('md5', body)] : await hashInThread(body, ['md5'])
+    return Object.assign(received, { md5 })
+  }
   const md5 = createHash('md5')
-  for await (const chunk of Buffer.isBuffer(body) ? slicesOf(body) : body()) md5.update(chunk as Buffer)
+  for await (const chunk of body()) md5.update(chunk as Buffer)
   return { ...received, md5: md5.digest('hex') }
 }
 

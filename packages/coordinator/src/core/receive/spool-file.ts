@@ -6,6 +6,7 @@ import {
   HangGuard,
   isDiskFull,
   makeDirectory,
+  noteGarbage,
   privateDirectoryMode,
   privateFileMode,
   spaceOf,
@@ -154,6 +155,7 @@ export class SpoolFile {
 
   /** Returns at least one byte. */
   async #readAt(chunk: Buffer, position: number): Promise<Buffer> {
+    noteGarbage(chunk.length)
     try {
       const read = async () => (await this.#file)?.read(chunk, 0, chunk.length, position)
       const bytesRead = (await this.#disk.run(read))?.bytesRead ?? 0

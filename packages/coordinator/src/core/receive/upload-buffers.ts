@@ -4,8 +4,12 @@ import { isShortage } from '@backpack/protocol'
 import { ReusedBuffers } from '@backpack/system'
 
 export class UploadBuffers {
-  readonly #reused = new ReusedBuffers({ freeMax: 64 })
+  readonly #reused: ReusedBuffers
   readonly #lent = new WeakSet<ArrayBufferLike>()
+
+  constructor(freeBytesMax: number) {
+    this.#reused = new ReusedBuffers({ freeBytesMax, freeMax: 64 })
+  }
 
   /** It may have old bytes. Undefined if the process is out of memory. */
   tryTake(sizeBytes: number, { mayReuse = true } = {}): Buffer | undefined {

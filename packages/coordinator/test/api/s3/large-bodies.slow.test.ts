@@ -5,7 +5,10 @@ import { hash, randomBytes } from 'node:crypto'
 import { subscribe, unsubscribe } from 'node:diagnostics_channel'
 import { once } from 'node:events'
 import type { IncomingMessage } from 'node:http'
-import { describe, expect, onTestFinished, test } from 'vitest'
+import { describe, expect, onTestFinished, test, vi } from 'vitest'
+import { flipBit, volumePath } from '../../../../store/test/helpers/volume-on-disk.js'
+import { SpoolFile } from '../../../src/core/receive/spool-file.js'
+import { formOf, formType, signPolicy } from './forms.js'
 import { bytesOf, headOf, prepare } from './signing.js'
 import { replacing, type Sent, smallS3 } from './small-s3.js'
 
@@ -40,6 +43,80 @@ test.each([false, true])('only a writer gets memory for a large upload (combined
     client.close()
   }
 })
+
+test('an upload with Expect and Connection: close stays on the fast path, which then closes', async () => {
+  const { ask, s3 } = await smallS3({ limits: { quickBodyMs: 600_000 } })
+  const requests = watchRequests(s3.port)
+  // More than one piece for the thread that hashes it.
+  const body = randomBytes(5_000_000)
+  const request = await prepare('PUT', '/photos/a', { user: 'wendy', body })
+  const client = await RawConnection.open(s3.port)
+  const ended = once(client.socket, 'end')
+  client.write(
+    headOf({ ...request, headers: { ...request.headers, expect: '100-continue', connection: 'close' } }),
+  )
+  expect((await client.read())?.status).toBe(100)
+  client.write(body)
+  expect((await client.read())?.headers).toEqual(
+    expect.arrayContaining([
+      ['ETag', `"${hash('md5', body)}"`],
+      ['Connection', 'close'],
+    ]),
+  )
+  await ended
+  expect(requests).toEqual([])
+  expect((await ask('GET /photos/a')).body.equals(body)).toBe(true)
+})
+
+test('a quick form and ten parts of 8 MiB need no spool file', async () => {
+  const { ask, outcome } = await smallS3({
+    limits: { quickBodyMs: 600_000, bodyMemoryBytesMax: 192 * 2 ** 20 },
+  })
+  const append = vi.spyOn(SpoolFile.prototype, 'append')
+  onTestFinished(() => append.mockRestore())
+  const file = randomBytes(3_000_000)
+  const fields = Object.entries({ key: 'form', ...signPolicy([{ key: 'form' }, { bucket: 'photos' }]) })
+  const body = formOf([...fields, ['file', file, 'a.jpg']])
+  expect(
+    await outcome('POST /photos', { user: undefined, body, headers: { 'content-type': formType } }),
+  ).toBe('204')
+  expect((await ask('GET /photos/form')).body.equals(file)).toBe(true)
+  const [id] = (await ask('POST /photos/parts?uploads')).all('UploadId')
+  const part = { body: Buffer.alloc(8 * 2 ** 20), expiresIn: 60 }
+  const sent = Array.from({ length: 10 }, (_, at) =>
+    outcome(`PUT /photos/parts?partNumber=${at + 1}&uploadId=${id}`, part),
+  )
+  expect([new Set(await Promise.all(sent)), append.mock.calls.length]).toEqual([new Set(['200']), 0])
+})
+
+test.each([3_000_000, 1_100_000])(
+  'concurrent copies and taggings keep their bytes, and a damaged source stores nothing (memory up to %i bytes)',
+  async (quickBodyBytesMax) => {
+    const { ask, outcome, node } = await smallS3({ limits: { quickBodyBytesMax } })
+    const bodies = [0, 1, 2, 3].map(() => randomBytes(2_000_000))
+    for (const [at, body] of bodies.entries()) await ask(`PUT /photos/${at}`, { body })
+    const copy = (from: number, to: string) =>
+      outcome(`PUT /photos/${to}`, { headers: { 'x-amz-copy-source': `photos/${from}` } })
+    const tags = { body: '<Tagging><TagSet><Tag><Key>a</Key><Value>b</Value></Tag></TagSet></Tagging>' }
+    const copyAndTag = async (_: Buffer, at: number) => {
+      expect([await copy(at, `copy-${at}`), await outcome(`PUT /photos/copy-${at}?tagging`, tags)]).toEqual([
+        '200',
+        '200',
+      ])
+    }
+    await Promise.all(bodies.map(copyAndTag))
+    for (const [at, body] of bodies.entries()) {
+      const { headers, body: read } = await ask(`GET /photos/copy-${at}`)
+      expect([headers['etag'], read.equals(body)]).toEqual([`"${hash('md5', body)}"`, true])
+    }
+    const { store, path } = node('11')
+    for await (const { info } of store.scan())
+      if (info.name.endsWith('/0'))
+        flipBit(volumePath(path, info.location.volumeId), info.location.offsetBytes + 1_500_000, 0)
+    expect([await copy(0, 'damaged'), await outcome('PUT /photos/0?tagging', tags)]).not.toContain('200')
+    expect(await outcome('GET /photos/damaged')).toBe('404 NoSuchKey')
+  },
+)
 
 test('node:http writes a download in pieces that a slow client finishes within a window', async () => {
   const { ask, s3 } = await smallS3({ fastLane: false })

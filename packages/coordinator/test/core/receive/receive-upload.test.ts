@@ -8,6 +8,8 @@ import { SpaceGuard } from '@backpack/system'
 import { BodyReader } from '@backpack/http-server'
 import { readdirSync, readlinkSync, statSync } from 'node:fs'
 import { createServer, type IncomingMessage, request as httpRequest } from 'node:http'
+import { Readable } from 'node:stream'
+import { crc32 } from 'node:zlib'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { until } from '@backpack/test-cluster/until'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
@@ -125,6 +127,17 @@ describe('a body above 1 MiB with its length', () => {
     expect([it.receiver.spoolFiles, it.receiver.memoryBytes]).toEqual([0, 2 * body.length])
     expect((await bytesOf(received.body)).equals(body)).toBe(true)
     for (const each of [received, received, other]) each.release()
+    await expectNothingLeft(it)
+  })
+
+  test('from a store keeps its known MD5, unless its CRC-32 differs', async () => {
+    const it = await rig()
+    const sums = { sizeBytes: body.length, checksum: crc32(body).toString(16).padStart(8, '0'), md5: 'known' }
+    const received = await it.receiver.receiveStored(Readable.from([body]), sums, true)
+    received.release()
+    expect(received.md5).toBe('known')
+    const other = Readable.from([Buffer.alloc(body.length)])
+    await expect(it.receiver.receiveStored(other, sums, true)).rejects.toMatchObject({ code: 'COPY_DAMAGED' })
     await expectNothingLeft(it)
   })
 

@@ -1,6 +1,12 @@
 // Serves direct batches and plain PUTs whose body is in memory, as the fast path does. The body is copied into a reused buffer: a write
 // may outlive its call, and the caller then reuses its memory.
-import { batchBytesMax, batchHeadTarget, batchTarget } from '@backpack/protocol'
+import {
+  batchBytesMax,
+  batchHeadTarget,
+  batchTarget,
+  isStoredHeader,
+  metadataOfUpload,
+} from '@backpack/protocol'
 import type { DirectCall } from '@backpack/store-client'
 import { ReusedBuffers } from '@backpack/system'
 import { setImmediate as nextTurn } from 'node:timers/promises'
@@ -28,7 +34,7 @@ const noRawHeaders: readonly string[] = []
 
 export class DirectWrites {
   readonly #context: DirectWritesContext
-  readonly #buffers = new ReusedBuffers({ freeMax: 32 })
+  readonly #buffers = new ReusedBuffers({ freeBytesMax: 80 * 1024 * 1024, freeMax: 32 })
 
   constructor(context: DirectWritesContext) {
     this.#context = context
@@ -137,14 +143,22 @@ export class DirectWrites {
   }
 }
 
-/** Undefined if the call has a header that the fast path does not accept. */
+/** Undefined if the call has an expiry, a condition or invalid metadata. Unlike the fast path, it may have any stored header. */
 function ownHeadersIn({ headers }: DirectCall): StoreHeaders | undefined {
   const values = new Map<string, string>()
+  let hasMore = false
   for (const name in headers) {
     if (storeHeaders.withBody.has(name)) values.set(name, headers[name] as string)
+    else if (isStoredHeader(name)) hasMore = true
     else if (name !== 'content-length' && name !== 'content-type') return undefined
   }
-  return storeHeaders.read(values)
+  const own = storeHeaders.read(values)
+  if (!hasMore || own === undefined) return own
+  try {
+    return { ...own, attributes: metadataOfUpload(headers, { isCopy: own.version !== undefined })?.headers }
+  } catch {
+    return undefined
+  }
 }
 
 function copyBody({ body }: DirectCall, buffer: Buffer): Buffer {

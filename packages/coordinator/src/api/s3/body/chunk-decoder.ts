@@ -43,9 +43,9 @@ export class ChunkDecoder {
     this.#framing = framing
   }
 
-  /** Returns the data in these bytes. */
-  decode(bytes: Buffer): Buffer {
-    const found: Buffer[] = []
+  /** Moves the data in these bytes to the start of `into`, which may begin before them in the same memory. Returns the data. */
+  decode(bytes: Buffer, into = bytes): Buffer {
+    let end = 0
     for (let at = 0; at < bytes.length;) {
       if (this.#missingBytes === 0) {
         at = this.#readLine(bytes, at)
@@ -55,9 +55,9 @@ export class ChunkDecoder {
       this.#hash?.update(data)
       this.#missingBytes -= data.length
       at += data.length
-      found.push(data)
+      end += data.copy(into, end)
     }
-    return found.length === 1 ? (found[0] as Buffer) : Buffer.concat(found)
+    return into.subarray(0, end)
   }
 
   /** Returns the trailers by lower-case name. */

@@ -5,6 +5,8 @@ import { batchedBytesMax } from '@backpack/store-client'
 import { buffer } from 'node:stream/consumers'
 import {
   type BodyReceiver,
+  hashedAtOnceBytes,
+  hashInThread,
   type PutRequest,
   type ReceivedBody,
   slicesOf,
@@ -182,9 +184,10 @@ class Payload {
             onArriving: kept === undefined ? onArriving : withPlaceholder(onArriving, kept),
             needsMd5: needsMd5 && !this.#digesters.has('MD5'),
             mayBeEmpty: true,
+            bytesMax: body.bytesMax,
             checkSize,
           })
-        : await this.#whole(await holding)
+        : await this.#whole(await holding, needsMd5)
     try {
       const digests = new Map<string, Buffer>()
       for (const [algorithm, digester] of this.#digesters) digests.set(algorithm, digester.digest())
@@ -202,10 +205,13 @@ class Payload {
     }
   }
 
-  async #whole({ bytes, release }: HeldBytes): Promise<ReceivedBody> {
+  async #whole({ bytes, release }: HeldBytes, needsMd5: boolean): Promise<ReceivedBody> {
     try {
+      const inThread = bytes.length > hashedAtOnceBytes ? this.#takeNativeDigesters(needsMd5) : []
       const body = bytes.length > batchedBytesMax ? await this.#dataInLarge(bytes) : this.#dataIn(bytes)
       this.#end()
+      for (const [at, hex] of inThread.length === 0 ? [] : (await hashInThread(body, inThread)).entries())
+        this.#digesters.set(inThread[at] as string, { update() {}, digest: () => Buffer.from(hex, 'hex') })
       return { sizeBytes: body.length, body, checksum: formatChecksum(crc32(body)), release }
     } catch (error) {
       release()
@@ -213,14 +219,17 @@ class Payload {
     }
   }
 
+  /** Removes the digesters of node:crypto, and returns their algorithms. */
+  #takeNativeDigesters(needsMd5: boolean): string[] {
+    const isTaken = (name: string) => this.#digesters.delete(name) || (needsMd5 && name === 'MD5')
+    return ['MD5', 'SHA1', 'SHA256', 'SHA512'].filter(isTaken)
+  }
+
   /** Removes the framing in place. */
   async #dataInLarge(bytes: Buffer): Promise<Buffer> {
     if (this.#decoder === undefined && this.#digesters.size === 0) return this.#dataIn(bytes)
     let end = 0
-    for await (const slice of slicesOf(bytes)) {
-      const data = this.#dataIn(slice)
-      end += data === slice ? data.length : data.copy(bytes, end)
-    }
+    for await (const slice of slicesOf(bytes)) end += this.#dataIn(slice, bytes.subarray(end)).length
     return bytes.subarray(0, end)
   }
 
@@ -232,8 +241,8 @@ class Payload {
     this.#end()
   }
 
-  #dataIn(bytes: Buffer): Buffer {
-    const data = this.#decoder?.decode(bytes) ?? bytes
+  #dataIn(bytes: Buffer, into = bytes): Buffer {
+    const data = this.#decoder?.decode(bytes, into) ?? bytes
     this.#receivedBytes += data.length
     this.#checkSize(this.#receivedBytes)
     for (const digester of this.#digesters.values()) digester.update(data)

@@ -5,6 +5,7 @@ import {
   type OpenPhoto,
   type PutRequest,
   s3EtagOf,
+  type StoredSums,
 } from '../../../core/index.js'
 import { checkRight, readingRight } from '../../auth/bucket-rights.js'
 import { refuseForeignPage } from '../../auth/cors.js'
@@ -60,7 +61,7 @@ export async function copyObject(call: Call): Promise<ApiResponse> {
     const algorithm = requested ?? own.algorithm
     // A copy has no parts, so a composite checksum is computed anew, over all bytes.
     const isKept = algorithm === own.algorithm && own.type === 'FULL_OBJECT'
-    const copy = await hashing(call, { body, sizeBytes }, isKept ? undefined : algorithm)
+    const copy = await hashing(call, body, sumsOf(photo), isKept ? undefined : algorithm)
     const tags = copiesTags && maySeeTags(call, source) ? photo.attributes?.tags : givenTags
     return bucketOf(call).put(key, copy.body, {
       ...metadata,
@@ -98,7 +99,7 @@ export async function uploadPartCopy(call: Call): Promise<ApiResponse> {
       throw new ApiError('InvalidRange', `The source has only ${photo.sizeBytes} bytes`)
     const sizeBytes = range === undefined ? photo.sizeBytes : range.end - range.start + 1
     call.core.receiver.checkSize(sizeBytes)
-    const copy = await hashing(call, { body, sizeBytes }, algorithm)
+    const copy = await hashing(call, body, range === undefined ? sumsOf(photo) : { sizeBytes }, algorithm)
     return bucketOf(call).uploads.putPart(part, copy.body, { sizeBytes, client })
   })
   return keptAlive(
@@ -113,26 +114,38 @@ interface HashedBody {
   readonly checksum: () => ObjectChecksum | undefined
 }
 
+/** An ETag that came with a date was imported or restored, and need not be an MD5. */
+function sumsOf({
+  sizeBytes,
+  checksum,
+  attributes: { etag = '', modifiedAtMs } = {},
+}: ListedPhoto): StoredSums {
+  const isMd5 = /^[0-9a-f]{32}$/.test(etag) && modifiedAtMs === undefined
+  return { sizeBytes, checksum, md5: isMd5 ? etag : undefined }
+}
+
 /** Computes a checksum while the bytes are copied, unless it is a CRC-32. */
 async function hashing(
   { core }: Call,
-  { body, sizeBytes }: { readonly body: AsyncIterable<Buffer>; readonly sizeBytes: number },
+  body: AsyncIterable<Buffer>,
+  sums: StoredSums,
   algorithm = 'CRC32',
 ): Promise<HashedBody> {
   const digester = await kindOf(algorithm).begin?.()
-  if (digester === undefined) return { body, checksum: () => undefined }
-  const checksum = () => fullChecksum(algorithm, digester.digest())
+  const checksum = () => digester && fullChecksum(algorithm, digester.digest())
   async function* chunks() {
     for await (const chunk of body) {
       digester?.update(chunk)
       yield chunk
     }
   }
+  const source = digester === undefined ? body : chunks()
   // The bucket stores this in parts, and asks for the checksum when it completes them.
-  if (sizeBytes > core.limits.blobBytesMax) return { body: chunks(), checksum }
-  const receive: PutRequest['receive'] = async (_, needsMd5) => {
-    const received = await core.receiver.receiveFrom(chunks(), sizeBytes, needsMd5)
-    return { ...received, attributes: { ...received.attributes, checksum: checksum() } }
+  if (sums.sizeBytes > core.limits.blobBytesMax) return { body: source, checksum }
+  const receive: PutRequest['receive'] = async (_, needsMd5, checkSize) => {
+    checkSize?.(sums.sizeBytes)
+    const received = await core.receiver.receiveStored(source, sums, needsMd5)
+    return digester === undefined ? received : { ...received, attributes: { checksum: checksum() } }
   }
   return { body: receive, checksum: () => undefined }
 }

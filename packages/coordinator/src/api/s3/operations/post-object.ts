@@ -121,7 +121,8 @@ async function uploadOfForm(call: Call, fields: FormFields, bytes: AsyncIterable
   if (policy !== undefined) checkPolicy(policy, fields, Date.now())
   const headers = await headersOf(fields)
   headers.set('transfer-encoding', 'chunked')
-  const body = { hold: () => undefined, parts: () => within(policy ?? anySize, bytes) }
+  const bytesMax = wholeNumberIn(request.headers, 'content-length')
+  const body = { hold: () => undefined, parts: () => within(policy ?? anySize, bytes), bytesMax }
   return { ...upload, request: { ...request, method: 'PUT', headers, body } }
 }
 

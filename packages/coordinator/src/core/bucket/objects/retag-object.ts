@@ -13,6 +13,7 @@ import {
   sortedTags,
   taggedHeader,
 } from '@backpack/protocol'
+import { checksumOfEtag } from '@backpack/store-client'
 import { isDeepStrictEqual } from 'node:util'
 import { ConditionalWrite } from '../../consistency/conditional-write.js'
 import { bucketOf } from '../../consistency/current-bucket.js'
@@ -98,7 +99,8 @@ async function rewrite(
     const read = await readNeedle(context, { shard, name, versionMin: version })
     try {
       if (read?.blob.etag !== blob.etag) throw changed()
-      return await context.receiver.receiveFrom(read.body, blob.sizeBytes)
+      const sums = { sizeBytes: blob.sizeBytes, checksum: checksumOfEtag(blob.etag) }
+      return await context.receiver.receiveStored(read.body, sums)
     } finally {
       read?.body.destroy()
     }
