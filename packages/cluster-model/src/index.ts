@@ -282,8 +282,11 @@ export {
   readDiskRecords,
   unansweredDoubtOf,
 } from './copies/disk-records.js'
+export { noteQueuedMisses } from './copies/queued-misses.js'
 export {
+  awaitedSiblingsOf,
   copyEntryOf,
+  hasMissedWrites,
   requiredStoresOf,
   type ShardCopies,
   shardCopiesOf,

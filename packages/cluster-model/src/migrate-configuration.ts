@@ -10,6 +10,7 @@ import { takeEditLock, type WaitOptions } from './edit-lock.js'
 import { formerQueueOwner } from './queue/local/former-locks.js'
 import { otherProtocolError, refuseOtherProtocols } from './running-processes.js'
 import { migrateBuckets } from './schema/migrate-buckets.js'
+import { isRunByStart } from './schema/znode-schemas.js'
 import type { ClusterTree } from './tree/cluster-tree.js'
 import { retryOnConflict, writeNode } from './tree/write-node.js'
 import {
@@ -83,7 +84,9 @@ export async function judgeCopyRecord(tree: ClusterTree): Promise<void> {
       .filter(([, { state }]) => state !== 'new')
       .map(([id]) => readIfValid(tree, `${treePaths.lineage}/${id}`, epochRecordCodec)),
   ])
-  if (records.some((record) => record !== undefined && record['keepsCopies'] !== true))
+  // Separate daemons of 1.x did not keep a record that they had inherited.
+  const isInherited = servers !== undefined && ![...servers.values()].some(isRunByStart)
+  if (isInherited || records.some((record) => record !== undefined && record['keepsCopies'] !== true))
     await reduceCopyRecord(tree, () => ({}))
 }
 

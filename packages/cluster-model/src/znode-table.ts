@@ -136,10 +136,9 @@ export const znodeTable = {
   },
   currentCopies: {
     kind: 'evidence',
-    ...survives.restart,
-    migration: 'member',
+    ...survives.migration,
     ifAbsent:
-      'No store is known to be outdated. A backup, takeover or migration that drops the record warns of outdated stores',
+      'No store is known to be outdated. A backup or takeover that drops the record warns of outdated stores',
     ifUnreadable: 'refuse',
     unknownEnds: `${comparison}. If the record is unreadable, first run ${dismissal}`,
   },

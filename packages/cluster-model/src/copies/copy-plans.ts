@@ -144,7 +144,8 @@ export function planRemovals(record: CopyRecord, { shards }: Pick<ClusterSnapsho
     // A store that leaves gets no writes. Its entry is needed only until a sibling is current.
     for (const node of nodes.some(({ id }) => current.includes(id)) ? nodes : all) {
       const entry = copyEntryOf(record, shard, node)
-      if (entry !== undefined) stores[node.id] = entry
+      // A separate store can become current before its UUID is in the configuration. Without that, its successor would be current too.
+      if (entry !== undefined) stores[node.id] = { ...entry, ...uuidOf(node) }
     }
   }
   return stores
@@ -155,5 +156,9 @@ function currentStoresOf(record: CopyRecord, shard: Shard): string[] {
 }
 
 function entryFor(shard: Shard, node: ServerNode, state: CopyEntry['state'], revision: number): CopyEntry {
-  return { shard: shard.id, ...(node.storeUuid !== undefined && { uuid: node.storeUuid }), state, revision }
+  return { shard: shard.id, ...uuidOf(node), state, revision }
+}
+
+function uuidOf({ storeUuid }: ServerNode): Pick<CopyEntry, 'uuid'> {
+  return storeUuid === undefined ? {} : { uuid: storeUuid }
 }

@@ -49,6 +49,26 @@ export function siblingsAheadOf(
   return shard.nodes.filter(({ id }) => lacksWritesOf.includes(id))
 }
 
+/** For a shard to which the record does not apply: the siblings without which the `present` nodes cannot serve. */
+export function awaitedSiblingsOf(
+  record: Pick<CopyRecord, 'stores'>,
+  shard: Shard,
+  present: readonly ServerNode[],
+): ServerNode[] {
+  const awaited = present.map((node) =>
+    siblingsAheadOf(record, shard, node).filter(({ id }) => !present.some((each) => each.id === id)),
+  )
+  return awaited.some(({ length }) => length === 0) ? [] : [...new Set(awaited.flat())]
+}
+
+/** Whether the node was current, or not yet compared, and has missed a write since. */
+export function hasMissedWrites(record: Pick<CopyRecord, 'stores'>, shard: Shard, node: ServerNode): boolean {
+  const entry = copyEntryOf(record, shard, node)
+  return shardCopiesOf(record, shard) === undefined
+    ? entry?.lacksWritesOf !== undefined
+    : entry?.state === 'outdated'
+}
+
 /** The ids of the stores that are current, or may become so without further notice. A write that misses one must change the record. */
 export function requiredStoresOf({ stores }: Pick<CopyRecord, 'stores'>, shardId: string): string[] {
   return Object.entries(stores).flatMap(([id, { shard, state, joining }]) =>

@@ -123,7 +123,17 @@ export async function openCore(options: ResolvedOptions, closers: Closer[]): Pro
   closers.push(() => incompleteShards.close())
   const incompleteNodes = new IncompleteNodes(tree)
   closers.push(() => incompleteNodes.close())
-  const currentCopies = await CurrentCopies.open({ tree, watch, model, nodes, health, limits, jobs, log })
+  const currentCopies = await CurrentCopies.open({
+    tree,
+    watch,
+    model,
+    queue,
+    nodes,
+    health,
+    limits,
+    jobs,
+    log,
+  })
   closers.push(() => currentCopies.close())
   const bodies = new BodyReader(limits, bodyErrors)
   const spoolSpace = guardSpool(spoolDirectory, options.spoolReserveBytes)

@@ -1,7 +1,6 @@
 // `backpack migrate` without --advertise: hands a server over to separate daemons, and prints the commands that start them.
-import { type ClusterTree, readCluster, readCopyRecord, shardCopiesOf } from '@backpack/cluster-model'
+import { readCluster } from '@backpack/cluster-model'
 import { printJson, printLine, printNote } from '@backpack/command-line'
-import { describeLag } from '@backpack/coordinator/core'
 import { showAddress } from '@backpack/protocol'
 import { countOf, parseJson, replacePrivateFile } from '@backpack/system'
 import { existsSync } from 'node:fs'
@@ -53,7 +52,6 @@ export async function becomeDaemons(
   const recordFile = join(directory, dataFiles.migrated)
   if (existsSync(recordFile)) await requireSameDestination(recordFile, record.destination)
   else {
-    warnings.push(...(await warnOfOutdated(source.tree)))
     const commit = () => replacePrivateFile(recordFile, `${JSON.stringify(record)}\n`)
     warnings.push(...(await moveServer(source, options, { stores, commit, closers, signal })))
   }
@@ -79,16 +77,6 @@ export async function becomeDaemons(
   for (const command of commands) printLine(`  ${command}`)
   printLine(
     'Give --combined the address that `backpack start` had. Its TLS and image options go to the coordinator, its store options to `backpack serve`.',
-  )
-}
-
-async function warnOfOutdated(tree: ClusterTree): Promise<string[]> {
-  const [model, record] = [await readCluster(tree), await readCopyRecord(tree)]
-  return [...model.shards.values()].flatMap((shard) =>
-    (shardCopiesOf(record, shard)?.behind ?? []).map(
-      (node) =>
-        `${describeLag(model, record, { shard, node })}. Separate daemons may serve from it, so start all stores and wait for \`backpack-cluster repair --watch\` before you send requests`,
-    ),
   )
 }
 

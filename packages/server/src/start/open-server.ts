@@ -6,6 +6,7 @@ import {
   type ClusterTree,
   treePaths,
   watchCluster,
+  noteQueuedMisses,
 } from '@backpack/cluster-model'
 import { ClusterError, type Retention } from '@backpack/protocol'
 import { Ballast, isDiskFull, Jobs, within } from '@backpack/system'
@@ -28,7 +29,7 @@ import { openMember } from './open-member.js'
 import { openOwnConfiguration } from './open-own-configuration.js'
 import { waitForSiblings } from '../member/wait-for-siblings.js'
 import { planComparisons } from './plan-comparisons.js'
-import { checkCopyRecord, noteQueuedMisses } from './check-copy-record.js'
+import { checkCopyRecord } from './check-copy-record.js'
 
 const catchUpMsMax = 10_000
 /** The process ends too soon to remove a compacted volume later. */

@@ -1,11 +1,15 @@
 // The entries of the table in remedies.ts that depend on more than the setup, such as on the copies that remain. Pure.
 import {
+  awaitedSiblingsOf,
   copyEntryOf,
+  hasMissedWrites,
   hasBeenFilled,
   isMachineRunning,
   machinesOf,
   nameOfStore,
   type ServerNode,
+  programFor,
+  type Setup,
   shardCopiesOf,
   shortfallOf,
   unverifiedProblem,
@@ -96,6 +100,7 @@ function lacksCurrentCopy({ shard, facts }: Situation): boolean {
   const isUp = ({ id }: ServerNode) => facts.node(id).isUp
   const copies = shardCopiesOf(facts.copyRecord, shard)
   if (copies !== undefined) return !copies.current.some(isUp)
+  if (awaitedSiblingsOf(facts.copyRecord, shard, shard.nodes.filter(isUp)).length > 0) return true
   const problems = shard.nodes.filter(isUp).map(({ id }) => facts.epochs?.get(id)?.problem)
   return !shard.nodes.every(isUp) && problems.includes(unverifiedProblem) && !problems.includes(undefined)
 }
@@ -162,43 +167,56 @@ export function restoreDamaged({
     : `${check} ${command('repair')} restores the photos from another copy. If no copy is intact, ${restore}`
 }
 
-export function catchUp({ setup, node, shard, facts, command }: Situation): string {
+export function catchUp(situation: Situation): string {
+  const { setup, node, shard, facts, command } = situation
   const { copyRecord } = facts
-  const usual =
-    'Keep the current copy running until `backpack repair --watch` has ended. If it is unreachable, `backpack status` shows the choices.'
+  const program = programFor({ setup })
+  const running = setup === 'daemons' ? 'the current copy and a replicator with repairs' : 'the current copy'
+  const usual = `Keep ${running} running until \`${program} repair --watch\` has ended. If it is unreachable, \`${program} status\` shows the choices.`
   if (node === undefined || shard === undefined || copyRecord === undefined) return usual
-  const { current = [], behind = [] } = shardCopiesOf(copyRecord, shard) ?? {}
+  const copies = shardCopiesOf(copyRecord, shard)
+  const { current = [] } = copies ?? {}
   const isUp = ({ id }: ServerNode) => facts.node(id).isUp
   if (!isUp(node) || current.some(isUp))
-    return copyEntryOf(copyRecord, shard, node)?.isUnmerged ? merge(node, isUp(node)) : usual
+    return copyEntryOf(copyRecord, shard, node)?.isUnmerged ? merge(situation, node) : usual
 
-  const canPromote = behind.some(
-    (each) => isUp(each) && copyEntryOf(copyRecord, shard, each)?.state === 'outdated',
-  )
-  const hasRestored = shard.nodes.some((each) => isUp(each) && hasBeenFilled(facts.epochs?.get(each.id)))
+  const up = shard.nodes.filter(isUp)
+  const hasRestored = up.some((each) => hasBeenFilled(facts.epochs?.get(each.id)))
+  const canPromote =
+    up.some((each) => hasMissedWrites(copyRecord, shard, each)) && (copies !== undefined || hasRestored)
+  const promote = command(setup === 'daemons' ? 'server promote' : 'machine promote')
   if (!canPromote && hasRestored) {
     const names = current.map(({ id }) => nameOfStore(facts.model, 'node', id)).join(' or ')
-    return `Requests fail until you decide. Bring back ${names || 'the original disk or another copy'} if you can. To serve from the restored disk, which may lack recent writes, run ${command('machine promote')}.`
+    return `Requests fail until you decide. Bring back ${names || 'the original disk or another copy'} if you can. To serve from the restored disk, which may lack recent writes, run ${promote}.`
   }
-  const remove = setup === 'member' ? '`backpack machine remove`' : '`backpack disk remove`'
   if (!canPromote)
-    return `Bring back another copy of the shard. If all are lost, give them up with ${remove}.`
-  const choice = `To serve without the missed writes, run ${command('machine promote')}.`
-  if (current.length === 0)
+    return `Bring back another copy of the shard. If all are lost, give them up with \`${giveUpCommands[setup]}\`.`
+  const choice = `To serve without the missed writes, run ${promote}.`
+  if (copies?.current.length === 0)
     return `Requests fail until you decide. What a restored disk still has is merged into the other copies. ${choice}`
-  const check =
-    setup === 'member'
-      ? 'Start that machine, and check its disks and the network'
-      : 'Mount that disk, or start that replica'
-  return `${check}: nothing is lost then. ${choice}`
+  return `${waysBack[setup]}: nothing is lost then. ${choice}`
 }
 
-function merge({ machine, host }: ServerNode, isUp: boolean): string {
+const giveUpCommands: Readonly<Record<Setup, string>> = {
+  server: 'backpack disk remove',
+  member: 'backpack machine remove',
+  daemons: 'backpack-cluster server replace',
+}
+
+const waysBack: Readonly<Record<Setup, string>> = {
+  server: 'Mount that disk, or start that replica',
+  member: 'Start that machine, and check its disks and the network',
+  daemons: 'Start that store, and check its disk and the network',
+}
+
+function merge({ setup, facts }: Situation, { id, machine, host }: ServerNode): string {
   const remove =
-    machine === undefined ? '`backpack disk remove`' : `\`backpack machine remove ${shellWord(host)}\``
-  const action = isUp
-    ? 'Wait for `backpack repair --watch`'
-    : `Bring it back, or give up its writes with ${remove}`
+    machine === undefined
+      ? giveUpCommands[setup === 'daemons' ? setup : 'server']
+      : `${giveUpCommands.member} ${shellWord(host)}`
+  const action = facts.node(id).isUp
+    ? `Wait for \`${programFor({ setup })} repair --watch\``
+    : `Bring it back, or give up its writes with \`${remove}\``
   return `${action}. Until then, rewinds and lifecycle deletions are refused, and backups are uncertain.`
 }
 

@@ -1,7 +1,9 @@
 // What the record of current copies reports. Every store that is not current gets an alarm, so no alarm means that all are current. Pure.
 import {
+  awaitedSiblingsOf,
   copyEntryOf,
   type CopyRecord,
+  hasMissedWrites,
   type NamedStores,
   nameOfStore,
   type ServerNode,
@@ -31,13 +33,27 @@ export function alarmsOfCopies(facts: ClusterFacts, others: readonly RaisedAlarm
   const isUp = ({ id }: ServerNode) => facts.node(id).isUp
   return [...model.shards.values()].flatMap((shard) => {
     const copies = shardCopiesOf(copyRecord, shard)
-    if (copies === undefined) return shard.nodes.some(isReported) ? [] : alarmsBeforeRecord(shard)
+    const namesOf = (nodes: readonly ServerNode[]) =>
+      nodes.map(({ id }) => nameOfStore(model, 'node', id)).join(' or ')
+    if (copies === undefined) {
+      const up = shard.nodes.filter(isUp)
+      const awaited = namesOf(awaitedSiblingsOf(copyRecord, shard, up))
+      if (awaited === '')
+        return shard.nodes.some(isReported) ? [] : alarmsBeforeRecord(shard, copyRecord, facts)
+      return up.map((node) =>
+        raise(
+          'COPY_OUTDATED',
+          `${describeLag(model, copyRecord, { shard, node })}, and waits for ${awaited}`,
+          { shard: shard.id, node: node.id },
+        ),
+      )
+    }
     return copies.behind.flatMap((node) => {
       const { sinceMs, isUnmerged } = copyEntryOf(copyRecord, shard, node) ?? {}
       const lag = describeLag(model, copyRecord, { shard, node })
       const alarm = (rest: string) =>
         raise('COPY_OUTDATED', lag + rest, { shard: shard.id, node: node.id, sinceMs })
-      const current = copies.current.map(({ id }) => nameOfStore(model, 'node', id)).join(' or ')
+      const current = namesOf(copies.current)
       if (isUp(node) && !copies.current.some(isUp)) {
         const rest = current === '' ? ', and the last current copy was lost' : `, and waits for ${current}`
         return alarm(rest)
@@ -54,15 +70,26 @@ export function describeLag(
   record: CopyRecord,
   { shard, node }: { readonly shard: Shard; readonly node: ServerNode },
 ): string {
-  const { sinceMs, isUnmerged } = copyEntryOf(record, shard, node) ?? {}
+  const { sinceMs, isUnmerged, lacksWritesOf } = copyEntryOf(record, shard, node) ?? {}
   const name = nameOfStore(model, 'Node', node.id)
-  if (sinceMs === undefined) return `${name} has not been compared with a current copy`
+  if (sinceMs === undefined)
+    return lacksWritesOf === undefined
+      ? `${name} has not been compared with a current copy`
+      : `${name} has missed writes`
   return isUnmerged
     ? `${name} is unmerged after a promotion, so it may have writes that no other copy has`
     : `${name} has missed writes since ${formatTime(sinceMs)}`
 }
 
-function alarmsBeforeRecord({ id, nodes, isWaiting }: Shard): RaisedAlarm[] {
-  if (nodes.length < 2 || isWaiting) return []
+function alarmsBeforeRecord(
+  shard: Shard,
+  record: CopyRecord,
+  { model, epochs }: ClusterFacts,
+): RaisedAlarm[] {
+  const { id, nodes, isWaiting } = shard
+  // Separate daemons may run without repairs, and then never compare their stores. That matters only once a store has missed a write.
+  const isDue = (node: ServerNode) =>
+    model.setup !== 'daemons' || epochs?.has(node.id) === true || hasMissedWrites(record, shard, node)
+  if (nodes.length < 2 || isWaiting || !nodes.some(isDue)) return []
   return [raise('NODE_NEW', `The copies of shard ${id} are not yet recorded as current`, { shard: id })]
 }

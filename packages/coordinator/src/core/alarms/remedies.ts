@@ -348,7 +348,8 @@ const remedies: Record<AlarmCode, Record<Setup, Remedy>> = {
   NODE_NEW: {
     server: whileCurrent('No action is needed: the copies are compared automatically.'),
     member: compareMachines,
-    daemons: 'No action is needed: a replicator compares the stores automatically.',
+    daemons:
+      'Keep the stores running, and a replicator with repairs enabled. It compares them automatically.',
   },
   VERSIONS_MIXED: {
     server: 'Finish the upgrade: first the replicas, then `backpack start`.',

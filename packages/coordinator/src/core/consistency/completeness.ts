@@ -7,7 +7,6 @@
 //   The stores do not confirm this clock         -        refuses        refuses   -
 //   A node is not current                        (1)      -              -         -
 //   A node is unmerged after a promotion         -        refuses        refuses   refuses
-//   A node has failed recently                   (1)      -              -         -
 //   A node is recorded as incomplete             (1)      refuses        refuses   refuses (3)
 //   A shard is recorded as incomplete            (2)      -              refuses   refuses
 //   A node has lost data, not recorded so far    -        -              -         refuses
@@ -34,7 +33,7 @@ import type { ConsistencyContext, ConsistencyScope } from './consistency-context
 import { bucketOf } from './current-bucket.js'
 import { noCurrentCopy } from './plan-outage.js'
 
-type ReadEvidence = Pick<ConsistencyContext, 'currentCopies' | 'incompleteNodes' | 'health' | 'limits'>
+type ReadEvidence = Pick<ConsistencyContext, 'currentCopies' | 'incompleteNodes' | 'nodes' | 'watch'>
 
 /**
  * The level 'read', for a request to all nodes of `shards`. Returns the shards whose responses cannot be relied on.
@@ -49,42 +48,66 @@ export async function findUnreachable(
   responses: readonly { readonly node: ServerNode }[],
   before: CopyRecord,
   vouched: readonly ServerNode[] = [],
-): Promise<{ unreachable: Shard[]; reason: unknown }> {
+): Promise<{ unreachable: Shard[]; reason: ClusterError | undefined }> {
   const { currentCopies } = context
   const responded = new Set(responses.map(({ node }) => node.id))
-  let reason: unknown
+  let reason: ClusterError | undefined
   const isReachable = async (shard: Shard) => {
     const nodes = shard.nodes.filter(({ id }) => responded.has(id))
     if (nodes.length === 0) return false
     if (nodes.length === shard.nodes.length && !currentCopies.awaitsOwner(shard)) return true
-    if (currentCopies.of(shard) !== undefined && nodes.some((node) => vouched.includes(node))) return true
-    const verdict = await currentCopies.suffice(shard, nodes, before)
-    if (verdict === false) reason = noCurrentCopy(shard, currentCopies.of(shard))
-    if (verdict !== undefined || nodes.length === shard.nodes.length) return verdict ?? true
-    const isCaughtUp = (node: ServerNode) =>
-      vouched.includes(node) || !currentCopies.lacksWrites(shard, node, nodes, before)
-    return hasSteadyNode(context, nodes.filter(isCaughtUp))
+    let current = nodes.filter((node) => vouched.includes(node))
+    if (current.length > 0 && currentCopies.of(shard) !== undefined) return true
+    if (current.length === 0) {
+      const verdict = await currentCopies.suffice(shard, nodes, before)
+      if (nodes.length === shard.nodes.length && verdict !== false) return true
+      if (verdict === true)
+        return hasIntactNode(
+          context,
+          nodes.filter(({ id }) => currentCopies.of(shard)?.current.some((node) => node.id === id)),
+        )
+      if (verdict === undefined)
+        current = nodes.filter((node) => !currentCopies.lacksWrites(shard, node, nodes, before))
+    }
+    if (current.length === 0) reason = noCurrentCopy(shard, currentCopies.of(shard))
+    return current.length > 0 && hasCompleteNode(context, shard, current)
   }
   const verdicts = await Promise.all(shards.map(isReachable))
   return { unreachable: shards.filter((_, at) => !verdicts[at]), reason }
 }
 
-/**
- * For a shard without a record of current copies: whether a node has no known reason to lack anything. For example, B is down while x
- * is written to A. Then B returns, and A fails before x is copied. B reports "not found", but it has failed recently, so the client gets
- * 503 instead of 404.
- */
-async function hasSteadyNode(
-  { incompleteNodes, health, limits }: ReadEvidence,
+/** Before the first comparison of a shard: whether one of these nodes has no known reason to lack what was written before the record began. */
+async function hasCompleteNode(
+  context: ReadEvidence,
+  shard: Shard,
   nodes: readonly ServerNode[],
 ): Promise<boolean> {
-  const steady = nodes.filter(({ id }) => !health.hasFailedWithin(id, limits.nodeRecoveryMs))
-  if (steady.length === 0) return false
+  const records = await context.incompleteNodes.records()
+  // A node without a record has joined since its siblings got theirs. Or ZooKeeper has lost its data, and a member may have been outdated.
+  const hasNoRecords = shard.nodes.every(({ id, machine }) => !records.has(id) && machine === undefined)
+  const complete = nodes.filter(({ id }) => records.has(id) && records.get(id)?.problem === undefined)
+  return hasNoRecords || hasIntactNode(context, complete)
+}
+
+/**
+ * Whether one of these nodes still has the disk that its record describes. `backpack start` checks its disks before they serve. A
+ * separate store can be wiped or restored, and respond before a replicator has noticed, so it is asked for its epochs.
+ */
+async function hasIntactNode(
+  { incompleteNodes, nodes: client, watch }: ReadEvidence,
+  nodes: readonly ServerNode[],
+): Promise<boolean> {
+  if (watch.snapshot.setup !== 'daemons') return nodes.length > 0
   const records = await incompleteNodes.records()
-  // The store of a member has no epoch record after ZooKeeper has lost its data. It may have been outdated before.
-  return steady.some(({ id, machine }) =>
-    records.has(id) ? records.get(id)?.problem === undefined : machine === undefined,
-  )
+  for (const node of nodes) {
+    const record = records.get(node.id)
+    if (record?.run === undefined) return true
+    const report = lineageReportSchema.safeParse(
+      await client.getJson(node, lineageTarget).catch(() => undefined),
+    ).data
+    if (report !== undefined && (judgeEpochs(record, report, () => false) ?? 'new') === 'new') return true
+  }
+  return false
 }
 
 /**
@@ -117,31 +140,21 @@ export async function requireComplete(scope: ConsistencyScope, level: DeletionLe
   for (const check of checksOfLevel[level]) await check(scope)
 }
 
-/**
- * For the parts of a deleted object that must be erased while a node does not respond, and for a listing beside a disk that hangs. That
- * node may have the only copy of a write, but the others then have a task for it. So those that have responded stand in for it if nothing
- * is queued or parked for them. Where the record of current copies applies, one of them must be current instead. Throws NODES_AWAY.
- */
+/** The level 'read', for a request that is about to leave nodes out, or has done so. Throws NODES_AWAY. */
 export async function requireCaughtUp(
   scope: ConsistencyScope,
   responded: readonly ServerNode[],
   shards: readonly Shard[] = bucketOf(scope).shards,
 ): Promise<void> {
-  const { queue, incompleteNodes, currentCopies } = scope.context
-  const hasResponded = ({ id }: ServerNode) => responded.some((node) => node.id === id)
-  const outdated = shards.find((shard) => currentCopies.of(shard)?.current.some(hasResponded) === false)
-  if (outdated !== undefined) throw noCurrentCopy(outdated, currentCopies.of(outdated))
-  const reduced = shards.filter(
-    (shard) => !shard.nodes.every(hasResponded) && currentCopies.of(shard) === undefined,
+  const { context } = scope
+  const responses = responded.map((node) => ({ node }))
+  const { unreachable, reason } = await findUnreachable(
+    context,
+    shards,
+    responses,
+    context.currentCopies.record,
   )
-  if (reduced.length === 0) return
-  const { byTarget, needsRepair = {}, parked = 0, servers, serversUp } = (await queue.queryFigures()) ?? {}
-  for (const { id, nodes } of reduced) {
-    if (byTarget === undefined || parked > 0 || serversUp !== servers) throw incompleteError(`Shard ${id}`)
-    for (const node of nodes.filter(hasResponded))
-      if ((byTarget[node.id] ?? 0) > 0 || node.id in needsRepair || (await incompleteNodes.has(node.id)))
-        throw incompleteError(`Node ${node.id}`)
-  }
+  if (unreachable[0] !== undefined) throw reason ?? incompleteError(`Shard ${unreachable[0].id}`)
 }
 
 /** Throws NODES_AWAY while a node may have acknowledged writes that the current ones lack, because the owner has promoted a sibling. */

@@ -6,13 +6,16 @@
 //   A node has become current        That raises the configuration version first, and the stores reject the old one. See #recent().
 //   A node has ceased to be current  Readers hold a lease on the record, and writers wait for its end. See latest() and recordHolders().
 import {
+  awaitedSiblingsOf,
   changeCopyRecord,
   copyLeaseMsOf,
   type CopyRecord,
   emptyCopyRecord,
+  noteQueuedMisses,
   readCopyRecord,
   readIncomplete,
   readLatestCopyRecord,
+  type ReplicationQueue,
   requiredStoresOf,
   type ServerNode,
   type Shard,
@@ -31,6 +34,7 @@ import { noCurrentCopy, planOutage } from './plan-outage.js'
 interface CopiesContext
   extends Pick<ClusterContext, 'tree' | 'watch' | 'nodes' | 'health' | 'limits' | 'jobs' | 'log'> {
   readonly model: Pick<ModelVersion, 'current'>
+  readonly queue: Pick<ReplicationQueue, 'figures' | 'parked'>
 }
 
 /** Allows for clocks that run at different rates, and for timers that fire early. */
@@ -57,11 +61,14 @@ export class CurrentCopies {
   /** As of the lease. */
   #incompleteShards: ReadonlySet<string> = new Set()
   #isReadDue = false
+  /** One server does that at its start, because its workers have no queue. */
+  #hasNotedQueue: boolean
 
   private constructor(context: CopiesContext) {
     const { tree, watch, jobs } = context
     this.#context = context
     this.#leaseMs = copyLeaseMsOf(tree)
+    this.#hasNotedQueue = watch.snapshot.setup === 'server'
     this.#job = jobs.start({
       name: 'current-copies',
       failure: 'the record of current copies cannot be read',
@@ -110,9 +117,18 @@ export class CurrentCopies {
   readonly awaitsOwner = (shard: Shard): boolean => this.of(shard)?.current.length === 0
 
   /** Whether a write that misses the node must change the record. */
-  isRequired({ id }: ServerNode): boolean {
+  isRequired(shard: Shard, { id }: ServerNode): boolean {
     const entry = this.#record.stores[id]
-    return entry?.state === 'current' || entry?.joining !== undefined
+    if (entry?.state === 'current' || entry?.joining !== undefined) return true
+    return this.of(shard) === undefined && entry?.lacksWritesOf === undefined
+  }
+
+  /** By the watched copy: whether these nodes may acknowledge a write without the others. */
+  areEnough(shard: Shard, nodes: readonly ServerNode[]): boolean {
+    return (
+      this.of(shard)?.current.some(({ id }) => includes(nodes, id)) ??
+      (nodes.length > 0 && awaitedSiblingsOf(this.#record, shard, nodes).length === 0)
+    )
   }
 
   /** Every write that was acknowledged before the call is on the nodes that the result calls current. Throws NODES_AWAY. */
@@ -145,6 +161,7 @@ export class CurrentCopies {
         ? responded.length < shard.nodes.length
         : !this.#includeRequired(shard, responded)
     if (isRecordNeeded) await this.latest()
+    if (isRecordNeeded && this.of(shard) === undefined) await this.#noteQueue()
     return this.of(shard)?.current.some(
       ({ id }) =>
         includes(responded, id) && before.stores[id]?.revision === this.#record.stores[id]?.revision,
@@ -158,10 +175,18 @@ export class CurrentCopies {
   }
 
   /**
-   * The rule for writes. Call it when only these nodes of the shard have a version, before that is acknowledged or revealed. Resolves
-   * when no coordinator relies on the others any more. Throws NODES_AWAY if no holder is current, or the record cannot be changed.
+   * The rule for writes. Call it when only these nodes of the shard have a write, before that is acknowledged. Resolves when no coordinator
+   * relies on the others any more. Throws NODES_AWAY if the holders are not enough, or the record cannot be changed.
    */
   async recordHolders(shard: Shard, holders: readonly ServerNode[]): Promise<void> {
+    await this.#recent()
+    if (this.of(shard) !== undefined || this.areEnough(shard, holders))
+      await this.recordRevealed(shard, holders)
+    if (!this.areEnough(shard, holders)) throw noCurrentCopy(shard, this.of(shard))
+  }
+
+  /** The same for a version that a client is about to see. Before the first comparison, any node may have its only copy. */
+  async recordRevealed(shard: Shard, holders: readonly ServerNode[]): Promise<void> {
     await this.#recent()
     const key = `change ${shard.id} ${holders
       .map(({ id }) => id)
@@ -217,6 +242,13 @@ export class CurrentCopies {
       if (reads === 2) throw unavailable('The cluster configuration has changed and cannot be read')
       await this.#share('read', () => this.#adopt(() => readCopyRecord(tree)))
     }
+  }
+
+  async #noteQueue(): Promise<void> {
+    if (this.#hasNotedQueue) return
+    const { tree, queue, watch } = this.#context
+    await this.#share('queue', () => this.#adopt(() => noteQueuedMisses(tree, queue, watch.snapshot)))
+    this.#hasNotedQueue = true
   }
 
   async #renew(): Promise<void> {

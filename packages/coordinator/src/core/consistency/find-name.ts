@@ -1,7 +1,7 @@
 // Looks a name up in the shards of a bucket. Any node may have the only copy of the latest write, so all are queried, unless leases
 // show that one node of a shard can respond for the others. Of all that they have, the highest version counts, even if it is a
 // tombstone. name-query.ts decides which of them read their disks. See docs/design/protocol.md#leases-and-rechecks.
-import { copyEntryOf, type ServerNode, type Shard } from '@backpack/cluster-model'
+import { hasMissedWrites, type ServerNode, type Shard } from '@backpack/cluster-model'
 import { ClusterError, msOfVersion, pathOfName } from '@backpack/protocol'
 import { foundIfLost, type HeadResult, isLostBlob, isOutrun, type NodeBlob } from '@backpack/store-client'
 import { setImmediate as nextTurn } from 'node:timers/promises'
@@ -121,14 +121,8 @@ async function findUnchanged(
   shards: readonly Shard[],
   name: string,
 ): Promise<ServerNode[]> {
-  const hasMissedWrites = (shard: Shard, node: ServerNode) => {
-    const entry = copyEntryOf(currentCopies.record, shard, node)
-    return currentCopies.of(shard) === undefined
-      ? entry?.lacksWritesOf !== undefined
-      : entry?.state === 'outdated'
-  }
   const outdated = shards.flatMap((shard) =>
-    shard.nodes.filter((node) => isUp(node) && hasMissedWrites(shard, node)),
+    shard.nodes.filter((node) => isUp(node) && hasMissedWrites(currentCopies.record, shard, node)),
   )
   const verdicts = await Promise.all(
     outdated.map(async ({ id }) => queue.isDelivered?.(id, pathOfName(name))),
@@ -141,12 +135,14 @@ function reveal(
   { name, newest, responses }: { name: string; newest: Needle; responses: NameLookup['responses'] },
 ): Promise<void> | undefined {
   const { shard, version } = newest
-  if (context.currentCopies.of(shard) === undefined) return undefined
+  if (shard.nodes.length === 1) return undefined
   const revealed = { shard, name, version, isDeleted: !isLive(newest) }
   const own = responses.filter((each) => each.shard === shard)
-  // Siblings share one result if only one of them was read.
-  const isFromOne = own.length === shard.nodes.length && own.every(({ result }) => result === own[0]?.result)
-  return isFromOne ? revealFromOne(context, revealed) : revealVersion(context, revealed, own)
+  // Siblings share one result if only one of them was read. The version may have arrived there after their reports.
+  const results = new Set(own.map(({ result }) => result))
+  const asking = results.size < own.length ? revealFromOne(context, revealed) : undefined
+  const isFromOne = own.length === shard.nodes.length && results.size === 1
+  return asking ?? (isFromOne ? undefined : revealVersion(context, revealed, own))
 }
 
 /** Whether all nodes of the shard are stores of this process, and have just reported that they lack the name. */

@@ -3,7 +3,7 @@
 //   C1   fails to reach A, and considers it down
 //   A    returns
 //   C2   writes x=2 to A, cannot reach B, and acknowledges
-//   C1   would query only B, and return x=1
+//   C1   would query only B, which is outdated now, and return 503
 //
 // So a read of a bucket first checks those nodes again. A refused connection costs it one round trip. A silent node must not delay
 // every read. By default, reads wait 500 ms for the first check of an outage. After that, a check is sent every 100 ms, and reads wait
@@ -67,7 +67,7 @@ export class NodeRechecks {
   }
 
   /**
-   * For a shard in which every node that is up has failed recently. Those may have missed writes, so a stale read is likely enough to
+   * For a shard in which every node that is up has failed recently. Those may be outdated, so a 503 is likely enough to
    * justify a delay. A check that is already in flight may have been sent before the node returned. So the read waits for that one to
    * end, and then for the whole of one that was sent after the read began.
    */

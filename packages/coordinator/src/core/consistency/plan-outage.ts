@@ -67,9 +67,10 @@ export function noCurrentCopy({ id }: Shard, copies: ShardCopies | undefined): C
   const current = copies?.current ?? []
   const remote = current.filter(({ localDirectory }) => localDirectory === undefined)
   const waitsFor = [...new Set(remote.map(({ host }) => host))]
-  const place = waitsFor.length === 0 ? 'its disk' : `the machine ${waitsFor.join(' or ')}`
+  const other = copies === undefined ? 'another copy' : 'its disk'
+  const place = waitsFor.length === 0 ? other : `the machine ${waitsFor.join(' or ')}`
   const message =
-    current.length === 0
+    copies?.current.length === 0
       ? `The last current copy of shard ${id} was wiped or restored. Waiting for the owner: see \`backpack status\``
       : `No current copy of shard ${id} is available. Waiting for ${place}`
   return new ClusterError('NODES_AWAY', message, { waitsFor })

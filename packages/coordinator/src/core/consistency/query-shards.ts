@@ -7,7 +7,7 @@ import type { ConsistencyContext } from './consistency-context.js'
 
 export type LookupContext = Pick<
   ConsistencyContext,
-  'currentCopies' | 'incompleteNodes' | 'health' | 'isUp' | 'limits' | 'model'
+  'currentCopies' | 'incompleteNodes' | 'health' | 'isUp' | 'limits' | 'model' | 'nodes' | 'watch'
 >
 
 export interface NodeResponse<Result> {
@@ -31,8 +31,9 @@ export function queryShards<Result>(
   context: LookupContext,
   shards: readonly Shard[],
   request: (node: ServerNode) => Promise<Result>,
+  vouched?: readonly ServerNode[],
 ): Promise<ShardResponses<Result>> {
-  return collectResponses(context, shards, (_, node) => context.model.send(() => request(node)))
+  return collectResponses(context, shards, (_, node) => context.model.send(() => request(node)), vouched)
 }
 
 /** Like queryShards(), for a request that repeats itself after a change of the configuration. See findUnreachable() for `vouched`. */

@@ -4,7 +4,7 @@
 //   C1   sends x=2 to A and B, and is killed when only A has it
 //   C2   returns x=2 from A
 //   A    fails, and C2 would return x=1 from B
-import type { ServerNode, Shard, Task } from '@backpack/cluster-model'
+import { hasMissedWrites, type ServerNode, type Shard, type Task } from '@backpack/cluster-model'
 import { ClusterError, codeOf, msOfVersion, namespaceInName, pathOfName } from '@backpack/protocol'
 import type { HeadResult } from '@backpack/store-client'
 import { ProgressDeadline, sleep } from '@backpack/system'
@@ -75,13 +75,13 @@ export async function revealVersion(
     if (await (hasResponded ? awaitArrival(context, copy) : hadItBefore(context, copy))) return true
     // On one server, an outdated node serves the names that have no task.
     const mayServe =
-      currentCopies.isRequired(node) || currentCopies.record.stores[node.id]?.state === 'outdated'
+      currentCopies.isRequired(shard, node) || hasMissedWrites(currentCopies.record, shard, node)
     if (isOneServer(context) && mayServe && isYoung(context, revealed.version)) await queueCopy(context, copy)
     return false
   }
   const verdicts = await Promise.all(shard.nodes.map(hasIt))
   if (verdicts.includes(false))
-    await currentCopies.recordHolders(
+    await currentCopies.recordRevealed(
       shard,
       shard.nodes.filter((_, at) => verdicts[at]),
     )
@@ -95,17 +95,12 @@ export async function revealListing(
 ): Promise<void> {
   const { currentCopies, leases, isUp } = context
   if (listed.length === shard.nodes.length) return
-  if (currentCopies.of(shard) === undefined) {
-    // A coordinator with a lease may read the missing node alone, which lacks the writes in flight.
-    await Promise.all(listed.map((node) => leases.untilEstablished(node)))
-    return
-  }
-  const absent = shard.nodes.filter((node) => !listed.includes(node) && currentCopies.isRequired(node))
+  const absent = shard.nodes.filter((node) => !listed.includes(node) && currentCopies.isRequired(shard, node))
   const toRefresh = absent.length === 0 ? [] : shard.nodes.filter(isUp)
   const areReported = (await Promise.all(toRefresh.map((node) => leases.refresh(node)))).every(Boolean)
   const hasAll = (node: ServerNode) =>
     areReported && listed.every((source) => leases.isAllCovered(source, node) ?? isOneServer(context))
-  await currentCopies.recordHolders(shard, [...listed, ...absent.filter(hasAll)])
+  await currentCopies.recordRevealed(shard, [...listed, ...absent.filter(hasAll)])
 }
 
 interface MissingCopy extends RevealedVersion {
@@ -122,7 +117,11 @@ async function awaitArrival(context: ConsistencyContext, copy: MissingCopy): Pro
   const startedAtMs = performance.now()
   using deadline = new ProgressDeadline(limits.furtherCopiesMs)
   let isQueued = false
-  for (let waitMs = 1; currentCopies.isRequired(copy.node); waitMs = Math.min(2 * waitMs, pollMsMax)) {
+  for (
+    let waitMs = 1;
+    currentCopies.isRequired(copy.shard, copy.node);
+    waitMs = Math.min(2 * waitMs, pollMsMax)
+  ) {
     await sleep(waitMs)
     const result = await lookUpSoon(context, copy.node, copy.name)
     if (shows(result, copy)) return true
@@ -136,7 +135,7 @@ async function awaitArrival(context: ConsistencyContext, copy: MissingCopy): Pro
 /** For a node that has not responded. */
 async function hadItBefore(
   context: ConsistencyContext,
-  { node, source, name, version }: MissingCopy,
+  { shard, node, source, name, version }: MissingCopy,
 ): Promise<boolean> {
   const { currentCopies, leases, clock } = context
   if (leases.hasReported(node, name, version)) return true
@@ -144,19 +143,14 @@ async function hadItBefore(
   const ageMs = clock.nowMs() - msOfVersion(version)
   if (isOneServer(context)) {
     if (ageMs > Math.min(inFlightMs, currentCopies.openForMs)) return true
-  } else if (!currentCopies.isRequired(node)) return false
+  } else if (!currentCopies.isRequired(shard, node)) return false
   return (await leases.refresh(source)) && leases.compare(source, node, name) !== undefined
 }
 
 /** Whether the record does not cover the version, or this coordinator has acknowledged or revealed it before. */
-function isEstablished(
-  { currentCopies, places }: ConsistencyContext,
-  { shard, name, version }: RevealedVersion,
-): boolean {
+function isEstablished({ places }: ConsistencyContext, { shard, name, version }: RevealedVersion): boolean {
   return (
-    currentCopies.of(shard) === undefined ||
-    places.get(name)?.version === version ||
-    namespaceInName(name) === undefined
+    shard.nodes.length === 1 || places.get(name)?.version === version || namespaceInName(name) === undefined
   )
 }
 

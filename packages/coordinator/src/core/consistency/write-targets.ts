@@ -16,8 +16,12 @@ export async function requireCurrentNode(
   name: string,
   plan: WritePlan | undefined,
 ): Promise<void> {
-  const isPossible = () => currentCopies.of(shard)?.current.some(isUp) ?? true
-  if (isPossible() || namespaceInName(name) === undefined) return
+  const isPossible = () => {
+    const up = shard.nodes.filter(isUp)
+    // Without a record that says where to wait, a write also tries nodes that count as down.
+    return currentCopies.areEnough(shard, up) || (up.length === 0 && currentCopies.of(shard) === undefined)
+  }
+  if (namespaceInName(name) === undefined || isPossible()) return
   await rechecks.run([shard], name)
   if (isPossible()) return
   plan?.noteUnsent()
@@ -26,15 +30,13 @@ export async function requireCurrentNode(
   })
 }
 
-/** The nodes that a write must not leave out for being slow, because they cannot be recorded as outdated. */
+/** The nodes that a write to a bucket must not leave out for being slow, because they cannot be recorded as outdated. */
 export function nodesToAwait(
   { currentCopies, tree, isUp }: Pick<ConsistencyContext, 'currentCopies' | 'tree' | 'isUp'>,
   shard: Shard,
 ): readonly ServerNode[] {
-  const current = currentCopies.of(shard)?.current.filter(isUp) ?? []
-  if (tree.state !== 'connected') {
-    const isUncompared = currentCopies.of(shard) === undefined
-    return shard.nodes.filter((node) => isUp(node) && (isUncompared || currentCopies.isRequired(node)))
-  }
+  const required = shard.nodes.filter((node) => isUp(node) && currentCopies.isRequired(shard, node))
+  if (tree.state !== 'connected') return required
+  const current = currentCopies.of(shard)?.current.filter(isUp) ?? required
   return current.length === 1 ? current : []
 }

@@ -4,7 +4,7 @@
 // another one, v10. Otherwise the delete would be acknowledged, and a repair would copy v9 back to the others.
 import type { ServerNode, Shard, Task } from '@backpack/cluster-model'
 import type { Requester } from '@backpack/http-server'
-import { type BlobAddress, checkName, ClusterError, pathOfName } from '@backpack/protocol'
+import { type BlobAddress, checkName, ClusterError, namespaceInPath, pathOfName } from '@backpack/protocol'
 import { type DeleteNodeResult, foundIfLost, type WriteFence } from '@backpack/store-client'
 import type { WritePlan } from '../consistency/conditional-write.js'
 import type { UnconditionalWrite } from '../consistency/unconditional-write.js'
@@ -86,7 +86,8 @@ export async function writeTombstones(
   for (let round = 0; round < roundsMax; round++) {
     const version = plan?.version ?? (await context.versions.next(newest))
     await deadline.checkUnsent(plan, beforeSend)
-    const queried = [...new Set([...nodesToQuery(context, nodes), ...nodesToAwait(context, shard)])]
+    const awaited = namespaceInPath(path) === undefined ? [] : nodesToAwait(context, shard)
+    const queried = [...new Set([...nodesToQuery(context, nodes), ...awaited])]
     let fullNodes = 0
     const onError = (error: unknown) => void (isRefusalOfFullDisk(error) && fullNodes++)
     const results = await Promise.all(

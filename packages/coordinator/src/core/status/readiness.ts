@@ -130,7 +130,11 @@ export class Readiness {
         if (!isFull || (code !== 'NAME_INDEX_OFF' && code !== 'NAME_INDEX_BEHIND')) throw error
       }
     }
-    const { unreachable, cause } = await queryShards(this.#context, shards, list)
+    // The record of current copies covers only buckets, and the plain API works without ZooKeeper.
+    const plain = shards.flatMap((shard) =>
+      shard.nodes.filter((node) => !listed.some(({ id }) => id === node.id)),
+    )
+    const { unreachable, cause } = await queryShards(this.#context, shards, list, plain)
     if (unreachable.length === 0) return undefined
     // Listings skip a node until it has responded again, and the next regular probe may be a second away.
     const down = unreachable.flatMap((shard) => shard.nodes).filter((node) => !isUp(node))

@@ -9,7 +9,14 @@
 //
 // A conditional write never raises its version like this, because its condition was checked without v9. It fails instead.
 import type { ServerNode, Shard, Task } from '@backpack/cluster-model'
-import { blamesRequest, type BlobMetadata, ClusterError, codeOf, detailOf } from '@backpack/protocol'
+import {
+  blamesRequest,
+  type BlobMetadata,
+  ClusterError,
+  codeOf,
+  detailOf,
+  namespaceInName,
+} from '@backpack/protocol'
 import { type ResendableBody } from '@backpack/store-client'
 import { ProgressDeadline } from '@backpack/system'
 import type { WritePlan } from '../consistency/conditional-write.js'
@@ -176,9 +183,11 @@ async function sendVersion(
   await blob.deadline.checkUnsent(plan)
   const { isUp, health, stragglers, limits } = context
   const ordered = orderNodes(shard.nodes, blob.name, isUp)
-  const awaited = nodesToAwait(context, shard)
+  const isRecorded = namespaceInName(blob.name) !== undefined
+  const awaited = isRecorded ? nodesToAwait(context, shard) : []
   // A straggler that has become current again would be outdated by the next upload that leaves it out.
-  const mayTry = (node: ServerNode) => context.currentCopies.isRequired(node) || stragglers.mayTry(node.id)
+  const mayTry = (node: ServerNode) =>
+    (isRecorded && context.currentCopies.isRequired(shard, node)) || stragglers.mayTry(node.id)
   const ready = ordered.filter(
     (node) =>
       awaited.includes(node) || (isUp(node) && !health.disks.isAvoided(node, ordered) && mayTry(node)),

@@ -1,5 +1,7 @@
 import {
   addBucket,
+  changeCopyRecord,
+  planEarlyMiss,
   emptyCopyRecord,
   type EpochRecord,
   epochRecordCodec,
@@ -31,7 +33,8 @@ import { CurrentCopies } from '../../../src/core/consistency/current-copies.js'
 /** What is known about node 11 or its shard. */
 interface Evidence {
   readonly storeClocksAheadMs?: number
-  readonly hasFailed?: boolean
+  readonly hasMissed?: boolean
+  readonly hasTask?: boolean
   readonly record?: EpochRecord
   readonly isShardIncomplete?: boolean
   readonly hasOtherUuid?: boolean
@@ -48,11 +51,12 @@ const shard = 'Shard 1 is incomplete until it has been repaired'
 test.each<[string, Evidence, string[]]>([
   ['nothing is wrong', {}, [ok, ok, ok, ok, ok]],
   ['the clocks differ', { storeClocksAheadMs: 60_000 }, [ok, ok, clocks, clocks, ok]],
-  ['a node has failed recently', { hasFailed: true }, [refused, ok, ok, ok, ok]],
+  ['a node has missed a write', { hasMissed: true }, [refused, ok, ok, ok, ok]],
+  ['a node has a task from before the record', { hasTask: true }, [refused, ok, ok, ok, ok]],
   ['a node is recorded as wiped', { record: { problem: 'emptied' } }, [refused, ok, node, node, shard]],
   ['a node was never compared', { record: { problem: 'new' } }, [refused, ok, node, node, ok]],
   ['a shard has missed a write', { isShardIncomplete: true }, [ok, refused, ok, shard, shard]],
-  ['only the epochs show a loss', { record: { run: 'an epoch that is lost' } }, [ok, ok, ok, ok, shard]],
+  ['only the epochs show a loss', { record: { run: 'an epoch that is lost' } }, [refused, ok, ok, ok, shard]],
   ['only the UUID shows a loss', { hasOtherUuid: true }, [ok, ok, ok, ok, shard]],
   ['a node has stopped unnoticed', { isStopped: true }, [ok, ok, ok, ok, 'Node 11 does not respond']],
 ])('each level of completeness when %s', async (_, evidence, expected) => {
@@ -94,10 +98,14 @@ async function contextWith(evidence: Evidence): Promise<ConsistencyContext> {
   if (evidence.hasOtherUuid === true) await setStoreUuid(tree, '11', randomUUID())
   if (evidence.isStopped === true) await cluster.store('11').stop()
   const health = new NodeHealth()
-  if (evidence.hasFailed === true) health.noteFailure('11')
-  health.noteSuccess('11')
   const limits = resolveLimits({})
   const watch = await watchCluster(tree)
+  const first = watch.snapshot.shards.get('1')!
+  if (evidence.hasMissed === true)
+    await changeCopyRecord(tree, (record) =>
+      planEarlyMiss(record, { shard: first, nodes: first.nodes.slice(1) }),
+    )
+  if (evidence.hasTask === true) await cluster.queue.push([cluster.copyTask('a', { from: ['12'], to: '11' })])
   const clock = new ClusterClock({ watch, limits, poll: () => Promise.resolve() })
   for (const id of watch.snapshot.servers.keys()) {
     const fromMs = performance.now()
@@ -113,7 +121,12 @@ async function contextWith(evidence: Evidence): Promise<ConsistencyContext> {
     await incompleteShards.close()
   })
   const context = { tree, watch, nodes, health, limits, clock, model, incompleteNodes, incompleteShards }
-  const currentCopies = await CurrentCopies.open({ ...context, jobs: new Jobs(silentLog), log: silentLog })
+  const currentCopies = await CurrentCopies.open({
+    ...context,
+    queue: cluster.queue,
+    jobs: new Jobs(silentLog),
+    log: silentLog,
+  })
   onTestFinished(() => currentCopies.close())
   return { ...context, currentCopies } as Partial<ConsistencyContext> as ConsistencyContext
 }

@@ -35,17 +35,56 @@ test('a write that misses a node is not acknowledged while a reader has a lease 
   expect(await reader.read()).toBe('NODES_AWAY')
 })
 
-test('before the first comparison, a machine that has missed a write does not serve alone', async () => {
-  const { open, reachOnly } = await twoMachines({ isCompared: false })
-  const [writer, reader, cutOff] = [await open(), await open(), await open()]
-  await writer.write('old')
-  expect(await cutOff.read()).toBe('old')
-  await cutOff.zooKeeper.loseMajority()
+test.each([false, true])(
+  'before the first comparison, a node that has missed a write does not serve alone (separate daemons: %s)',
+  async (areDaemons) => {
+    const { open, reachOnly } = await twoMachines({ isCompared: false, areDaemons })
+    const [writer, reader, cutOff] = [await open(), await open(), await open()]
+    await writer.write('old')
+    expect(await cutOff.read()).toBe('old')
+    await cutOff.zooKeeper.loseMajority()
+    reachOnly('A')
+    await writer.write('new')
+    expect(await writer.read()).toBe('new')
+    reachOnly('B')
+    expect([await reader.read(), await cutOff.read()]).toEqual(['NODES_AWAY', 'NODES_AWAY'])
+  },
+)
+
+test('before the first comparison, a node that has missed a write takes no write alone', async () => {
+  const { open, reachOnly } = await twoMachines({ isCompared: false, areDaemons: true })
+  const [first, second] = [await open(), await open()]
   reachOnly('A')
-  await writer.write('new')
-  expect(await writer.read()).toBe('new')
+  await first.writeIfAbsent('first')
   reachOnly('B')
-  expect([await reader.read(), await cutOff.read()]).toEqual(['NODES_AWAY', 'NODES_AWAY'])
+  await expect(second.write('second')).rejects.toMatchObject({ code: 'NODES_AWAY' })
+  reachOnly('A')
+  await expect.poll(second.read).toBe('first')
+})
+
+test('before the first comparison, a task from before the record keeps its node from serving alone', async () => {
+  const { open, reachOnly, storeOf, queue } = await twoMachines({ isCompared: false, areDaemons: true })
+  for (const id of ['A', 'B']) await storeOf(id).put(storedName, Buffer.from('old'), { version: 2n })
+  await storeOf('A').put(storedName, Buffer.from('new'), { version: 4n })
+  await queue.push([{ op: 'copy', shard: '1', path: `/${storedName}`, from: ['A'], to: 'B' }])
+  reachOnly('B')
+  expect(await (await open()).read()).toBe('NODES_AWAY')
+  reachOnly('A')
+  expect(await (await open()).read()).toBe('new')
+})
+
+test('before the first comparison, nodes that each lack a name serve together', async () => {
+  const { open, storeOf } = await twoMachines({ isCompared: false, areDaemons: true })
+  await storeOf('B').put('-/b/photos/y', Buffer.from('on B'), { version: 2n })
+  await storeOf('A').put(storedName, Buffer.from('on A'), { version: 2n })
+  const { read, write, list } = await open()
+  expect([await read(), await read('y'), await read(), await list()]).toEqual([
+    'on A',
+    'on B',
+    'on A',
+    ['x', 'y'],
+  ])
+  await write('new')
 })
 
 /** On one server, B has missed the write of 'new' before the first comparison. Now only B responds. */
@@ -92,34 +131,42 @@ test('a node that has responded before it became current is queried again', asyn
   expect(await reader.read()).toBe('new')
 })
 
-test('after a read of one node has revealed a version, its sibling does not serve the older one', async () => {
-  const { open, reachOnly, storeOf, holdRead } = await twoMachines()
-  const [first, second] = [await open(), await open()]
-  await second.write('old')
-  const holding = holdRead()
-  const reading = first.read()
-  // The nodes have agreed on x. Now one of them gets a write whose coordinator dies.
-  const { id, release } = await holding
-  await storeOf(id).put(storedName, Buffer.from('new'))
-  reachOnly(id)
-  release()
-  expect(await reading).toBe('new')
-  reachOnly(id === 'A' ? 'B' : 'A')
-  expect(await second.read()).toBe('NODES_AWAY')
-})
+const sites = [{}, { areDaemons: true }, { areDaemons: true, isCompared: false }]
 
-test('after a listing has revealed a name, the node that it missed does not report it as missing', async () => {
-  const { open, reachOnly, storeOf } = await twoMachines()
-  reachOnly('A')
-  const [first, second] = [await open(), await open()]
-  // After this read, the coordinator considers B down. B has never responded, so no late response changes that.
-  expect(await first.read()).toBe('missing')
-  // The coordinator of this write dies before it records B as outdated.
-  await storeOf('A').put(storedName, Buffer.from('new'))
-  expect(await first.list()).toEqual(['x'])
-  reachOnly('B')
-  expect(await second.read()).toBe('NODES_AWAY')
-})
+test.each(sites)(
+  'after a read of one node has revealed a version, its sibling does not serve the older one (%j)',
+  async (site) => {
+    const { open, reachOnly, storeOf, holdRead } = await twoMachines(site)
+    const [first, second] = [await open(), await open()]
+    await second.write('old')
+    const holding = holdRead()
+    const reading = first.read()
+    // The nodes have agreed on x. Now one of them gets a write whose coordinator dies.
+    const { id, release } = await holding
+    await storeOf(id).put(storedName, Buffer.from('new'))
+    reachOnly(id)
+    release()
+    expect(await reading).toBe('new')
+    reachOnly(id === 'A' ? 'B' : 'A')
+    expect(await second.read()).toBe('NODES_AWAY')
+  },
+)
+
+test.each(sites)(
+  'after a listing has revealed a name, the node that it missed does not report it as missing (%j)',
+  async (site) => {
+    const { open, reachOnly, storeOf } = await twoMachines(site)
+    reachOnly('A')
+    const [first, second] = [await open(), await open()]
+    // After this read, the coordinator considers B down. B has never responded, so no late response changes that.
+    expect(await first.read()).toBe('missing')
+    // The coordinator of this write dies before it records B as outdated.
+    await storeOf('A').put(storedName, Buffer.from('new'))
+    expect(await first.list()).toEqual(['x'])
+    reachOnly('B')
+    expect(await second.read()).toBe('NODES_AWAY')
+  },
+)
 
 test('a node that fails only during a listing does not report a listed name as missing', async () => {
   const { open, reachOnly, storeOf } = await twoMachines()

@@ -24,7 +24,8 @@ const resultOf = (kind: string) => (kind === 'DELETE' ? 404 : 'plain')
 /** The unconditional write is held at both nodes. */
 async function delayedWrite(kind: string) {
   const held = await heldCluster({ 1: ['11', '12'] })
-  const [delayed, other] = [await held.open(), await held.open()]
+  // A reader of the delayed write must give up on the second node before its writer does.
+  const [delayed, other] = [await held.open(), await held.open({ limits: { furtherCopiesMs: 1_000 } })]
   await other.ask('PUT a', {}, 'plain')
   const { etag } = await other.ask('PUT a', {}, 'old')
   const holding = Promise.all([held.hold('11'), held.hold('12')])
@@ -125,7 +126,7 @@ test('a write outranks a conditional write that another shard has taken meanwhil
   expect([await plain, (await other.ask('GET a')).text]).toEqual([200, 'plain'])
 })
 
-test('only a write that misses a node uses the tree, and it succeeds without it', async () => {
+test('only a write that misses a node reads the intents, and it does not wait for them', async () => {
   const held = await heldCluster({ 1: ['11', '12'] })
   const { status, link } = await held.open()
   const remove = vi.spyOn(held.tree, 'remove')
@@ -134,7 +135,7 @@ test('only a write that misses a node uses the tree, and it succeeds without it'
   expect([await status('PUT a', {}, 'a'), await status('DELETE a'), queries()]).toEqual([200, 204, 0])
   held.unreachable.add('12')
   link.set('cut')
-  expect([await status('PUT a', {}, 'a'), await status('DELETE a')]).toEqual([200, 204])
+  expect([await status('PUT a', {}, 'a'), await status('DELETE a')]).toEqual([503, 503])
   link.set('connected')
   remove.mockReturnValueOnce(new Promise(() => undefined))
   for (const key of ['a', 'b', 'c']) expect(await status(`PUT ${key}`, {}, key)).toBe(200)

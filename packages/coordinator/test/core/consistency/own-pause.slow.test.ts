@@ -80,10 +80,10 @@ describe('the record of current copies', () => {
     (id) => [id, { shard: id[0], state: 'current', revision: 1 }] as const,
   )
   const record = { ...emptyCopyRecord, stores: Object.fromEntries(entries) } as CopyRecord
-  const contextWith = (nodes: object, recordHolders = vi.fn()) =>
+  const contextWith = (nodes: object, recordRevealed = vi.fn()) =>
     ({
       nodes,
-      currentCopies: { record, recordHolders, of: () => ({}), isRequired: () => true },
+      currentCopies: { record, recordRevealed, of: () => ({}), isRequired: () => true },
       watch: { snapshot: { servers, shards: new Map([shard, other].map((each) => [each.id, each])) } },
       health: new NodeHealth(),
       limits: { furtherCopiesMs: limitMs, recheckFirstMs: limitMs, confirmedNamesMax: 10 },
@@ -102,12 +102,12 @@ describe('the record of current copies', () => {
     { node: 'falls silent', next: new Promise<HeadResult>(() => undefined), isChanged: true },
   ])('is changed by a paused reader if the node then $node: $isChanged', async ({ next, isChanged }) => {
     const lookUp = vi.fn(() => next).mockImplementationOnce(() => pause(2 * limitMs).then(() => missing))
-    const recordHolders = vi.fn()
-    await revealVersion(contextWith({ lookUp }, recordHolders), { shard, name: '-/b/photos/a', version }, [
+    const recordRevealed = vi.fn()
+    await revealVersion(contextWith({ lookUp }, recordRevealed), { shard, name: '-/b/photos/a', version }, [
       { node: local, result: found },
       { node: remote, result: missing },
     ])
-    expect(recordHolders).toHaveBeenCalledTimes(isChanged ? 1 : 0)
+    expect(recordRevealed).toHaveBeenCalledTimes(isChanged ? 1 : 0)
   })
 
   test('keeps the other disks of a machine that is probed during the pause', async () => {

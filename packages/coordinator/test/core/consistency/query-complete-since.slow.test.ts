@@ -94,7 +94,7 @@ test('a node with outstanding copies does not stand in for its sibling', async (
   await until(() => isUp('2'), 'it is back')
   expect(await sinceMs()).toBe(0)
   await cluster.store('1').stop()
-  expect(await sinceMs()).toBe(never)
+  await expect(sinceMs()).rejects.toThrow('No current copy of shard 1 is available')
 })
 
 test('a wiped node does not count before a replicator has noticed it', async () => {

@@ -28,7 +28,7 @@ test.each([['DELETE', { status: 404 }]])(
 test.each([
   ['PUT', { status: 200, text: 'new' }],
   ['DELETE', { status: 404 }],
-])('a %s outranks a later tagging on a node that has missed it', async (method, outcome) => {
+])('a %s is not undone by a later tagging on a node that has missed it', async (method, outcome) => {
   const { open, unreachable } = await heldCluster({ 1: ['a', 'b'] })
   const first = await open()
   await first.ask('PUT cat', {}, 'old')
@@ -36,7 +36,7 @@ test.each([
   expect(await first.status(`${method} cat`, {}, method === 'PUT' ? 'new' : undefined)).toBeLessThan(300)
   unreachable.clear()
   unreachable.add('a')
-  expect(await (await open()).status('PUT cat?tagging', {}, tagging('v'))).toBe(200)
+  expect(await (await open()).status('PUT cat?tagging', {}, tagging('v'))).toBe(503)
   unreachable.clear()
   expect(await (await open()).ask('GET cat')).toMatchObject(outcome)
 })

@@ -11,12 +11,12 @@ const ids = ['A', 'B']
 const { currentCopies: recordPath, serversMap } = model.treePaths
 const limits = { ...patientLimits, nameIndexMs: 30_000, recheckFirstMs: 10_000, recheckEveryMs: 10_000 }
 
-/** With `isCompared: false`, the record of the shard has not begun. With `isServer`, the nodes are disks of one server. */
-export async function twoMachines({ isCompared = true, isServer = false } = {}) {
+/** With `isCompared: false`, the record of the shard has not begun. With `isServer`, the nodes are disks of one server, and with `areDaemons` separate stores. */
+export async function twoMachines({ isCompared = true, isServer = false, areDaemons = false } = {}) {
   const { cluster, tree, stores, unreachable, holdRead } = await heldCluster({ 1: ids })
   const servers = JSON.parse(String((await tree.get(serversMap))!.data)) as Record<string, { port?: string }>
   const machine = { cluster: randomUUID(), directory: 'store' }
-  for (const id of ids) {
+  for (const id of areDaemons ? [] : ids) {
     const local = { directory: id, port: Number(servers[id]!.port) }
     const place = isServer ? { local } : { machine: { ...machine, id: randomUUID() } }
     servers[id] = { ...servers[id], ...place }
@@ -50,9 +50,11 @@ export async function twoMachines({ isCompared = true, isServer = false } = {}) 
       const bucket = (await coordinate(cluster, { cluster: zooKeeper.tree, limits })).bucket('photos')
       return {
         zooKeeper,
+        writeIfAbsent: (body: string) => bucket.put('x', Buffer.from(body), { ifNoneMatch: '*' }),
         write: (body: string) => bucket.put('x', Buffer.from(body)),
         /** Returns the content of x, 'missing', or the code of the error. */
-        read: () => bucket.get('x').then((found) => (found ? text(found.body) : 'missing'), codeOf),
+        read: (name = 'x') =>
+          bucket.get(name).then((found) => (found ? text(found.body) : 'missing'), codeOf),
         list: async () => (await bucket.list()).photos.map(({ name }) => name),
       }
     },

@@ -52,17 +52,31 @@ export async function diskContextOf(
   args: ClusterArguments & { readonly dryRun?: boolean },
   signal: AbortSignal,
 ): Promise<DiskContext> {
-  const { tree, address } = server
-  const watch = await server.watch()
-  const { snapshot } = watch
-  const directory = 'file' in address ? dirname(address.file) : '.'
-  if (snapshot.setup === 'daemons' || existsSync(join(directory, dataFiles.migrated)))
+  const directory = directoryOf(server)
+  if ((await server.watch()).snapshot.setup === 'daemons' || existsSync(join(directory, dataFiles.migrated)))
     throw new CliError(`${directory} is not the data directory of a server.`, {
       advice: 'A cluster manages its stores with `backpack-cluster server` and `backpack-cluster shard`.',
     })
+  return storesContextOf(server, args, signal)
+}
+
+function directoryOf({ address }: Server): string {
+  return 'file' in address ? dirname(address.file) : '.'
+}
+
+/** The same for any setup. */
+export async function storesContextOf(
+  server: Server,
+  args: ClusterArguments & { readonly dryRun?: boolean },
+  signal: AbortSignal,
+): Promise<DiskContext> {
+  const { tree } = server
+  const watch = await server.watch()
+  const { snapshot } = watch
+  const directory = directoryOf(server)
   // Its stores would look unreachable.
   await server.refuseOtherProtocol()
-  if (args.dryRun === false) actAsOwner(directory)
+  if (args.dryRun === false && snapshot.setup !== 'daemons') actAsOwner(directory)
   const isRunning = (await server.stoppedDirectory()) === undefined
   if (args.dryRun === false && tree.machine !== undefined && !isMachineRunning(snapshot, tree.machine.id))
     throw new CliError(

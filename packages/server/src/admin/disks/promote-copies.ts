@@ -11,6 +11,7 @@ import {
   nameOfStore,
   planPromotion,
   processActor,
+  programFor,
   readCluster,
   readLatestCopyRecord,
   reduceCopyRecord,
@@ -94,7 +95,7 @@ export async function promoteCopies(
       !isRestored && (copyEntryOf(record, shard, node)?.state ?? 'new') === 'new'
     if (promotions.some(isLost))
       throw new CliError('The copies have changed meanwhile, so none was promoted.', {
-        advice: '`backpack status` shows their state.',
+        advice: `\`${programFor(snapshot)} status\` shows their state.`,
       })
     return planPromotion(record, promotions, Date.now())
   }
@@ -123,7 +124,7 @@ export async function untilAccepted(
   const failure = new CliError(
     `The promotion of ${nameOfStore(snapshot, 'node', node.id)} has not taken effect.`,
     {
-      advice: 'Check `backpack status`, finish any upgrade, and repeat the command.',
+      advice: `Check \`${programFor(snapshot)} status\`, make sure that a replicator is running, and repeat the command.`,
     },
   )
   const isAccepted = async () => {

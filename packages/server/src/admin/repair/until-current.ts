@@ -1,5 +1,11 @@
 // A replicator records a store as current only after its repair. Until then, no other machine may be stopped.
-import { type ClusterTree, copyEntryOf, readCluster, readLatestCopyRecord } from '@backpack/cluster-model'
+import {
+  type ClusterTree,
+  copyEntryOf,
+  programFor,
+  readCluster,
+  readLatestCopyRecord,
+} from '@backpack/cluster-model'
 import { CliError, showName } from '@backpack/command-line'
 import { describeLag } from '@backpack/coordinator/core'
 import { pollUntil } from '@backpack/system'
@@ -30,6 +36,6 @@ export async function untilCurrent(
   }
   if (await pollUntil(areCurrent, { ...polling, signal })) return
   throw new CliError(['The repair has ended, but not every copy is current.', ...lags].join('\n'), {
-    advice: '`backpack status` says what to do.',
+    advice: `\`${programFor(await readCluster(tree))} status\` says what to do.`,
   })
 }

@@ -1,7 +1,10 @@
-// `backpack machine promote`: lets outdated or restored copies serve while no current one is reachable.
+// `backpack machine promote` and `backpack-cluster server promote`: lets outdated or restored copies serve while no current one is reachable.
 import {
+  awaitedSiblingsOf,
+  hasMissedWrites,
   isMachineRunning,
   nameOfStore,
+  programFor,
   readLatestCopyRecord,
   type ServerNode,
   type Shard,
@@ -18,7 +21,7 @@ import { sessionEndMsMax } from '../../member/check-member.js'
 import { costOfMissedWrites } from '../../takeover/operator-messages.js'
 import { readEpochRecord } from '../../takeover/server-identity.js'
 import { promoteRefused } from '../disks/accept-disks.js'
-import { type DiskContext, diskContextOf, diskShape } from '../disks/disk-commands.js'
+import { type DiskContext, diskContextOf, diskShape, storesContextOf } from '../disks/disk-commands.js'
 import {
   choosePromotion,
   chooseRestored,
@@ -40,10 +43,18 @@ interface Plan {
 }
 
 export function runMachinePromote(given: unknown, signal: AbortSignal): Promise<void> {
+  return promote(given, signal, diskContextOf)
+}
+
+export function runServerPromote(given: unknown, signal: AbortSignal): Promise<void> {
+  return promote(given, signal, storesContextOf)
+}
+
+function promote(given: unknown, signal: AbortSignal, contextOf: typeof diskContextOf): Promise<void> {
   const args = parseArguments(schema, given)
   const { dryRun, json } = args
   return withServer(args, async (server) => {
-    const context = await diskContextOf(server, args, signal)
+    const context = await contextOf(server, args, signal)
     if (await promoteRefused(context, args)) return
     const plan = await planPromotions(context)
     const warnings = [
@@ -81,11 +92,16 @@ async function planPromotions(context: DiskContext): Promise<Plan> {
   const { tree, snapshot } = context
   const available = (await surveyDisks(context)).flatMap((disk) => (isAvailable(disk) ? (disk.id ?? []) : []))
   const record = await readLatestCopyRecord(tree)
+  const program = programFor(snapshot)
   const lagging: { shard: Shard; current: readonly ServerNode[]; promotion: Promotion | undefined }[] = []
   for (const shard of snapshot.shards.values()) {
     const copies = shardCopiesOf(record, shard)
+    const present = shard.nodes.filter(({ id }) => available.includes(id))
     const lags =
-      copies === undefined ? await awaitsComparison(context, shard, available) : copies.behind.length > 0
+      copies === undefined
+        ? awaitedSiblingsOf(record, shard, present).length > 0 ||
+          (await awaitsComparison(context, shard, present))
+        : copies.behind.length > 0
     if (!lags) continue
     const promotion =
       choosePromotion(record, shard, available) ?? (await chooseRestored(tree, shard, available))
@@ -93,12 +109,12 @@ async function planPromotions(context: DiskContext): Promise<Plan> {
   }
   if (lagging.length === 0)
     throw new CliError('No copy is recorded as outdated, so there is nothing to promote.', {
-      advice: 'If requests fail, `backpack status` says why.',
+      advice: `If requests fail, \`${program} status\` says why.`,
     })
   const waiting = lagging.filter(({ current }) => !current.some(({ id }) => available.includes(id)))
   if (waiting.length === 0)
     throw new CliError('A current copy is reachable, so there is nothing to promote.', {
-      advice: 'Outdated copies catch up by themselves. To wait for that: backpack repair --watch',
+      advice: `Outdated copies catch up by themselves. To wait for that: ${program} repair --watch`,
     })
   const promotions = waiting.flatMap(({ promotion }) => promotion ?? [])
   const unserved = waiting.flatMap(({ shard, promotion }) =>
@@ -106,8 +122,7 @@ async function planPromotions(context: DiskContext): Promise<Plan> {
   )
   if (promotions.length === 0)
     throw new CliError(`${unserved.join('.\n')}.`, {
-      advice:
-        'Bring back one of its disks. If they are lost, give them up with `backpack machine remove` or `backpack disk replace`.',
+      advice: `Bring back one of its disks. If they are lost, give them up with ${snapshot.setup === 'daemons' ? '`backpack-cluster server replace`' : '`backpack machine remove` or `backpack disk replace`'}.`,
     })
   const passedOver = waiting.flatMap(({ current, promotion }) => (promotion === undefined ? [] : current))
   const siblingsOfRestored = promotions.flatMap(({ shard, node, isRestored }) =>
@@ -115,7 +130,7 @@ async function planPromotions(context: DiskContext): Promise<Plan> {
   )
   const warnings = [
     ...promotions.map((promotion) =>
-      promotion.isRestored
+      promotion.isRestored && !hasMissedWrites(record, promotion.shard, promotion.node)
         ? `${nameOfStore(snapshot, 'Node', promotion.node.id)} may be a copy or snapshot, and then lacks any writes since that was made`
         : describeLag(snapshot, record, promotion),
     ),
@@ -133,9 +148,8 @@ async function planPromotions(context: DiskContext): Promise<Plan> {
 async function awaitsComparison(
   { tree }: DiskContext,
   { nodes }: Shard,
-  availableIds: readonly string[],
+  available: readonly ServerNode[],
 ): Promise<boolean> {
-  const available = nodes.filter(({ id }) => availableIds.includes(id))
   const problems = await Promise.all(
     available.map(async ({ id }) => (await readEpochRecord(tree, id))?.problem),
   )

@@ -92,6 +92,28 @@ const drainCommand: Command = {
   load: async () => (await import('../../admin/run/server-drain.js')).runServerDrain,
 }
 
+const promoteCommand: Command = {
+  usage: 'promote',
+  describe: 'Serve from outdated or restored stores while no current one is reachable',
+  options: {
+    yes: { type: 'boolean', default: false, describe: 'Promote without asking' },
+    force: {
+      type: 'boolean',
+      default: false,
+      describe: 'Promote although the clock of this machine is behind',
+    },
+    ...clusterSecretOption,
+    ...editOptions,
+  },
+  examples: [
+    ['$0 server promote --dry-run', 'Show which stores have missed writes, and since when'],
+    ['$0 server promote', 'Serve without those writes'],
+  ],
+  epilogue:
+    'Missed uploads return 404, deleted photos are served, and a conditional write can replace an unseen photo.\nIf the other store returns, the newest version of each name wins.',
+  load: async () => (await import('../../admin/run/machine-promote.js')).runServerPromote,
+}
+
 const removeCommand: Command = {
   usage: 'remove <ids..>',
   describe: 'Unregister servers that belong to no shard',
@@ -106,7 +128,7 @@ const removeCommand: Command = {
 
 export const serverCommands: CommandGroup = {
   usage: 'server',
-  describe: 'Add, list, replace and remove servers',
-  commands: [addCommand, listCommand, replaceCommand, drainCommand, removeCommand],
+  describe: 'Add, list, replace, promote and remove servers',
+  commands: [addCommand, listCommand, replaceCommand, drainCommand, promoteCommand, removeCommand],
   examples: [['$0 server add 1 http://one:10001', 'Register a server']],
 }

@@ -25,7 +25,6 @@ const namesQuery = z.strictObject({
 const packedQuery = namesQuery.extend({
   format: z.literal('packed'),
   hidden: z.literal('1').optional(),
-  unverified: z.literal('1').optional(),
   sum: z
     .string()
     .regex(/^\d{0,15}$/, 'must be empty or a version sum')
@@ -33,7 +32,7 @@ const packedQuery = namesQuery.extend({
 })
 
 type NamesQuery = z.output<typeof namesQuery> &
-  Partial<Pick<z.output<typeof packedQuery>, 'format' | 'hidden' | 'unverified' | 'sum'>>
+  Partial<Pick<z.output<typeof packedQuery>, 'format' | 'hidden' | 'sum'>>
 
 export const namesType = 'application/x-ndjson'
 
@@ -54,7 +53,7 @@ export async function namesBody(store: Store, given: object): Promise<string> {
   const request = { query: given }
   const query: NamesQuery =
     'format' in given ? parsedQuery(packedQuery, request) : parsedQuery(namesQuery, request)
-  if (store.lineage.refusesUnverified && query.unverified === undefined) {
+  if (store.lineage.refusesUnverified) {
     throw new StoreError(
       'STORE_IN_DOUBT',
       'This store was restored from a copy and may contain deleted blobs. Use another node until a replicator has repaired it',

@@ -102,7 +102,7 @@ async function mayLackNames(scope: BucketScope): Promise<boolean> {
   const { incompleteNodes, currentCopies } = scope.context
   for (const shard of bucketOf(scope).shards)
     for (const node of shard.nodes) {
-      if (currentCopies.of(shard) !== undefined && !currentCopies.isRequired(node)) return true
+      if (!currentCopies.isRequired(shard, node)) return true
       if (await incompleteNodes.has(node.id)) return true
     }
   return false

@@ -80,9 +80,7 @@ function mergePages(
   const unreported = new Map<Shard, ServerNode>()
   const lines: MergedLine[] = []
   for (const { shard, nodes, page } of pages) {
-    const responders = first
-      .filter((each) => each.shard.id === shard.id && each.result.isUnverified !== true)
-      .map(({ node }) => node)
+    const responders = first.filter((each) => each.shard.id === shard.id).map(({ node }) => node)
     const dissenters = responders.filter(({ id }) => !nodes.some((node) => node.id === id))
     const source = { shard, dissenters }
     const end =

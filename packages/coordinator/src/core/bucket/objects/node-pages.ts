@@ -1,7 +1,7 @@
 // Requests a page of names from the nodes of a bucket. docs/design/formats/names.md describes the requests.
 import type { ServerNode, Shard } from '@backpack/cluster-model'
-import { ClusterError, codeOf, detailOf, type PackedHead } from '@backpack/protocol'
-import { isDiskSlow, isOutrun } from '@backpack/store-client'
+import { ClusterError, detailOf, type PackedHead } from '@backpack/protocol'
+import { isOutrun } from '@backpack/store-client'
 import { sleep } from '@backpack/system'
 import {
   queryShards,
@@ -34,8 +34,6 @@ export interface NameQuery {
 export interface NodePage extends PackedHead {
   /** The JSON of a PackedPage. */
   readonly text: string
-  /** Its names may have been deleted since, so they only say what to look up. */
-  readonly isUnverified?: true
 }
 
 const retryDelayMs = 200
@@ -56,16 +54,14 @@ export async function queryPages(
     await scope.context.rechecks.run(bucketOf(scope).shards, query.prefix)
     const queriedAtMs = performance.now()
     const copiesBefore = scope.context.currentCopies.record
-    let unverified: NodeResponse<NodePage>[] = []
     const errors = new Map<string, unknown>()
     const slow = slowNodesOf(scope)
     const skipped = slow.length > 0 && needs !== 'every node' && (await maySkip(scope, slow)) ? slow : []
     const round = await withShards(scope, (shards) => {
-      unverified = []
       errors.clear()
       const isUp = (node: ServerNode) => scope.context.isUp(node) && !skipped.some(({ id }) => id === node.id)
       const context = skipped.length === 0 ? scope.context : { ...scope.context, isUp }
-      const read = pageReader(scope.context, shards, query, limits, unverified)
+      const read = pageReader(scope.context, shards, query, limits)
       return queryShards(context, shards, (node) =>
         read(node).catch((error: unknown) => {
           errors.set(node.id, error)
@@ -76,7 +72,7 @@ export async function queryPages(
     // By now the disk is known to be slow, so the next round decides whether its siblings can list alone.
     if ([...errors.values()].some(isOutrun) && needs === 'every shard' && performance.now() < deadlineMs)
       continue
-    const needed = [...(skipped.length === 0 ? slow : []), ...stalledNodesOf(scope, errors)]
+    const needed = skipped.length === 0 ? slow : []
     const isMissed = ({ id }: ServerNode) => !round.responses.some(({ node }) => node.id === id)
     if (needs === 'every shard' && needed.some(isMissed))
       throw new ClusterError(
@@ -101,7 +97,7 @@ export async function queryPages(
       if (needs === 'every shard') requireEveryShard(round)
       if (needs === 'every node') requireEveryNode(round)
       if (query.isRevealed === true && !round.isComplete) await revealPages(scope, responses)
-      return [...responses, ...unverified]
+      return responses
     }
     await sleep(retryDelayMs)
   }
@@ -124,15 +120,7 @@ function slowNodesOf(scope: BucketScope): ServerNode[] {
   )
 }
 
-/** The nodes that have failed only because of their disks, unless the record of current copies decides. `errors` is by node id. */
-function stalledNodesOf(scope: BucketScope, errors: ReadonlyMap<string, unknown>): ServerNode[] {
-  if (errors.size === 0) return []
-  return bucketOf(scope)
-    .shards.filter((shard) => shard.nodes.length > 1 && scope.context.currentCopies.of(shard) === undefined)
-    .flatMap(({ nodes }) => nodes.filter(({ id }) => isDiskSlow(errors.get(id))))
-}
-
-/** An acknowledged write that only a slow node has is in the queue. So its siblings can list alone if no task waits for them. */
+/** Whether the siblings of the slow nodes can list alone. */
 async function maySkip(scope: BucketScope, slow: readonly ServerNode[]): Promise<boolean> {
   const { isUp, incompleteNodes } = scope.context
   const others: ServerNode[] = []
@@ -151,43 +139,21 @@ async function maySkip(scope: BucketScope, slow: readonly ServerNode[]): Promise
  *
  * Leases cannot replace that query. A read under a lease returns a write in flight from the first node for its name, which differs
  * from name to name, so a listing of one node could contradict it.
- *
- * An unverified node counts as failed, but it can have the only copy of a recent write. So its page is added to `unverified`.
  */
 function pageReader(
   { nodes: client }: BucketReadContext,
   shards: readonly Shard[],
   { prefix, delimiter, after = '', needs = 'every shard' }: NameQuery,
   limits: PageLimits,
-  unverified: NodeResponse<NodePage>[],
 ): (node: ServerNode) => Promise<NodePage> {
   const query = new URLSearchParams({ prefix, after, ...(delimiter && { delimiter }) }).toString()
   const format = `&format=packed${shards.length > 1 ? '&hidden=1' : ''}`
   const comparesSums = needs !== 'every node' && shards.some((shard) => limits(shard) >= comparedNamesMin)
   const read = async (shard: Shard, node: ServerNode, sum: string): Promise<NodePage> => {
-    const limited = `${query}&limit=${limits(shard)}`
-    try {
-      const text = await client.getNames(node, limited + format + sum)
-      const end = text.indexOf('\n') + 1
-      const head = JSON.parse(text.slice(0, end)) as PackedHead
-      return { sum: head.sum, unchangedMs: head.unchangedMs, text: text.slice(end) }
-    } catch (error) {
-      if (detailOf(error, 'code') === 'STORE_IN_DOUBT' && needs === 'every shard')
-        await readUnverified(shard, node, limited)
-      throw error
-    }
-  }
-  const readUnverified = async (shard: Shard, node: ServerNode, limited: string): Promise<void> => {
-    try {
-      const text = await client.getNames(node, `${limited}&format=packed&hidden=1&unverified=1`)
-      unverified.push({
-        shard,
-        node,
-        result: { text: text.slice(text.indexOf('\n') + 1), isUnverified: true },
-      })
-    } catch (error) {
-      if (codeOf(error) === undefined) throw error
-    }
+    const text = await client.getNames(node, `${query}&limit=${limits(shard)}${format}${sum}`)
+    const end = text.indexOf('\n') + 1
+    const head = JSON.parse(text.slice(0, end)) as PackedHead
+    return { sum: head.sum, unchangedMs: head.unchangedMs, text: text.slice(end) }
   }
   const firstPages = new Map<Shard, Promise<NodePage>>()
   return async (node) => {
