@@ -206,7 +206,7 @@ export const coordinatorLimits = {
   parkedListedMax: 1_000,
   /** How often they are listed to find out which nodes wait for them. */
   parkedCountedMs: 10_000,
-  /** For how long after a failure a node may lack writes, so that reads do not rely on it alone. Less time allows more stale reads. */
+  /** For how long after a failure a node may lack writes, so that reads wait longer for a sibling that counts as down. */
   nodeRecoveryMs: 60_000,
   /** For how many names a coordinator remembers the version that all nodes have confirmed under their leases. */
   confirmedNamesMax: 100_000,

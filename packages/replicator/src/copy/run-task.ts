@@ -75,8 +75,9 @@ async function judgeWrite(
   const wasReplaced = target?.isPromoted === true && version !== undefined && Number.isFinite(attemptsMax)
   if (target?.state === 'current' && snapshot.problems.length === 0 && (wasRemoved || wasReplaced))
     return 'given-up'
-  // A task that was queued by hand has no shard, and its source may never have been in this one.
-  return hasLeft && task.shard !== undefined ? 'undecided' : 'wanted'
+  // A task that was queued by hand has no shard, and its source may never have been in this one. With separate daemons, the steps of a
+  // removal are separate commands, and the last one may never come.
+  return hasLeft && task.shard !== undefined && snapshot.setup !== 'daemons' ? 'undecided' : 'wanted'
 }
 
 /** The request target for the task's name, in the only spelling that cannot mean one of the stores' own routes. */

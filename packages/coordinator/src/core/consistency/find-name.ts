@@ -2,7 +2,7 @@
 // show that one node of a shard can respond for the others. Of all that they have, the highest version counts, even if it is a
 // tombstone. name-query.ts decides which of them read their disks. See docs/design/protocol.md#leases-and-rechecks.
 import { hasMissedWrites, type ServerNode, type Shard } from '@backpack/cluster-model'
-import { ClusterError, msOfVersion, pathOfName } from '@backpack/protocol'
+import { ClusterError, detailOf, msOfVersion, pathOfName } from '@backpack/protocol'
 import { foundIfLost, type HeadResult, isLostBlob, isOutrun, type NodeBlob } from '@backpack/store-client'
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import { orderNodes } from '../nodes/node-order.js'
@@ -16,7 +16,7 @@ import {
 } from './query-shards.js'
 import { bucketOf, withShards } from './current-bucket.js'
 import type { ConsistencyContext, ConsistencyScope } from './consistency-context.js'
-import { NameQuery, type NameQueryOptions, unread } from './name-query.js'
+import { NameQuery, type NameQueryOptions, unread, versionIn } from './name-query.js'
 import { queryNode } from '../nodes/node-health.js'
 import { revealFromOne, revealVersion } from './reveal-version.js'
 
@@ -73,6 +73,20 @@ export async function findIn(
   name: string,
   purpose: Purpose = 'read',
   options: LookupOptions = {},
+): Promise<NameLookup> {
+  for (let round = 1; ; round++) {
+    try {
+      return await findOnce(context, { shards, name, purpose }, options)
+    } catch (error) {
+      if (detailOf(error, 'isOvertaken') !== true || round === roundsMax) throw error
+    }
+  }
+}
+
+async function findOnce(
+  context: ConsistencyContext,
+  { shards, name, purpose }: Lookup,
+  options: LookupOptions,
 ): Promise<NameLookup> {
   const before = context.currentCopies.record
   let found = await queryNodes(context, { shards, name, purpose }, options)
@@ -363,12 +377,6 @@ export function existingIn(lookup: NameLookup): LiveNeedle | undefined {
 
 export function isLive(needle: Needle | undefined): needle is LiveNeedle {
   return needle?.blob !== undefined
-}
-
-/** Empty, and so below all others, if there is none. */
-export function versionIn(result: HeadResult): string {
-  if (result.outcome === 'missing') return ''
-  return result.outcome === 'found' ? result.blob.version : (result.version ?? '')
 }
 
 function outranks(one: Needle, other: Needle): boolean {

@@ -164,3 +164,9 @@ function ignoreCoded(error: unknown): undefined {
   if (codeOf(error) === undefined) throw error
   return undefined
 }
+
+/** Empty, and so below all others, if there is none. */
+export function versionIn(result: HeadResult): string {
+  if (result.outcome === 'missing') return ''
+  return result.outcome === 'found' ? result.blob.version : (result.version ?? '')
+}

@@ -45,6 +45,8 @@ interface Lease {
   cursor: number | undefined
   /** Every write on the node since then has been reported. */
   sinceMs: number
+  /** When the node last reported a write. */
+  changedAtMs: number
   untilMs: number
   renewAtMs: number
   usedAtMs: number
@@ -194,6 +196,7 @@ export class ReadLeases {
         nextRefresh: undefined,
         cursor: undefined,
         sinceMs: 0,
+        changedAtMs: 0,
         untilMs: 0,
         renewAtMs: 0,
         usedAtMs: 0,
@@ -243,6 +246,7 @@ export class ReadLeases {
     const { cursor, changed } = grant
     const nowMs = performance.now()
     if (changed === undefined) lease.sinceMs = nowMs
+    else if (changed.length > 0) lease.changedAtMs = nowMs
     // The lease may be from an earlier run of the store, or from another store.
     if (changed === undefined || lease.url !== node.url) lease.untilMs = 0
     for (const checksum of changed ?? []) this.#changedAtMs[checksum % slotCount] = nowMs
@@ -308,11 +312,15 @@ export class ReadLeases {
   /**
    * Call it after reading a name from a node that is not the first for it. Resolves when no later read can overlook that version. A
    * lease hides only writes that are younger than its term, so this waits only if the node has reported the name that recently.
+   * A listing gives no name, and waits if the node has reported any name.
    */
-  async untilEstablished(node: ServerNode, name: string): Promise<void> {
+  async untilEstablished(node: ServerNode, name?: string): Promise<void> {
     const isReported = await this.refresh(node)
     const lease = this.#leaseOf(node)
-    const changedAtMs = this.#changedAtMs[crc32(Buffer.from(name)) % slotCount] as number
+    const changedAtMs =
+      name === undefined
+        ? lease.changedAtMs
+        : (this.#changedAtMs[crc32(Buffer.from(name)) % slotCount] as number)
     const recentMs = Math.max(changedAtMs, lease.sinceMs)
     if (!isReported || performance.now() - recentMs < readLeaseMs) await this.expiryAt(node)
   }

@@ -8,8 +8,9 @@ import { hasMissedWrites, type ServerNode, type Shard, type Task } from '@backpa
 import { ClusterError, codeOf, msOfVersion, namespaceInName, pathOfName } from '@backpack/protocol'
 import type { HeadResult } from '@backpack/store-client'
 import { ProgressDeadline, sleep } from '@backpack/system'
+import { isConditional } from '../clock/version-clock.js'
 import type { ConsistencyContext } from './consistency-context.js'
-import { unread } from './name-query.js'
+import { unread, versionIn } from './name-query.js'
 import { withinRunningTime } from './within-running-time.js'
 
 export interface RevealedVersion {
@@ -63,6 +64,7 @@ export async function revealVersion(
 ): Promise<void> {
   const { currentCopies } = context
   const { shard } = revealed
+  for (const { result } of responses) requireNotOvertaken(result, revealed)
   const holders = responses.flatMap(({ node, result }) => (shows(result, revealed) ? node : []))
   if (holders.length === shard.nodes.length || isEstablished(context, revealed)) return
   const [source] = holders
@@ -95,6 +97,8 @@ export async function revealListing(
 ): Promise<void> {
   const { currentCopies, leases, isUp } = context
   if (listed.length === shard.nodes.length) return
+  // A coordinator with a lease may read the missing node alone, even an outdated one, which lacks the writes in flight.
+  await Promise.all(listed.map((node) => leases.untilEstablished(node)))
   const absent = shard.nodes.filter((node) => !listed.includes(node) && currentCopies.isRequired(shard, node))
   const toRefresh = absent.length === 0 ? [] : shard.nodes.filter(isUp)
   const areReported = (await Promise.all(toRefresh.map((node) => leases.refresh(node)))).every(Boolean)
@@ -124,6 +128,7 @@ async function awaitArrival(context: ConsistencyContext, copy: MissingCopy): Pro
   ) {
     await sleep(waitMs)
     const result = await lookUpSoon(context, copy.node, copy.name)
+    requireNotOvertaken(result, copy)
     if (shows(result, copy)) return true
     const tookMs = performance.now() - startedAtMs
     if (!isQueued && (result === unread || tookMs > arrivalMs)) isQueued = await queueCopy(context, copy)
@@ -160,6 +165,13 @@ function isYoung({ clock }: ConsistencyContext, version: string): boolean {
 
 function isOneServer({ tree }: ConsistencyContext): boolean {
   return tree.servers === undefined
+}
+
+/** A later conditional write may have overlooked the version, which then never was the state of the name. The lookup must begin again. */
+function requireNotOvertaken(result: HeadResult, { version }: RevealedVersion): void {
+  const present = versionIn(result)
+  if (present > version && isConditional(present))
+    throw new ClusterError('NODES_AWAY', 'The photo keeps changing: try again', { isOvertaken: true })
 }
 
 /** Whether the node would not contradict the version. One without the name needs no tombstone: it may have dropped that already. */

@@ -10,7 +10,8 @@ import { noteProgress, type PeriodicJob } from '@backpack/system'
 import * as z from 'zod'
 import { ignoreMissing, intentsIn, placeOf, type WriteIntent } from './intent-reader.js'
 import type { ConsistencyContext, ConsistencyScope } from './consistency-context.js'
-import { type NameLookup, findName, versionIn } from './find-name.js'
+import { type NameLookup, findName } from './find-name.js'
+import { versionIn } from './name-query.js'
 
 /** One for each first digit of a hash, so that a write lists only a part of the intents. */
 const folderCount = 16

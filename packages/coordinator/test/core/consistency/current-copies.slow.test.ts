@@ -77,8 +77,8 @@ test('before the first comparison, nodes that each lack a name serve together', 
   const { open, storeOf } = await twoMachines({ isCompared: false, areDaemons: true })
   await storeOf('B').put('-/b/photos/y', Buffer.from('on B'), { version: 2n })
   await storeOf('A').put(storedName, Buffer.from('on A'), { version: 2n })
-  const { read, write, list } = await open()
-  expect([await read(), await read('y'), await read(), await list()]).toEqual([
+  const { read, readName, write, list } = await open()
+  expect([await read(), await readName('y'), await read(), await list()]).toEqual([
     'on A',
     'on B',
     'on A',
@@ -176,6 +176,18 @@ test('a node that fails only during a listing does not report a listed name as m
   expect(await reader.list()).toEqual(['x'])
   reachOnly('B')
   expect(await reader.read()).toBe('NODES_AWAY')
+})
+
+test('a read does not return a failed write that a conditional write has overlooked', async () => {
+  const { open, storeOf } = await twoMachines()
+  const reader = await open()
+  const versionAt = (step: bigint) => ({ version: (BigInt(Date.now()) << 16n) + step })
+  const [failed, conditional] = [versionAt(2n), versionAt(3n)]
+  await storeOf('A').put(storedName, Buffer.from('failed'), failed)
+  afterLookupAt('B', async () => {
+    await storeOf('B').put(storedName, Buffer.from('conditional'), conditional)
+  })
+  expect(await reader.read()).toBe('conditional')
 })
 
 function failListingsAt(id: string): void {

@@ -48,13 +48,15 @@ export async function twoMachines({ isCompared = true, isServer = false, areDaem
     open: async () => {
       const zooKeeper = new ZooKeeperView(tree)
       const bucket = (await coordinate(cluster, { cluster: zooKeeper.tree, limits })).bucket('photos')
+      const readName = (name: string) =>
+        bucket.get(name).then((found) => (found ? text(found.body) : 'missing'), codeOf)
       return {
         zooKeeper,
         writeIfAbsent: (body: string) => bucket.put('x', Buffer.from(body), { ifNoneMatch: '*' }),
         write: (body: string) => bucket.put('x', Buffer.from(body)),
         /** Returns the content of x, 'missing', or the code of the error. */
-        read: (name = 'x') =>
-          bucket.get(name).then((found) => (found ? text(found.body) : 'missing'), codeOf),
+        read: () => readName('x'),
+        readName,
         list: async () => (await bucket.list()).photos.map(({ name }) => name),
       }
     },

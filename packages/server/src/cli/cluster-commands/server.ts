@@ -102,7 +102,6 @@ const promoteCommand: Command = {
       default: false,
       describe: 'Promote although the clock of this machine is behind',
     },
-    ...clusterSecretOption,
     ...editOptions,
   },
   examples: [

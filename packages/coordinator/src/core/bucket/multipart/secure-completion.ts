@@ -3,7 +3,8 @@ import type { Task } from '@backpack/cluster-model'
 import { ClusterError, pathOfName } from '@backpack/protocol'
 import { type BucketWriteScope, storedNameOf } from '../objects/bucket-scope.js'
 import type { ListedPhoto } from '../objects/bucket.js'
-import { findName, versionIn } from '../../consistency/find-name.js'
+import { findName } from '../../consistency/find-name.js'
+import { versionIn } from '../../consistency/name-query.js'
 import { removeOlderCopies } from '../objects/remove-replaced.js'
 
 /** Resolves when every node of its shard has the photo or a task, and likewise other shards a tombstone. Throws NODES_AWAY and QUEUE_AWAY. */

@@ -17,7 +17,8 @@ import { checksumOfEtag } from '@backpack/store-client'
 import { isDeepStrictEqual } from 'node:util'
 import { ConditionalWrite } from '../../consistency/conditional-write.js'
 import { bucketOf } from '../../consistency/current-bucket.js'
-import { findName, liveIn, type LiveNeedle, type NameLookup, versionIn } from '../../consistency/find-name.js'
+import { findName, liveIn, type LiveNeedle, type NameLookup } from '../../consistency/find-name.js'
+import { versionIn } from '../../consistency/name-query.js'
 import { writeConflict } from '../../consistency/write-conflict.js'
 import {
   aclToStore,

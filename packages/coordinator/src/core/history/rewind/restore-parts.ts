@@ -11,7 +11,8 @@
 // A kill between the list and the object leaves an orphan, as it does in a completion. A repeated rewind takes that over.
 import { codeOf } from '@backpack/protocol'
 import { noteProgress } from '@backpack/system'
-import { existingIn, findName, isLost, versionIn } from '../../consistency/find-name.js'
+import { existingIn, findName, isLost } from '../../consistency/find-name.js'
+import { versionIn } from '../../consistency/name-query.js'
 import { json } from 'node:stream/consumers'
 import { gone } from '../versions/deleted-versions.js'
 import { readNeedle } from '../../read/read-replicas.js'

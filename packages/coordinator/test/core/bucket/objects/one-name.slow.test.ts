@@ -159,14 +159,15 @@ test('one unreachable node blocks nothing, and its stale data is ignored when it
   await expect(photos.put('old/1', bytes('x'), { ifMatch: '*' })).rejects.toMatchObject(away)
 })
 
-test('a photo stays deleted when its only copy is on an unreachable node', async () => {
+test('a delete fails while the only copy of the photo is on an unreachable node', async () => {
   const { photos, another, stop, restart } = await bucketCluster({ nodesPerShard: [2] })
   await stop('11')
   await photos.put('a', bytes('a'))
   await restart('11')
   await stop('12')
-  await (await another()).delete('a')
+  await expect((await another()).delete('a')).rejects.toMatchObject({ code: 'NODES_AWAY' })
   await restart('12')
+  await (await another()).delete('a')
   expect(await (await another()).head('a')).toBeUndefined()
 })
 
