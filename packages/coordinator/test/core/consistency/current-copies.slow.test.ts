@@ -66,7 +66,9 @@ test('before the first comparison, a task from before the record keeps its node 
   const { open, reachOnly, storeOf, queue } = await twoMachines({ isCompared: false, areDaemons: true })
   for (const id of ['A', 'B']) await storeOf(id).put(storedName, Buffer.from('old'), { version: 2n })
   await storeOf('A').put(storedName, Buffer.from('new'), { version: 4n })
-  await queue.push([{ op: 'copy', shard: '1', path: `/${storedName}`, from: ['A'], to: 'B' }])
+  await queue.push([
+    { op: 'copy', shard: '1', path: `/${storedName}`, version: undefined, from: ['A'], to: 'B' },
+  ])
   reachOnly('B')
   expect(await (await open()).read()).toBe('NODES_AWAY')
   reachOnly('A')

@@ -8,8 +8,6 @@ import { untilSettled } from '@backpack/test-cluster/until-settled'
 import { msOfVersion } from '@backpack/protocol'
 import { expect, test } from 'vitest'
 
-const never = Number.POSITIVE_INFINITY
-
 async function start(options: LocalClusterOptions = {}) {
   const cluster = await LocalCluster.start(options)
   await addBucket(cluster.tree, { name: 'photos' })

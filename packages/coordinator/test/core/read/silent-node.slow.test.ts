@@ -9,7 +9,7 @@ import { coordinatorLimits } from '../../../src/core/limits.js'
 
 const names = Array.from({ length: 12 }, (_, at) => `photo-${at}.jpg`)
 
-/** `requests` has what node 12 was sent, except for probes and statistics. */
+/** `requests` has what node 12 was sent, except for probes, reports and statistics. */
 async function clusterWithSilentNode() {
   const requests: string[] = []
   let isSilent = false
@@ -17,7 +17,7 @@ async function clusterWithSilentNode() {
     // A write needs the node's statistics first, so the node falls silent with the first request for a photo.
     if (url === '/-/stats' && !isSilent)
       response.setHeader('content-type', 'application/json').end(JSON.stringify(storeStats()))
-    if (url === '/-/live' || url === '/-/stats') return
+    if (url === '/-/live' || url === '/-/stats' || url.startsWith('/-/lease')) return
     isSilent = true
     requests.push(url)
   })
