@@ -29,8 +29,6 @@ export interface Replica {
   readonly key: string
   readonly node: number
   readonly version: string
-  /** Only if a tagging has rewritten the object: the version of this needle. `version` remains that of the write. */
-  readonly taggedVersion?: string | undefined
   readonly value: Value
   readonly fromMs: number
   readonly toMs: number
@@ -40,12 +38,6 @@ export interface Fault {
   readonly label: string
   readonly startMs: number
   readonly endMs: number
-  /** The nodes that it makes unreachable. */
-  readonly nodes?: readonly number[] | undefined
-  /** The only coordinator for which they are. Default: all. */
-  readonly coordinator?: number | undefined
-  /** A coordinator that is paused or killed cannot reach it either. */
-  readonly zookeeper?: 'is unreachable' | 'loses its data' | undefined
 }
 
 export interface History {

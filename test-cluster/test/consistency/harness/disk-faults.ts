@@ -1,4 +1,4 @@
-// The faults of disks. Their log entries name no nodes, because a node with a slow disk is reachable, and no read may overlook it.
+// The faults of disks. A node with a slow disk is reachable, and no read may overlook it.
 import type { SeededRandom } from '../../../src/helpers/seeded-random.js'
 import { passed } from '../../helpers/at-once.js'
 import type { FaultyCluster } from './faulty-cluster.js'

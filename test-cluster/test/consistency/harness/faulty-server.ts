@@ -111,29 +111,24 @@ export class FaultyServer implements AsyncDisposable {
     const lastsMs = random.chance(0.1) ? 1_600 : random.between(30, 400)
     const partition = random.pick(['both ways', 'requests lost', 'answers lost', 'refused'] as const)
     const shardAt = () => Math.floor(shardDraw * this.shards.length)
-    const ofReplica = { label: `${kind}: ${node}`, nodes: [node] }
-    const ofServer = { label: kind, zookeeper: 'is unreachable' } as const
-    const planned = (
-      claims: string[],
-      fault: Omit<Fault, 'startMs' | 'endMs'>,
-      work: () => Promise<unknown>,
-    ) => ({
+    const ofReplica = `${kind}: ${node}`
+    const planned = (claims: string[], label: string, work: () => Promise<unknown>) => ({
       claims,
-      run: () => this.#logged(fault, work),
+      run: () => this.#logged(label, work),
     })
     switch (kind) {
       case 'pause a replica':
         return planned([replica], ofReplica, () => this.#pause(replica, lastsMs))
       case 'pause the server':
-        return planned(['server'], ofServer, () => this.#pause('server', lastsMs))
+        return planned(['server'], kind, () => this.#pause('server', lastsMs))
       case 'kill a replica':
         return planned([replica], ofReplica, () => this.#restart(replica, () => this.#takeSnapshot(node)))
       case 'kill the server':
-        return planned(['server'], ofServer, () => this.#restart('server'))
+        return planned(['server'], kind, () => this.#restart('server'))
       case 'pause a worker':
-        return planned(['server'], ofServer, () => this.#signalWorker('SIGSTOP', lastsMs))
+        return planned(['server'], kind, () => this.#signalWorker('SIGSTOP', lastsMs))
       case 'kill a worker':
-        return planned(['server'], ofServer, () => this.#signalWorker('SIGKILL', lastsMs))
+        return planned(['server'], kind, () => this.#signalWorker('SIGKILL', lastsMs))
       case 'wipe a replica':
       case 'roll back a replica':
         return planned([replica, 'server'], ofReplica, () =>
@@ -146,7 +141,7 @@ export class FaultyServer implements AsyncDisposable {
           this.#links.get(node)?.set('none')
         })
       case 'disable a shard':
-        return planned(['model'], { label: kind }, async () => {
+        return planned(['model'], kind, async () => {
           const id = String(shardAt() + 1)
           await this.#command('shard', 'disable', id)
           await passed(lastsMs)
@@ -170,11 +165,11 @@ export class FaultyServer implements AsyncDisposable {
           run: () => this.#startWithout([this.#disksOf(this.shards.length - 1)], lastsMs),
         }
       case 'grow':
-        return planned(['server', 'model'], { label: kind }, () => this.#grow())
+        return planned(['server', 'model'], kind, () => this.#grow())
       case 'replace a disk': {
         // The command refuses unless the shard's copies can be compared.
         const claims = ['server', 'model', ...replicaIds.flatMap((id) => [`replica ${id}`, `link ${id}`])]
-        return planned(claims, { label: kind }, () => this.#replaceDisk(shardAt()))
+        return planned(claims, kind, () => this.#replaceDisk(shardAt()))
       }
     }
   }
@@ -185,10 +180,10 @@ export class FaultyServer implements AsyncDisposable {
     this.volumes.close()
   }
 
-  async #logged(fault: Omit<Fault, 'startMs' | 'endMs'>, work: () => Promise<unknown>): Promise<void> {
+  async #logged(label: string, work: () => Promise<unknown>): Promise<void> {
     const startMs = this.observe()
     await work()
-    this.log.push({ ...fault, startMs, endMs: this.observe() })
+    this.log.push({ label, startMs, endMs: this.observe() })
   }
 
   /** The server numbers its stores in the same order. */
@@ -302,19 +297,16 @@ export class FaultyServer implements AsyncDisposable {
   /** Starts the server once for each list of nodes. Those of one start return only while it is down for the next. */
   async #startWithout(starts: readonly (readonly number[])[], forMs: number): Promise<void> {
     for (const [at, nodes] of starts.entries())
-      await this.#logged(
-        { label: `the server starts without store ${nodes.join(', ')}`, nodes },
-        async () => {
-          // A kill here is an exception of docs/design/consistency.md#a-write-fails-and-a-copy-fails-too.
-          await this.#processes.get('server')?.stop()
-          await this.#restart('server', () => {
-            this.observe()
-            this.#setPresent(starts[at - 1] ?? [], true)
-            this.#setPresent(nodes, false)
-          })
-          await passed(forMs)
-        },
-      )
+      await this.#logged(`the server starts without store ${nodes.join(', ')}`, async () => {
+        // A kill here is an exception of docs/design/consistency.md#a-write-fails-and-a-copy-fails-too.
+        await this.#processes.get('server')?.stop()
+        await this.#restart('server', () => {
+          this.observe()
+          this.#setPresent(starts[at - 1] ?? [], true)
+          this.#setPresent(nodes, false)
+        })
+        await passed(forMs)
+      })
     const last = starts.at(-1) ?? []
     this.#setPresent(last, true)
     await this.#untilUp(last)

@@ -44,7 +44,7 @@ export class Nemesis {
     this.#faulty = faulty
     this.#workload = workload
     this.#random = random
-    this.#disks = new DiskFaults(faulty, (label, work) => this.#logged({ label }, work))
+    this.#disks = new DiskFaults(faulty, (label, work) => this.#logged(label, work))
   }
 
   /** The one that clients use now. */
@@ -125,16 +125,14 @@ export class Nemesis {
       case 'cut a link to ZooKeeper': {
         const label = `coordinator ${id} to ZooKeeper: ${partition}`
         const run = () =>
-          this.#logged({ label, zookeeper: 'is unreachable' }, () =>
-            cutDuring([links.zookeeper], partition, () => passed(2 * lastsMs)),
-          )
+          this.#logged(label, () => cutDuring([links.zookeeper], partition, () => passed(2 * lastsMs)))
         return { claims: [`link ${id} ZooKeeper`], run }
       }
       case 'shift a clock': {
         const daemon = random.pick([coordinator, coordinator, store, replicator])
         const offsetMs = random.pick(clockOffsetsMs) * random.pick([1, -1])
         const run = () =>
-          this.#logged({ label: `the clock of ${daemon.name} is off by ${offsetMs} ms` }, async () => {
+          this.#logged(`the clock of ${daemon.name} is off by ${offsetMs} ms`, async () => {
             this.#faulty.setClock(daemon, offsetMs)
             await passed(2 * lastsMs)
             this.#faulty.setClock(daemon, 0)
@@ -186,18 +184,10 @@ export class Nemesis {
     }
   }
 
-  async #logged(fault: Omit<Fault, 'startMs' | 'endMs'>, work: () => Promise<unknown>): Promise<void> {
+  async #logged(label: string, work: () => Promise<unknown>): Promise<void> {
     const startMs = this.#faulty.observe()
     await work()
-    this.log.push({ ...fault, startMs, endMs: this.#faulty.observe() })
-  }
-
-  /** What becomes unreachable while the daemon does not run. */
-  #effectsOfStopping(daemon: Daemon): Pick<Fault, 'nodes' | 'zookeeper'> {
-    const { cluster } = this.#faulty
-    if (coordinatorIds.some((id) => cluster.coordinator(id) === daemon))
-      return { zookeeper: 'is unreachable' }
-    return { nodes: [...cluster.stores].flatMap(([id, store]) => (store === daemon ? id : [])) }
+    this.log.push({ label, startMs, endMs: this.#faulty.observe() })
   }
 
   #cut(
@@ -208,21 +198,18 @@ export class Nemesis {
   ): Promise<void> {
     const label = `coordinator ${coordinator} to store ${nodes.join(', ')}: ${partition}`
     const proxies = nodes.flatMap((node) => this.#faulty.linksOf(coordinator).stores.get(node) ?? [])
-    return this.#logged({ label, nodes, coordinator }, () => cutDuring(proxies, partition, meanwhile))
+    return this.#logged(label, () => cutDuring(proxies, partition, meanwhile))
   }
 
   #pause(daemon: Daemon, meanwhile: () => Promise<unknown>): Promise<void> {
-    return this.#logged(
-      { label: `${daemon.name} is paused`, ...this.#effectsOfStopping(daemon) },
-      async () => {
-        daemon.freeze()
-        await meanwhile().finally(() => daemon.thaw())
-      },
-    )
+    return this.#logged(`${daemon.name} is paused`, async () => {
+      daemon.freeze()
+      await meanwhile().finally(() => daemon.thaw())
+    })
   }
 
   #kill(daemon: Daemon, meanwhile?: () => void, what = 'is killed'): Promise<void> {
-    return this.#logged({ label: `${daemon.name} ${what}`, ...this.#effectsOfStopping(daemon) }, async () => {
+    return this.#logged(`${daemon.name} ${what}`, async () => {
       await daemon.kill()
       meanwhile?.()
       await daemon.restart()
@@ -232,7 +219,7 @@ export class Nemesis {
   /** Objects that are overwritten meanwhile move to other shards. */
   #drain(shardId: string, meanwhile: () => Promise<unknown>): Promise<void> {
     const { cluster } = this.#faulty
-    return this.#logged({ label: `shard ${shardId} is disabled` }, async () => {
+    return this.#logged(`shard ${shardId} is disabled`, async () => {
       await cluster.admin('shard', 'disable', shardId)
       await meanwhile()
       await cluster.admin('shard', 'enable', shardId)
@@ -246,7 +233,7 @@ export class Nemesis {
     const shardId = String(2 + (this.#shardsAdded++ % 2))
     const label = `${this.bucket} gets shard ${shardId}, and coordinator ${id} cannot hear of it`
     const grow = () =>
-      this.#logged({ label, zookeeper: 'is unreachable' }, async () => {
+      this.#logged(label, async () => {
         await cluster.admin('bucket', 'grow', this.bucket, shardId)
         await passed(joinedMs)
         await this.#drain('1', () => passed(300))
@@ -276,9 +263,9 @@ export class Nemesis {
     const what = holdsWrite ? 'the write' : 'the result of the check'
     let held: Promise<void> | undefined
     const hold = () => {
-      const fault = { label: `${what} of ${value} is held`, nodes: [...stores.keys()], coordinator: id }
+      const label = `${what} of ${value} is held`
       const pause = () => this.#pause(this.#faulty.cluster.coordinator(id), compete)
-      held ??= this.#logged(fault, () =>
+      held ??= this.#logged(label, () =>
         cutDuring([...stores.values()], holdsWrite ? 'requests lost' : 'answers lost', pause),
       )
     }
@@ -442,24 +429,20 @@ export class Nemesis {
   /** ZooKeeper loses its data, and gets the configuration in which buckets had only shard 1. Later they get their shards again. */
   async #restoreOldModel(): Promise<void> {
     const { cluster, firstModelPath, buckets } = this.#faulty
-    const nodes = ['2', '3'].flatMap((shardId) => cluster.nodesOf(shardId))
     await this.#spreadObjects()
     // A sweep looks only at uploads that can no longer be open, and only after the replicator has compared the nodes again.
     const uploadsEnded = passed(limits.partUploadMs + limits.partsGraceMs)
-    await this.#logged(
-      { label: 'an old configuration is restored', nodes, zookeeper: 'loses its data' },
-      async () => {
-        await cluster.zookeeper(1).loseData()
-        await cluster.zookeeper(1).restart()
-        await cluster.admin('model', 'restore', firstModelPath, '--yes')
-        await Promise.all([passed(sessionEndMs), uploadsEnded, this.#faulty.untilCompared('1')])
-        await passed(2 * sweptMs)
-        for (let at = 0; at < this.#shardsAdded; at++)
-          await cluster.admin('bucket', 'grow', buckets[Math.floor(at / 2)] ?? '', String(2 + (at % 2)))
-        // A coordinator that shows a later change has read the restored configuration.
-        await this.#drain('3', () => this.#untilDisabledIsKnown())
-      },
-    )
+    await this.#logged('an old configuration is restored', async () => {
+      await cluster.zookeeper(1).loseData()
+      await cluster.zookeeper(1).restart()
+      await cluster.admin('model', 'restore', firstModelPath, '--yes')
+      await Promise.all([passed(sessionEndMs), uploadsEnded, this.#faulty.untilCompared('1')])
+      await passed(2 * sweptMs)
+      for (let at = 0; at < this.#shardsAdded; at++)
+        await cluster.admin('bucket', 'grow', buckets[Math.floor(at / 2)] ?? '', String(2 + (at % 2)))
+      // A coordinator that shows a later change has read the restored configuration.
+      await this.#drain('3', () => this.#untilDisabledIsKnown())
+    })
   }
 
   /** Completes uploads while shard 1 is disabled, so that some objects have only their parts there. */

@@ -143,8 +143,7 @@ export class VolumeWatch {
           )
           version = this.#noteObject({ key, value, version, details, source: source?.[0] })
         }
-        const taggedVersion = stored === version ? undefined : stored
-        this.replicas.push({ key, node, version, taggedVersion, value, fromMs, toMs: Infinity })
+        this.replicas.push({ key, node, version, value, fromMs, toMs: Infinity })
       }
       volume.offsetBytes += lengthBytes
       rest = rest.subarray(lengthBytes)

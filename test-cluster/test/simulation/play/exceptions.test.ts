@@ -92,6 +92,10 @@ test('each exception has a section in the manual', () => {
         replicas: replicas.with(-1, on(2, '30', 7)),
         faults: [outage({ nodes: [1, 2] })],
       },
+      'another copy of the write is reachable': {
+        replicas: [...replicas, on(4, '30', 7)],
+        faults: [outage({ nodes: [3] })],
+      },
       'the shard has returned': { faults: [outage({ nodes: [3, 4], endMs: 10 })] },
       'another coordinator is cut off': { faults: [outage({ nodes: [3, 4], coordinator: 2 })] },
     },

@@ -11,7 +11,7 @@ import {
 import type { SentReplica } from './site.js'
 
 /** A fault, as one coordinator sees it. */
-export interface Outage extends Pick<Fault, 'label' | 'startMs' | 'endMs'> {
+export interface Outage extends Fault {
   readonly coordinator?: number
   /** The nodes that it cannot reach. */
   readonly nodes?: readonly number[]
@@ -56,17 +56,22 @@ function overlooking(find: (operation: Operation, history: SimulatedHistory) => 
   }
 }
 
-/** An unacknowledged write has moved the object to a shard that the request cannot reach. The request sees the previous object. */
+/** An unacknowledged write has moved the object to another shard. The request reaches no copy of it, and sees the previous object. */
 function hiddenMoves(operation: Operation, history: SimulatedHistory): Value[] {
   const { expects, startMs, endMs } = operation
-  const { operations, replicas, shards } = history
+  const { operations, replicas } = history
   const unreachable = unreachableFor(operation, history)
-  const hiddenNodes = shards.filter((nodes) => nodes.every((node) => unreachable.includes(node))).flat()
-  if (expects === undefined || hiddenNodes.length === 0) return []
+  if (expects === undefined || unreachable.length === 0) return []
   const objects = replicas.filter(({ value, fromMs }) => value !== null && fromMs < endMs)
   const isAcknowledged = (value: Value) =>
     operations.some((each) => each.writes === value && isCertainBefore(each, startMs))
-  const moves = objects.filter(({ node, value }) => hiddenNodes.includes(node) && !isAcknowledged(value))
+  const isHidden = (version: string) =>
+    objects.every(
+      (each) => each.version !== version || each.fromMs > startMs || unreachable.includes(each.node),
+    )
+  const moves = objects.filter(
+    ({ node, value, version }) => unreachable.includes(node) && isHidden(version) && !isAcknowledged(value),
+  )
   const isRemoved = (old: SentReplica) =>
     replicas.some(
       ({ node, version, fromMs }) => node === old.node && version > old.version && fromMs < startMs,

@@ -205,7 +205,9 @@ export const timelines = {
       ...send(1, 'put', 50),
       fault('refuse', [...c1, ...c2], otherShards, 1_000, 1_000),
       ...send(1, anyRead(random), 1_500),
-      ...send(2, 'get', random.between(100, 900), 1_100),
+      // A coordinator that has seen the new version does not return the old one.
+      ...send(random.pick([1, 2]), 'get', random.between(810, 950)),
+      ...send(2, 'get', 1_100),
     ],
   },
   // A shard takes an upload, but its responses are lost. C2 reads and replaces the object before C1 turns to another shard.
@@ -248,7 +250,11 @@ export const timelines = {
       ...send(1, 'get', random.between(400, 650), 2_200),
       fault('refuse', c2, a, 450, 1_000),
       ...send(2, 'conditional put', 600),
-      ...(random.chance(0.6) ? after('write', 450, [fault('kill', c2, [], 0, 100)]) : []),
+      ...random.pick([
+        [],
+        after('write', 450, [fault('kill', c2, [], 0, 100)]),
+        after('arrival', 450, [fault('hang disk', b, [], 0, 200), fault('refuse', c1, b, 0, 500)]),
+      ]),
     ],
   },
 } satisfies Record<string, Timeline>
