@@ -9,7 +9,7 @@ import { bucket, token, user } from '../gateway/system.mjs'
 import { required } from '../lists.mjs'
 import { interleave, median, medianOf } from '../store/measure/interleave.mjs'
 import { syncDisks } from '../store/measure/memory.mjs'
-import { readCpu, readDeviceBytes } from '../store/measure/process-cpu.mjs'
+import { readCpu, readCpuByThread, readDeviceBytes } from '../store/measure/process-cpu.mjs'
 import { compare, cpu } from '../store/report/row.mjs'
 import { runProgram } from '../store/servers/child.mjs'
 import { programIn } from './backpack.mjs'
@@ -186,7 +186,13 @@ async function measureRun({ say, seconds: runSeconds }, contender, row, round) {
   if (row.operation === 'delete') await fill(contender, row, first, names)
   // What a rival has left unsynced would slow the syncs of the next contender.
   syncDisks()
-  const read = () => ({ ...readCpu(pids), writtenBytes: readDeviceBytes(pids, 'write_bytes') })
+  const read = () => ({
+    totalUs: readCpu(pids).totalUs,
+    // Without the main threads of its child processes.
+    mainThreadUs:
+      Object.entries(readCpuByThread(pids)).find(([name]) => name.endsWith(`/${pids[0]}`))?.[1] ?? 0,
+    writtenBytes: readDeviceBytes(pids, 'write_bytes'),
+  })
   const before = read()
   const done = await clients[row.client].run({ ...row, ...accessOf(contender), first, seconds })
   await untilQuiet(contender, role === 'ours' && row.stored === undefined ? indexDelayMs : 0)
