@@ -54,6 +54,8 @@ const batchNamesMax = 2_000
 const expiredBatchNamesMax = 1_000
 /** After a folder it is cheaper to read some names too many than to seek to the next one. */
 const batchNamesInFolders = 32
+/** While folders have at most so many names, the batches grow as they do without folders. */
+const smallFolderNamesMax = 8
 /** A shorter run of expired names is cheaper to skip than to remove. */
 const runNamesMin = 32
 
@@ -166,15 +168,18 @@ async function scan(
     const limit = Math.min(batchNames, visitor.wanted())
     const batch = await readBatch(source, { gte: space + next, lt, limit })
     let skipped: string | undefined
+    let visits = 0
     for (const { 0: key, 1: value } of batch) {
       if (skipped !== undefined && key.startsWith(skipped, 1)) continue
+      visits++
       const folder = delimiter === undefined ? undefined : folderOf(key.slice(1), prefix, delimiter)
       skipped = visitor.visit(key, verifiedEntry(key, value), folder) ? folder : undefined
       if (visitor.wanted() === 0) return
     }
     const lastKey = batch[limit - 1]?.[0]
     if (lastKey === undefined) return
-    batchNames = skipped === undefined ? Math.min(batchNamesMax, 4 * batchNames) : batchNamesInFolders
+    const mayGrow = skipped === undefined || visits * smallFolderNamesMax >= limit
+    batchNames = mayGrow ? Math.min(batchNamesMax, 4 * batchNames) : batchNamesInFolders
     next = skipped === undefined ? `${lastKey.slice(1)}\0` : behind(skipped)
   }
 }
