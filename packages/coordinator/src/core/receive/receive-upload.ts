@@ -58,7 +58,7 @@ export interface ArrivingBody {
 export interface UploadSender extends BodySender {
   /** Called when the first bytes of a large body have arrived, unless too many others are arriving. */
   readonly onArriving?: ((arriving: ArrivingBody) => void) | undefined
-  /** Whether receiveParts() computes `md5`. Default: no. */
+  /** Whether receiveParts() computes the `md5` of a body in a spool file, so that withMd5() need not read it. Default: no. */
   readonly needsMd5?: boolean | undefined
   /** receiveParts() calls it with the number of bytes so far. It throws to end the upload. */
   readonly checkSize?: ((sizeBytes: number) => void) | undefined
@@ -283,7 +283,9 @@ export class UploadReceiver {
         onArriving?.(arrivingIn(file, sizeBytes ?? 0))
       }
       if (memory === undefined) return
-      await file.append(memory.bytes())
+      const held = memory.bytes()
+      md5?.update(held)
+      await file.append(held)
       memory.release()
       memory = undefined
     }
@@ -304,9 +306,9 @@ export class UploadReceiver {
         if (receivedBytes > blobBytesMax) throw this.#tooLarge()
         checkSize?.(receivedBytes)
         sum = crc32(chunk, sum)
-        md5?.update(chunk)
         if (moving === undefined && memory?.tryAdd(chunk) === true) continue
         await (moving ??= moveToSpool())
+        md5?.update(chunk)
         await spool?.append(chunk)
       }
       clearTimeout(timer)
@@ -323,7 +325,13 @@ export class UploadReceiver {
     }
     const whole = spool
     const body = whole === undefined ? (memory?.bytes() ?? Buffer.alloc(0)) : () => whole.read()
-    return { sizeBytes: receivedBytes, body, checksum: formatChecksum(sum), md5: md5?.digest('hex'), release }
+    return {
+      sizeBytes: receivedBytes,
+      body,
+      checksum: formatChecksum(sum),
+      md5: whole && md5?.digest('hex'),
+      release,
+    }
   }
 
   /** For a body that is small, or of unknown size. */

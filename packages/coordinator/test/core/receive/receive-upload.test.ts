@@ -6,6 +6,7 @@ import type { ResendableBody } from '@backpack/store-client'
 import { ClusterError } from '@backpack/protocol'
 import { SpaceGuard } from '@backpack/system'
 import { BodyReader } from '@backpack/http-server'
+import { hash } from 'node:crypto'
 import { readdirSync, readlinkSync, statSync } from 'node:fs'
 import { createServer, type IncomingMessage, request as httpRequest } from 'node:http'
 import { Readable } from 'node:stream'
@@ -139,6 +140,18 @@ describe('a body above 1 MiB with its length', () => {
     const other = Readable.from([Buffer.alloc(body.length)])
     await expect(it.receiver.receiveStored(other, sums, true)).rejects.toMatchObject({ code: 'COPY_DAMAGED' })
     await expectNothingLeft(it)
+  })
+
+  test('has the right MD5 if it has moved to a file halfway', async () => {
+    const { receiver } = await rig({ quickBodyMs: 20 })
+    async function* pausing() {
+      yield body.subarray(0, 100_000)
+      await until(() => receiver.spoolFiles === 1, 'it has moved')
+      yield body.subarray(100_000)
+    }
+    const received = await receiver.receiveFrom(pausing(), body.length, true)
+    received.release()
+    expect(received.md5).toBe(hash('md5', body))
   })
 
   test('moves to a file when its client pauses', async () => {
