@@ -45,6 +45,36 @@ const revertedFixes: readonly SimulatedMutant[] = [
       },
     ],
   },
+  {
+    title: 'counts a sibling that was not read as a holder while a third copy is down',
+    edits: [
+      {
+        file: `${consistency}/find-name.ts`,
+        text: 'results.size < own.length ?',
+        replacement: 'results.size === 1 && own.length === shard.nodes.length ?',
+      },
+    ],
+  },
+  {
+    title: 'reveals a version that a conditional write has overtaken',
+    edits: [
+      {
+        file: `${consistency}/reveal-version.ts`,
+        text: 'present > version && isConditional(present)',
+        replacement: 'false',
+      },
+    ],
+  },
+  {
+    title: 'reveals a version at once before the first comparison',
+    edits: [
+      {
+        file: `${consistency}/find-name.ts`,
+        text: 'if (shard.nodes.length === 1) return undefined',
+        replacement: 'if (context.currentCopies.of(shard) === undefined) return undefined',
+      },
+    ],
+  },
 ]
 
 export const mutants: readonly SimulatedMutant[] = [...revertedFixes, ...ofHistories, ...ofPackages]

@@ -102,6 +102,23 @@ export const timelines = {
       ]
     },
   },
+  // C2 finds a failed write on the outdated A, and then loses ZooKeeper. A conditional write reaches only B, and A becomes current again.
+  'revelation during a join': {
+    shards: 1,
+    round: ({ a, b, replicators }, random) => [
+      fault('pause', replicators, [], 0, 900),
+      ...send(1, 'get', 0, 2_900),
+      fault('refuse', c1, b, 50, 300),
+      fault('refuse', c2, a, 50, 300),
+      ...send(1, 'put', 60),
+      ...after('arrival', 50, [fault('hang disk', a, [], 0, 150), ...send(2, 'put new', 5)]),
+      ...send(2, 'get', 600),
+      fault('refuse', c2, b, 650, 2_200),
+      fault('cut', c2, zookeeper, 640, random.between(1_200, 2_100)),
+      fault('refuse', c1, a, 650, 200),
+      ...send(1, 'conditional put', 700),
+    ],
+  },
   // A write has reached only A when C2 reads it. Then C2 loses A.
   'write in flight': {
     uncomparedShare: 0.2,
