@@ -6,7 +6,6 @@ import {
   copyAuditLog,
   ignoreUnreadable,
   machineRecordCodec,
-  raiseCopyRecord,
   readCluster,
   readCopyRecord,
   saveModel,
@@ -70,7 +69,6 @@ export async function becomeMember(
     await changeNode(target, treePaths.backups, backupRecordsCodec, (backups) =>
       backups?.map((backup) => ({ ...backup, machine: { id: machine.id, host: machine.host } })),
     ).catch(ignoreUnreadable)
-    await raiseCopyRecord(target)
     await copyAuditLog(source.tree, target)
     warnings.push(...(await retireModelCopies(source.tree, directory)))
     await saveModel(source.tree, join(directory, dataFiles.formerModel))

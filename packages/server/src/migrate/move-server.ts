@@ -10,6 +10,7 @@ import {
   migrateRecords,
   type ModelNodes,
   openTree,
+  raiseCopyRecord,
   readCluster,
   readModelNodes,
   RedisQueue,
@@ -74,6 +75,7 @@ export async function moveServer(
     target: target.tree,
     isMember: options.advertise !== undefined,
   })
+  await raiseCopyRecord(target.tree)
   await copyQueue(source.queue, target.queue, signal)
   if ([...(await readCluster(source.tree)).buckets.values()].some(({ events }) => events !== undefined)) {
     await using from = await source.queue.openEvents()

@@ -4,6 +4,7 @@ import {
   LocalQueue,
   openTree,
   readCluster,
+  readCopyRecord,
   RedisQueue,
   setRetention,
   type Task,
@@ -84,6 +85,7 @@ test('the model and the whole queue move, also when the first attempt fails at i
   expect(model.servers.get('1')).toMatchObject({ url: 'http://127.0.0.1:10002', localDirectory: undefined })
   expect(model.retention).toMatchObject({ keepDeletedMs: 60_000 })
   expect(await tree.get('/migration')).toBeUndefined()
+  expect((await readCopyRecord(tree)).format).toBe(2)
   await using queue = target.openQueue()
   const { total, needsRepair } = await queue.figures()
   expect([total, Object.keys(needsRepair)]).toEqual([1_200, ['1']])
