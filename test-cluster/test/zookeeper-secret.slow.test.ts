@@ -96,6 +96,25 @@ test('every program says what to do without the right secret, and shows no secre
   })
 })
 
+test('a restored configuration is restricted at once if a store accepts the secret', async () => {
+  const { cluster } = await startStores()
+  const file = join(temporaryDirectory(), 'model.json')
+  const run = (words: string[], root: string, BACKPACK_CLUSTER_SECRET?: string) =>
+    runHosted('backpack-cluster', [...words, '--zookeeper', cluster.zookeeper, '--root', root], {
+      env: BACKPACK_CLUSTER_SECRET === undefined ? {} : { BACKPACK_CLUSTER_SECRET },
+    })
+  await run(['model', 'save', file], cluster.root)
+  const restore = async (root: string, clusterSecret: string) => {
+    const { code, stderr } = await run(['model', 'restore', file, '--yes'], root, clusterSecret)
+    const isOpen = (await run(['server', 'list'], root)).code === 0
+    return { code, isOpen, warns: stderr.includes('ZooKeeper admits everybody') }
+  }
+  expect(await restore('/right', secret)).toEqual({ code: 0, isOpen: false, warns: false })
+  expect(await restore('/wrong', next)).toEqual({ code: 0, isOpen: true, warns: true })
+  // An existing cluster may be another one, whose daemons lack the secret.
+  expect(await restore('/wrong', secret)).toEqual({ code: 0, isOpen: true, warns: true })
+})
+
 test('the secret is rotated as the manual says', async () => {
   const { admitted, restartStores, startCoordinator } = await startStores()
   const [one, two] = [await startCoordinator(secret), await startCoordinator(secret)]

@@ -4,11 +4,16 @@ import {
   restoreModel,
   saveModel,
   addressListSchema,
+  type ClusterTree,
   initCluster,
+  loadModel,
   readCluster,
   setQueue,
+  treePaths,
 } from '@backpack/cluster-model'
 import { parseArguments, pathArgument, printJson, printLine } from '@backpack/command-line'
+import { urlOf } from '@backpack/protocol'
+import { isSecretAccepted } from '@backpack/store-client'
 import { clusterSecretOf, clusterShape } from '../cluster-options.js'
 import { placeOfFault, problemsOfJson } from '../json-problems.js'
 import { editShape, runEdits } from '../run-edit.js'
@@ -36,6 +41,7 @@ export async function runModelRestore(given: unknown, signal: AbortSignal): Prom
   const clusterSecret = await clusterSecretOf(args)
   return runEdits(args, signal, [
     async (tree, options) => {
+      if (!args.dryRun) await restrictNewRoot(tree, path)
       const restored = await restoreModel(tree, path, { ...options, checkJson })
       const ofAcls = (restored.access ?? []).flatMap(({ bucket, opens }) =>
         bucket === undefined ? [] : warnOfLaterAcls(bucket, opens),
@@ -52,9 +58,19 @@ export async function runModelRestore(given: unknown, signal: AbortSignal): Prom
         warnings.push(
           `Shard ${unlistedShards.join(',')} did not list its names. Check later with "bucket namespaces" that all photos belong to a bucket`,
         )
+      if (await tree.access?.isOpen())
+        warnings.push('ZooKeeper admits everybody until a machine or daemon starts with the cluster secret')
       return { ...report, warnings: [...report.warnings, ...warnings] }
     },
   ])
+}
+
+/** The file has the secret keys. A wrong secret, or the root of another cluster, must lock nobody out. */
+async function restrictNewRoot(tree: ClusterTree, path: string): Promise<void> {
+  const { access } = tree
+  if (access === undefined || !(await access.isOpen()) || (await tree.get(treePaths.serversMap))) return
+  const stores = [...loadModel(path, checkJson).servers].map(([id, address]) => ({ id, url: urlOf(address) }))
+  if (await isSecretAccepted(stores, access.secret).catch(() => false)) await access.restrict()
 }
 
 function checkJson(text: string): string[] {
