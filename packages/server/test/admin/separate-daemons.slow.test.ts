@@ -4,6 +4,7 @@
 import { addBucket } from '@backpack/cluster-model'
 import { codeOf } from '@backpack/protocol'
 import { LocalCluster } from '@backpack/test-cluster/local-cluster'
+import { freePort } from '@backpack/test-cluster/servers/free-port'
 import { sharedServers } from '@backpack/test-cluster/shared-servers'
 import { coordinate, patientLimits } from '@backpack/test-cluster/small-cluster'
 import { until } from '@backpack/test-cluster/until'
@@ -72,6 +73,10 @@ test('an outdated store does not serve until the current one has returned', asyn
     .toContain('run `backpack-cluster server promote`')
   const dropped = await run('shard', 'add', '1', '1', '1gb', '--update')
   expect([dropped.code, dropped.stderr]).toEqual([1, expect.stringContaining('have missed writes')])
+  const replace = ['server', 'replace', '2', `http://127.0.0.1:${await freePort()}`]
+  const replaced = await run(...replace)
+  expect([replaced.code, replaced.stderr]).toEqual([1, expect.stringContaining('have missed writes')])
+  expect((await run(...replace, '--force', '--dry-run')).code).toBe(0)
 
   await cluster.store('2').restart()
   await settle()

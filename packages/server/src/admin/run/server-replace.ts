@@ -18,6 +18,7 @@ import { whyAbsent } from '../../disks/inspect-disk.js'
 import { readEpochRecord } from '../../takeover/server-identity.js'
 import { expectEmptyStore } from '../disks/expect-empty-store.js'
 import { planReplacement } from '../disks/plan-replacement.js'
+import { refuseOnlyOutdated } from '../disks/refuse-only-outdated.js'
 import { findLoss, findTrashLoss, warnOfTrash } from '../disks/what-only-disk-has.js'
 import {
   type ForcingArguments,
@@ -140,7 +141,8 @@ async function replace(
   { id, url, args }: { readonly id: string; readonly url: string; readonly args: ForcingArguments },
   options: EditOptions & { readonly signal: AbortSignal; readonly clusterSecret: Secret | undefined },
 ): Promise<EditReport> {
-  const { setup, servers, shards, retention, dataDirectory = '.' } = await readCluster(tree)
+  const model = await readCluster(tree)
+  const { setup, servers, shards, retention, dataDirectory = '.' } = model
   // Errors in the request itself are reported before any store is queried.
   const planned = await replaceServer(tree, { id, url }, { dryRun: true })
   const old = servers.get(id)
@@ -170,6 +172,9 @@ async function replace(
       `The store at ${url} is not empty: its photos will be copied to the other servers of the shard`,
     )
   }
+  const isSameDisk = typeof newResponse === 'object' && newResponse.node === id
+  if (shard !== undefined && planned.changed && !isSameDisk && !args.force)
+    await refuseOnlyOutdated(tree, model, { shard, stays: (node) => node.id !== id, canForce: true })
   const isWorkingDisk =
     old?.localDirectory !== undefined && (await findWorkingStores([old], dataDirectory)).length > 0
   if (shard !== undefined && (isWorkingDisk || oldResponse !== 'silent')) {

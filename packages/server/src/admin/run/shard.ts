@@ -1,24 +1,15 @@
 import {
   addShard,
-  awaitedSiblingsOf,
-  type ClusterSnapshot,
   type ClusterTree,
-  copyEntryOf,
   type EditOptions,
-  hasMissedWrites,
-  programFor,
   readCluster,
-  readLatestCopyRecord,
   resizeShard,
-  type ServerNode,
   setMaxAge,
   setShardWritable,
   type Shard,
-  shardCopiesOf,
 } from '@backpack/cluster-model'
 import {
   capacityArgument,
-  CliError,
   durationArgument,
   formatTable,
   parseArguments,
@@ -30,6 +21,7 @@ import { countOf, formatBytes } from '@backpack/system'
 import { dirname } from 'node:path'
 import * as z from 'zod'
 import { clusterAddress, clusterShape } from '../cluster-options.js'
+import { refuseOnlyOutdated } from '../disks/refuse-only-outdated.js'
 import { editShape, runEdits } from '../run-edit.js'
 import { readConfiguration } from '../with-server.js'
 
@@ -50,7 +42,9 @@ export function runShardAdd(given: unknown, signal: AbortSignal): Promise<number
   const add = async (tree: ClusterTree, options: EditOptions) => {
     const address = clusterAddress(args)
     const before = await readCluster(tree)
-    if (update) await refuseOnlyOutdated(tree, before, request)
+    const shard = before.shards.get(id)
+    if (update && shard !== undefined)
+      await refuseOnlyOutdated(tree, before, { shard, stays: (node) => nodes.includes(node.id) })
     const report = await addShard(tree, request, options)
     if (!('file' in address) || before.setup === 'daemons') return report
     const { warnOfShard } = await import('../disks/warn-of-shard.js')
@@ -58,28 +52,6 @@ export function runShardAdd(given: unknown, signal: AbortSignal): Promise<number
     return { ...report, warnings: [...report.warnings, ...warnings] }
   }
   return runEdits(args, signal, [add])
-}
-
-/** Without its last current node, the record of a shard begins again, and an outdated node would serve. */
-async function refuseOnlyOutdated(
-  tree: ClusterTree,
-  model: ClusterSnapshot,
-  { id, nodes }: { readonly id: string; readonly nodes: readonly string[] },
-): Promise<void> {
-  const shard = model.shards.get(id)
-  if (shard === undefined) return
-  const record = await readLatestCopyRecord(tree)
-  const kept = shard.nodes.filter((node) => nodes.includes(node.id))
-  const isOutdated = (node: ServerNode) => hasMissedWrites(record, shard, node)
-  const isCurrent = (node: ServerNode) => copyEntryOf(record, shard, node)?.state === 'current'
-  const lacksWrites =
-    shardCopiesOf(record, shard) === undefined
-      ? awaitedSiblingsOf(record, shard, kept).length > 0
-      : kept.some(isOutdated) && !kept.some(isCurrent)
-  if (!lacksWrites) return
-  throw new CliError(`The nodes that would stay in shard ${id} have missed writes.`, {
-    advice: `Wait for \`${programFor(model)} repair --watch\`. If the current copy is lost, give up those writes with \`backpack-cluster server promote\`.`,
-  })
 }
 
 const writableSchema = z.object({ ids: z.array(z.string()), ...editShape })

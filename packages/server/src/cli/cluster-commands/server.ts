@@ -56,7 +56,13 @@ const replaceCommand: Command = {
         'The URL of the new store, such as http://three:10001, or an empty directory to replace a disk of `backpack start`',
     },
   },
-  options: leavingOptions,
+  options: {
+    ...leavingOptions,
+    force: {
+      ...leavingOptions.force,
+      describe: 'Give up the writes and the restorable photos that only this server has',
+    },
+  },
   examples: [
     ['$0 server replace 4 http://three:10004', 'Replace a server whose disk or machine has failed'],
     ['$0 server replace 2 /mnt/new', 'Replace a failed disk of `backpack start`'],
