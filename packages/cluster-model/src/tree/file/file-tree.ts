@@ -12,7 +12,6 @@ import {
   HangGuard,
   isDiskFull,
   privateDirectoryMode,
-  sleep,
 } from '@backpack/system'
 import type { ClusterTree, LogSegments, TreeNode, TreeState } from '../cluster-tree.js'
 import { type FileLock, takeFileLock } from './file-lock.js'
@@ -32,20 +31,14 @@ import { inFormerFormat } from './former-format.js'
 import { TreeProcesses } from './tree-processes.js'
 import { checkData, checkPath, operationMs, treeErrors } from '../tree-rules.js'
 import { removeOwn } from '../write-node.js'
+import { WriteFiles } from './write-files.js'
 
 /** How soon changes by other processes are noticed. */
 const pollMs = 200
 /** How many changes of this tree may wait. */
 const changesMax = 1_000
-/**
- * A commit costs the same for one change as for hundreds. So while the tree holds this many locks, as during a rewind, each
- * commit first waits until no more changes arrive.
- */
-const busyLocksMin = 64
-const lingerMs = 3
-const lingerMsMax = 50
-/** A busy tree is read thousands of times a second, and then checks only this often whether other processes are alive. */
-const aliveMs = 100
+/** How soon a waiting write notices that another process has released its lock. */
+const lockPollMs = 10
 
 type ChangeOutcome = { readonly result: unknown } | { readonly error: unknown }
 
@@ -60,6 +53,7 @@ export class FileTree implements ClusterTree {
   readonly auditSegments?: LogSegments | undefined
   readonly #file: TreeFile
   readonly #processes: TreeProcesses
+  readonly #writes: WriteFiles
   readonly #ballast: Ballast | undefined
   readonly #listeners = new TreeListeners()
   readonly #refreshes = new SerialReads(() => this.#refresh())
@@ -70,7 +64,8 @@ export class FileTree implements ClusterTree {
   #state: TreeState = 'connected'
   /** The identity that owns this tree's ephemeral nodes. */
   #owner: string | undefined
-  #alive = { owners: new Set<string>(), untilMs: 0 }
+  /** How many other processes had ephemeral nodes at the last read. */
+  #otherCount = 0
   #timer: NodeJS.Timeout | undefined
   readonly #changes = new HangGuard({
     callsMax: 1,
@@ -85,6 +80,7 @@ export class FileTree implements ClusterTree {
     this.#ballast = ballast
     this.#file = new TreeFile(path)
     this.#processes = new TreeProcesses(path, () => this.#loseOwner())
+    this.#writes = new WriteFiles({ processes: this.#processes, ballast, owner: () => this.#ownIdentity() })
   }
 
   /** The JSON file. */
@@ -120,7 +116,7 @@ export class FileTree implements ClusterTree {
   }
 
   async get(path: string): Promise<TreeNode | undefined> {
-    checkPath(path)
+    if (this.#isBeside(path)) return this.#writes.get(path)
     const node = (await this.#read()).nodes.get(path)
     if (node === undefined) return undefined
     const { data, version, owner } = node
@@ -131,15 +127,19 @@ export class FileTree implements ClusterTree {
   }
 
   async set(path: string, data: Buffer, version: number): Promise<number> {
-    checkPath(path)
+    if (this.#isBeside(path)) return this.#writes.set(path)
     checkData(path, data)
     const copy = this.#copyOf(path, data)
     return this.#change((draft) => draft.set(path, { data: copy, version }))
   }
 
   async create(path: string, data: Buffer, options: { readonly ephemeral?: boolean } = {}): Promise<void> {
-    checkPath(path)
     checkData(path, data)
+    if (this.#isBeside(path)) {
+      const hasFolder = ({ nodes }: TreeContent) => nodes.has(path.slice(0, path.lastIndexOf('/')))
+      if (!hasFolder(this.#view) && !hasFolder(await this.#read())) throw treeErrors.missing(path)
+      return this.#writes.create(path, data)
+    }
     const copy = this.#copyOf(path, data)
     if (options.ephemeral !== true)
       return this.#change((draft) => draft.create(path, { data: copy, owner: undefined }))
@@ -150,18 +150,28 @@ export class FileTree implements ClusterTree {
   }
 
   async remove(path: string, version?: number): Promise<void> {
-    checkPath(path)
-    return this.#change((draft) => draft.remove(path, version))
+    if (!this.#isBeside(path)) return this.#change((draft) => draft.remove(path, version))
+    await this.#writes.remove(path, version)
+    this.#listeners.call('node', path)
   }
 
   async children(path: string): Promise<string[] | undefined> {
     checkPath(path)
-    return childrenOf(await this.#read(), path)
+    this.#throwIfClosed()
+    const beside = this.#writes.children(path)
+    if (beside === undefined) return childrenOf(await this.#read(), path)
+    const inFile = childrenOf(this.#view, path)
+    return beside.length === 0 ? inFile : [...new Set([...beside, ...(inFile ?? [])])].sort()
   }
 
   watchNode(path: string, changed: () => void): () => void {
     checkPath(path)
-    return this.#listeners.add('node', path, changed)
+    const stop = this.#listeners.add('node', path, changed)
+    const timer = WriteFiles.covers(path) ? setInterval(changed, lockPollMs).unref() : undefined
+    return () => {
+      clearInterval(timer)
+      stop()
+    }
   }
 
   watchChildren(path: string, changed: () => void): () => void {
@@ -180,6 +190,23 @@ export class FileTree implements ClusterTree {
 
   async [Symbol.asyncDispose](): Promise<void> {
     await this.close()
+  }
+
+  /** A file of 1.x can still have an intent in it. Throws TypeError for an invalid path, and TREE_CLOSED. */
+  #isBeside(path: string): boolean {
+    checkPath(path)
+    this.#throwIfClosed()
+    return WriteFiles.covers(path) && !this.#view.nodes.has(path)
+  }
+
+  async #ownIdentity(): Promise<string> {
+    // A change that can be undone gives the tree an owner.
+    while (this.#owner === undefined)
+      await this.#change(
+        () => undefined,
+        async () => undefined,
+      )
+    return this.#owner
   }
 
   #copyOf(path: string, data: Buffer): Buffer {
@@ -206,7 +233,7 @@ export class FileTree implements ClusterTree {
 
   /** A refresh checks whether each other process is alive. With N others, only every Nth poll of an unchanged file does so. */
   async #poll(): Promise<void> {
-    const isDue = ++this.#pollsSinceRefresh >= this.#alive.owners.size
+    const isDue = ++this.#pollsSinceRefresh >= this.#otherCount
     if (isDue || !this.#isUnchanged()) await this.#refreshes.next()
   }
 
@@ -260,16 +287,13 @@ export class FileTree implements ClusterTree {
   }
 
   #visible(content: TreeContent): TreeContent {
-    return withoutOwners(content, (owner) => owner !== this.#owner && this.#isGone(owner))
-  }
-
-  #isGone(owner: string): boolean {
-    const nowMs = performance.now()
-    if (nowMs > this.#alive.untilMs) this.#alive = { owners: new Set(), untilMs: nowMs + aliveMs }
-    if (this.#alive.owners.has(owner) && this.#isBusy) return false
-    const isGone = !this.#processes.isAlive(owner)
-    if (!isGone) this.#alive.owners.add(owner)
-    return isGone
+    const alive = new Set<string>()
+    const visible = withoutOwners(content, (owner) => {
+      if (owner !== this.#owner && this.#processes.isAlive(owner)) alive.add(owner)
+      return owner !== this.#owner && !alive.has(owner)
+    })
+    this.#otherCount = alive.size
+    return visible
   }
 
   /**
@@ -308,7 +332,6 @@ export class FileTree implements ClusterTree {
 
   /** Gives all waiting changes an outcome. It throws only if the file is unchanged, and they can be tried again. */
   async #commitWaiting(deadlineMs: number): Promise<void> {
-    if (this.#isBusy) await this.#linger()
     const lock = await takeFileLock(this.#processes, deadlineMs)
     this.#changes.noteProgress()
     try {
@@ -340,24 +363,11 @@ export class FileTree implements ClusterTree {
     }
   }
 
-  async #linger(): Promise<void> {
-    const untilMs = performance.now() + lingerMsMax
-    for (let count = 0; this.#waiting.size > count && performance.now() < untilMs;) {
-      count = this.#waiting.size
-      await sleep(lingerMs)
-    }
-  }
-
-  get #isBusy(): boolean {
-    let locks = 0
-    for (const { owner } of this.#view.nodes.values()) if (owner !== undefined) locks++
-    return locks >= busyLocksMin
-  }
-
   async #replace(content: TreeContent, lock: FileLock): Promise<void> {
     await this.#file.replace(content, lock)
     try {
       await this.#processes.sweep(lock.names)
+      await this.#writes.sweep(lock.names)
     } catch (error) {
       // The change is made, and must not be repeated with more room.
       if (!isDiskFull(error)) throw error

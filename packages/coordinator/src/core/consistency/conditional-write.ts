@@ -19,7 +19,7 @@ import { versionIn } from './name-query.js'
 import type { WriteIntent } from './intent-reader.js'
 import { lockName } from './name-lock.js'
 import { isRejectedEverywhere, writeConflict } from './write-conflict.js'
-import { isSettled, NameIntents, versionsInShard } from './write-intents.js'
+import { isSettled, NameIntents, unrecorded, versionsInShard } from './write-intents.js'
 
 /** What attempt() lets its caller send. */
 export interface WritePlan {
@@ -160,7 +160,13 @@ export class ConditionalWrite {
     const version =
       this.#options.chooseVersion?.(this.#seen, known.slice(1)) ??
       asConditional(await this.#scope.context.versions.next(known.sort().at(-1)))
-    const intent = await this.#intents.add({ version, expected: this.#seen, shardId: shard.id })
+    // The only node of a bucket sees every write, and decides between them. But it would take two with the same chosen version for one.
+    const isDecidedByNode =
+      this.#options.chooseVersion === undefined &&
+      bucketOf(this.#scope).shards.length === 1 &&
+      shard.nodes.length === 1
+    const planned = { version, expected: this.#seen, shardId: shard.id }
+    const intent = isDecidedByNode ? { ...planned, path: unrecorded } : await this.#intents.add(planned)
     try {
       await this.#requireLock()
     } catch (error) {

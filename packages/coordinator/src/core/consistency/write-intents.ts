@@ -17,6 +17,9 @@ import { versionIn } from './name-query.js'
 const folderCount = 16
 const dataSchema = z.object({ format: z.literal(1), bucket: z.string(), name: z.string() })
 
+/** The path of an intent that needs no znode. */
+export const unrecorded = ''
+
 /** The intents of one stored name. Every method throws TREE_AWAY. */
 export class NameIntents {
   readonly #scope: ConsistencyScope
@@ -66,11 +69,12 @@ export class NameIntents {
 
   /** Raises the version of the znode to 1. Unlike a read, a write passes through ZooKeeper's leader, so the reads that follow it are up to date. */
   async confirm({ path }: WriteIntent): Promise<void> {
-    await this.#scope.context.tree.set(path, this.#data, 0).catch(ignoreMissing)
+    if (path !== unrecorded) await this.#scope.context.tree.set(path, this.#data, 0).catch(ignoreMissing)
   }
 
   async remove(intents: readonly WriteIntent[]): Promise<void> {
-    await Promise.all(intents.map(({ path }) => this.#scope.context.tree.remove(path).catch(ignoreMissing)))
+    const paths = intents.flatMap(({ path }) => (path === unrecorded ? [] : path))
+    await Promise.all(paths.map((path) => this.#scope.context.tree.remove(path).catch(ignoreMissing)))
   }
 
   /**
