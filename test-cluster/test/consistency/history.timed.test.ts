@@ -30,5 +30,6 @@ test('every key of a bucket is linearizable under faults, and listings equal rea
     console.log(`${done + faults.length} faults, ${violations.length} violations`, total)
   }
   expect(violations.length, `Seed ${random.seed}\n${violations.slice(0, 5).join('\n\n')}\n`).toBe(0)
+  expect(total.exemptObjects).toBe(0)
   expect(total.completed).toBeGreaterThanOrEqual(count * operationsPerFault)
 })

@@ -66,6 +66,16 @@ const revertedFixes: readonly SimulatedMutant[] = [
     ],
   },
   {
+    title: 'reveals a version from a node that has become current since it responded',
+    edits: [
+      {
+        file: `${consistency}/reveal-version.ts`,
+        text: 'statesIn(currentCopies.record) !== statesIn(before)',
+        replacement: 'false',
+      },
+    ],
+  },
+  {
     title: 'reveals a version at once before the first comparison',
     edits: [
       {

@@ -81,16 +81,31 @@ export function planJoined(
   return stores
 }
 
-/** These stores were wiped or restored. A comparison with a current one that is still running proves nothing any more. */
-export function planLost({ stores }: CopyRecord, nodeIds: readonly string[]): CopyEntries {
+/**
+ * These stores were wiped or restored. A comparison with a current one that is still running proves nothing any more. A store that has
+ * missed writes which only they had becomes outdated, so that its shard waits for the owner even before the first comparison. With
+ * `isReplaced`, the owner has given those writes up already.
+ */
+export function planLost(
+  { stores, revision }: CopyRecord,
+  nodeIds: readonly string[],
+  { isReplaced = false } = {},
+): CopyEntries {
   const reduced = nodeIds.flatMap((id) => (stores[id]?.state === 'current' ? stores[id].shard : []))
+  const hasCurrent = (shard: string) =>
+    Object.values(stores).some((each) => each.shard === shard && each.state === 'current')
+  const changed = (entry: CopyEntry): CopyEntry => {
+    const { joining: _, lacksWritesOf, ...stopped } = entry
+    if (
+      !isReplaced &&
+      lacksWritesOf?.every((id) => nodeIds.includes(id)) === true &&
+      !hasCurrent(entry.shard)
+    )
+      return { ...stopped, state: 'outdated', revision: revision + 1 }
+    return reduced.includes(entry.shard) ? stopped : entry
+  }
   const kept = Object.entries(stores).filter(([id]) => !nodeIds.includes(id))
-  return Object.fromEntries(
-    kept.map(([id, entry]) => {
-      const { joining: _, ...stopped } = entry
-      return [id, reduced.includes(entry.shard) ? stopped : entry]
-    }),
-  )
+  return Object.fromEntries(kept.map(([id, entry]) => [id, changed(entry)]))
 }
 
 /** The last current store of the shard is back with all that it had, after an older disk was in its place. */

@@ -16,7 +16,11 @@ const pathOf = (nodeId: string) => `${treePaths.lineage}/${nodeId}`
 export class EpochRecords {
   readonly #tree: ClusterTree
 
-  constructor(tree: ClusterTree) {
+  readonly #noteQueue: () => Promise<void>
+
+  /** `noteQueue` records the misses that only the queue knows of, if the shard was never compared. */
+  constructor(tree: ClusterTree, noteQueue: () => Promise<void> = async () => undefined) {
+    this.#noteQueue = noteQueue
     this.#tree = tree
   }
 
@@ -25,9 +29,10 @@ export class EpochRecords {
     return readIfValid(this.#tree, pathOf(nodeId), epochRecordCodec)
   }
 
-  /** Resolves when no coordinator takes the node for current any more. Throws the errors of the tree. */
-  async noteLost(nodeId: string): Promise<void> {
-    await reduceCopyRecord(this.#tree, (copies) => planLost(copies, [nodeId]))
+  /** Resolves when no coordinator takes the node for current any more. Throws the errors of the tree and the queue. */
+  async noteLost(nodeId: string, { isReplaced = false } = {}): Promise<void> {
+    if (!isReplaced) await this.#noteQueue()
+    await reduceCopyRecord(this.#tree, (copies) => planLost(copies, [nodeId], { isReplaced }))
   }
 
   /** Whether the owner has made the node current. Throws the errors of the tree. */

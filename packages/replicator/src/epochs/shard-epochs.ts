@@ -297,7 +297,7 @@ export class ShardEpochs {
     try {
       if (known.judged === undefined) known.record = await this.#context.records.read(id)
       if (known.judged?.run !== report.run && (judge() ?? 'new') !== 'new')
-        await this.#context.records.noteLost(id)
+        await this.#context.records.noteLost(id, { isReplaced: known.record?.isReplaced === true })
     } catch {
       // Without the tree nobody leads a shard. This is retried with the next report.
       return

@@ -4,10 +4,13 @@ import type { Jobs, PeriodicJob } from '@backpack/system'
 import {
   keepNode,
   markIncomplete,
+  noteQueuedMisses,
+  readCopyRecord,
   readIncomplete,
   type ReplicationQueue,
   type ServerNode,
   type Shard,
+  shardCopiesOf,
   treePaths,
 } from '@backpack/cluster-model'
 import { codeOf } from '@backpack/protocol'
@@ -45,7 +48,7 @@ export type RepairLoopLimits = { readonly [Limit in keyof typeof repairLoopLimit
 
 export interface RepairLoopOptions extends Omit<RepairRunnerOptions, 'queue' | 'limits'> {
   readonly jobs: Jobs
-  readonly queue: Pick<ReplicationQueue, 'figures' | 'beginRepair' | 'endRepair'>
+  readonly queue: Pick<ReplicationQueue, 'figures' | 'parked' | 'beginRepair' | 'endRepair'>
   /**
    * Must be above 0. Each round comes up to a tenth earlier or later. The first one comes at a random time within this period.
    */
@@ -242,13 +245,21 @@ export class RepairLoop {
   }
 
   #watchEpochs(shardId: string): ShardEpochs {
-    const { tree, watch, nodes, copyTask, log, jobs } = this.#options
+    const { tree, watch, nodes, queue, copyTask, log, jobs } = this.#options
     return new ShardEpochs(shardId, {
       nodes,
       copyTask,
       log,
       jobs,
-      records: new EpochRecords(tree),
+      records: new EpochRecords(tree, async () => {
+        const shard = watch.snapshot.shards.get(shardId)
+        if (
+          shard !== undefined &&
+          shard.nodes.length > 1 &&
+          shardCopiesOf(await readCopyRecord(tree), shard) === undefined
+        )
+          await noteQueuedMisses(tree, queue, { shards: new Map([[shardId, shard]]) })
+      }),
       shardOf: (nodeId) =>
         [...watch.snapshot.shards.values()].find((shard) => shard.nodes.some(({ id }) => id === nodeId))?.id,
       onBack: () => {

@@ -155,7 +155,7 @@ const ofCurrentCopies: readonly Mutant[] = [
     edits: [
       {
         file: 'coordinator/src/core/consistency/reveal-version.ts',
-        text: 'await currentCopies.recordRevealed(shard, [...listed, ...absent.filter(hasAll)])',
+        text: 'await record(context, shard, [...listed, ...absent.filter(hasAll)], before)',
         replacement: '',
       },
     ],

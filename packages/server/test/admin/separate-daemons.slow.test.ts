@@ -1,7 +1,7 @@
 // Two stores of separate daemons fail in turn. See docs/design/protocol.md#current-copies.
 // @module-tag redis
 // @module-tag zookeeper
-import { addBucket } from '@backpack/cluster-model'
+import { addBucket, treePaths } from '@backpack/cluster-model'
 import { codeOf } from '@backpack/protocol'
 import { LocalCluster } from '@backpack/test-cluster/local-cluster'
 import { freePort } from '@backpack/test-cluster/servers/free-port'
@@ -38,6 +38,7 @@ async function start() {
     cluster,
     photos,
     replicator,
+    replicate,
     settle,
     run: (...args: string[]) =>
       backpackCluster([...args, '--zookeeper', servers.zooKeeper.connectString, '--root', root]),
@@ -112,4 +113,16 @@ test('a store that was wiped does not serve alone, although no replicator has no
   await cluster.store('2').stop()
   await cluster.store('1').restartEmpty()
   expect(await read()).toEqual(refused)
+})
+
+test('after an upgrade, a store with queued copies does not serve beside a sibling that has lost them', async () => {
+  const { cluster, replicator, replicate, read, run } = await failInTurn()
+  await replicator.close()
+  // Separate daemons of 1.x leave only their epochs and their queue.
+  await cluster.tree.remove(treePaths.currentCopies)
+  await cluster.store('2').restartEmpty()
+  await replicate()
+  await expect.poll(read).toEqual(refused)
+  expect((await run('server', 'promote', '--yes')).code).toBe(0)
+  expect(await read()).toEqual(['old', 'old', 'missing'])
 })

@@ -70,12 +70,12 @@ export function describeLag(
   record: CopyRecord,
   { shard, node }: { readonly shard: Shard; readonly node: ServerNode },
 ): string {
-  const { sinceMs, isUnmerged, lacksWritesOf } = copyEntryOf(record, shard, node) ?? {}
+  const { sinceMs, isUnmerged } = copyEntryOf(record, shard, node) ?? {}
   const name = nameOfStore(model, 'Node', node.id)
   if (sinceMs === undefined)
-    return lacksWritesOf === undefined
-      ? `${name} has not been compared with a current copy`
-      : `${name} has missed writes`
+    return hasMissedWrites(record, shard, node)
+      ? `${name} has missed writes`
+      : `${name} has not been compared with a current copy`
   return isUnmerged
     ? `${name} is unmerged after a promotion, so it may have writes that no other copy has`
     : `${name} has missed writes since ${formatTime(sinceMs)}`

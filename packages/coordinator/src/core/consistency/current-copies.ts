@@ -27,6 +27,7 @@ import {
 } from '@backpack/cluster-model'
 import { ClusterError, codeOf, namespaceInPath } from '@backpack/protocol'
 import { type PeriodicJob, sleep, SuspendedTime } from '@backpack/system'
+import { isDeepStrictEqual } from 'node:util'
 import type { ClusterContext } from '../cluster-context.js'
 import type { ModelVersion } from './model-version.js'
 import { noCurrentCopy, planOutage } from './plan-outage.js'
@@ -61,14 +62,13 @@ export class CurrentCopies {
   /** As of the lease. */
   #incompleteShards: ReadonlySet<string> = new Set()
   #isReadDue = false
-  /** One server does that at its start, because its workers have no queue. */
-  #hasNotedQueue: boolean
+  /** The record as it was when the queue was last read. It may have begun again since. */
+  #notedQueueIn: CopyRecord | undefined
 
   private constructor(context: CopiesContext) {
     const { tree, watch, jobs } = context
     this.#context = context
     this.#leaseMs = copyLeaseMsOf(tree)
-    this.#hasNotedQueue = watch.snapshot.setup === 'server'
     this.#job = jobs.start({
       name: 'current-copies',
       failure: 'the record of current copies cannot be read',
@@ -245,10 +245,11 @@ export class CurrentCopies {
   }
 
   async #noteQueue(): Promise<void> {
-    if (this.#hasNotedQueue) return
     const { tree, queue, watch } = this.#context
+    // One server does this at its start, because its workers have no queue.
+    if (this.#notedQueueIn === this.#record || watch.snapshot.setup === 'server') return
     await this.#share('queue', () => this.#adopt(() => noteQueuedMisses(tree, queue, watch.snapshot)))
-    this.#hasNotedQueue = true
+    this.#notedQueueIn = this.#record
   }
 
   async #renew(): Promise<void> {
@@ -277,7 +278,7 @@ export class CurrentCopies {
     this.#modelVersion = Math.max(this.#modelVersion, modelVersion)
     // Concurrent reads can end in any order. Otherwise a lower revision means that the record has begun again.
     const isOvertaken = record.revision < this.#record.revision && before !== this.#record
-    if (isOvertaken || record.revision === this.#record.revision) return
+    if (isOvertaken || isDeepStrictEqual(record, this.#record)) return
     if (record.reducedIn !== this.#record.reducedIn) this.#reducedAtMs = performance.now()
     this.#record = record
     this.#byShard = new WeakMap()

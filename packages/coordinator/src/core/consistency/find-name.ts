@@ -1,8 +1,8 @@
 // Looks a name up in the shards of a bucket. Any node may have the only copy of the latest write, so all are queried, unless leases
 // show that one node of a shard can respond for the others. Of all that they have, the highest version counts, even if it is a
 // tombstone. name-query.ts decides which of them read their disks. See docs/design/protocol.md#leases-and-rechecks.
-import { hasMissedWrites, type ServerNode, type Shard } from '@backpack/cluster-model'
-import { ClusterError, detailOf, msOfVersion, pathOfName } from '@backpack/protocol'
+import { type CopyRecord, hasMissedWrites, type ServerNode, type Shard } from '@backpack/cluster-model'
+import { ClusterError, msOfVersion, pathOfName } from '@backpack/protocol'
 import { foundIfLost, type HeadResult, isLostBlob, isOutrun, type NodeBlob } from '@backpack/store-client'
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import { orderNodes } from '../nodes/node-order.js'
@@ -18,7 +18,7 @@ import { bucketOf, withShards } from './current-bucket.js'
 import type { ConsistencyContext, ConsistencyScope } from './consistency-context.js'
 import { NameQuery, type NameQueryOptions, unread, versionIn } from './name-query.js'
 import { queryNode } from '../nodes/node-health.js'
-import { revealFromOne, revealVersion } from './reveal-version.js'
+import { againIfOvertaken, revealFromOne, revealVersion } from './reveal-version.js'
 
 export interface Needle {
   readonly shard: Shard
@@ -67,20 +67,14 @@ interface LookupOptions {
  * Queries these shards once. Throws NODES_AWAY if a node with a slow disk may have the newest version, except for a write: that goes on
  * as if the node were unreachable.
  */
-export async function findIn(
+export function findIn(
   context: ConsistencyContext,
   shards: readonly Shard[],
   name: string,
   purpose: Purpose = 'read',
   options: LookupOptions = {},
 ): Promise<NameLookup> {
-  for (let round = 1; ; round++) {
-    try {
-      return await findOnce(context, { shards, name, purpose }, options)
-    } catch (error) {
-      if (detailOf(error, 'isOvertaken') !== true || round === roundsMax) throw error
-    }
-  }
+  return againIfOvertaken(() => findOnce(context, { shards, name, purpose }, options))
 }
 
 async function findOnce(
@@ -88,15 +82,17 @@ async function findOnce(
   { shards, name, purpose }: Lookup,
   options: LookupOptions,
 ): Promise<NameLookup> {
-  const before = context.currentCopies.record
+  let before = context.currentCopies.record
   let found = await queryNodes(context, { shards, name, purpose }, options)
   const vouched =
     purpose === 'read' && found.unreachable.length > 0
       ? await findUnchanged(context, found.unreachable, name)
       : []
   // The queue and the record vouch only for what a node responds afterwards.
-  if (vouched.length > 0 || (found.unreachable.length > 0 && context.currentCopies.record !== before))
+  if (vouched.length > 0 || (found.unreachable.length > 0 && context.currentCopies.record !== before)) {
+    before = context.currentCopies.record
     found = await queryNodes(context, { shards, name, purpose, vouched }, options)
+  }
   const { responses, unreachable, isComplete, cause } = found
   let newest: Needle | undefined
   for (const { shard, result } of responses) {
@@ -111,7 +107,7 @@ async function findOnce(
   if (purpose !== 'write' && newest !== undefined && !isLost(newest)) {
     if (purpose === 'read') queueReadRepair(context, { name, newest, responses })
     if (!vouched.some((node) => newest.shard.nodes.includes(node)))
-      await reveal(context, { name, newest, responses })
+      await reveal(context, { name, newest, responses }, before)
     await untilVisible(context, { name, newest }, { responses, isComplete })
   }
   const mayBeOld =
@@ -147,6 +143,7 @@ async function findUnchanged(
 function reveal(
   context: ConsistencyContext,
   { name, newest, responses }: { name: string; newest: Needle; responses: NameLookup['responses'] },
+  before: CopyRecord,
 ): Promise<void> | undefined {
   const { shard, version } = newest
   if (shard.nodes.length === 1) return undefined
@@ -156,7 +153,7 @@ function reveal(
   const results = new Set(own.map(({ result }) => result))
   const asking = results.size < own.length ? revealFromOne(context, revealed) : undefined
   const isFromOne = own.length === shard.nodes.length && results.size === 1
-  return asking ?? (isFromOne ? undefined : revealVersion(context, revealed, own))
+  return asking ?? (isFromOne ? undefined : revealVersion(context, revealed, own, before))
 }
 
 /** Whether all nodes of the shard are stores of this process, and have just reported that they lack the name. */

@@ -4,8 +4,14 @@
 //   C1   sends x=2 to A and B, and is killed when only A has it
 //   C2   returns x=2 from A
 //   A    fails, and C2 would return x=1 from B
-import { hasMissedWrites, type ServerNode, type Shard, type Task } from '@backpack/cluster-model'
-import { ClusterError, codeOf, msOfVersion, namespaceInName, pathOfName } from '@backpack/protocol'
+import {
+  type CopyRecord,
+  hasMissedWrites,
+  type ServerNode,
+  type Shard,
+  type Task,
+} from '@backpack/cluster-model'
+import { ClusterError, codeOf, detailOf, msOfVersion, namespaceInName, pathOfName } from '@backpack/protocol'
 import type { HeadResult } from '@backpack/store-client'
 import { ProgressDeadline, sleep } from '@backpack/system'
 import { isConditional } from '../clock/version-clock.js'
@@ -26,6 +32,18 @@ const inFlightMs = 60_000
 /** After this time a write counts as abandoned, and its copy is queued. */
 const arrivalMs = 200
 const pollMsMax = 100
+const roundsMax = 4
+
+/** Repeats a lookup or a listing whose responses were overtaken before they could be revealed. */
+export async function againIfOvertaken<Result>(query: () => Promise<Result>): Promise<Result> {
+  for (let round = 1; ; round++) {
+    try {
+      return await query()
+    } catch (error) {
+      if (detailOf(error, 'isOvertaken') !== true || round === roundsMax) throw error
+    }
+  }
+}
 
 /**
  * For a version that one node has returned for all its siblings. It may have arrived there since their reports. Undefined in the usual
@@ -51,16 +69,18 @@ async function querySiblings(context: ConsistencyContext, revealed: RevealedVers
   )
   if (!areEqual) {
     const query = async (node: ServerNode) => ({ node, result: await lookUpSoon(context, node, name) })
-    await revealVersion(context, revealed, await Promise.all(up.map(query)))
+    const before = context.currentCopies.record
+    await revealVersion(context, revealed, await Promise.all(up.map(query)), before)
   }
   places.note(name, shard.id, version)
 }
 
-/** Takes what each node of the shard has returned itself. Resolves when the version may be revealed. Throws NODES_AWAY. */
+/** Takes what each node of the shard has returned itself, and the record from before that. Resolves when the version may be revealed. Throws NODES_AWAY. */
 export async function revealVersion(
   context: ConsistencyContext,
   revealed: RevealedVersion,
   responses: readonly { readonly node: ServerNode; readonly result: HeadResult }[],
+  before: CopyRecord,
 ): Promise<void> {
   const { currentCopies } = context
   const { shard } = revealed
@@ -83,10 +103,25 @@ export async function revealVersion(
   }
   const verdicts = await Promise.all(shard.nodes.map(hasIt))
   if (verdicts.includes(false))
-    await currentCopies.recordRevealed(
+    await record(
+      context,
       shard,
       shard.nodes.filter((_, at) => verdicts[at]),
+      before,
     )
+}
+
+/** While the states of the nodes changed, a conditional write may have gone on without the holders, and overlooked what they have shown. */
+async function record(
+  { currentCopies }: ConsistencyContext,
+  shard: Shard,
+  holders: readonly ServerNode[],
+  before: CopyRecord,
+): Promise<void> {
+  await currentCopies.recordRevealed(shard, holders)
+  const statesIn = ({ stores }: CopyRecord) =>
+    shard.nodes.map(({ id }) => [stores[id]?.revision, stores[id]?.lacksWritesOf]).join(' ')
+  if (statesIn(currentCopies.record) !== statesIn(before)) throw overtaken()
 }
 
 /** Call it before a client sees a page of names. The page reveals whatever the `listed` nodes have, also their deletions. */
@@ -94,6 +129,7 @@ export async function revealListing(
   context: ConsistencyContext,
   shard: Shard,
   listed: readonly ServerNode[],
+  before: CopyRecord,
 ): Promise<void> {
   const { currentCopies, leases, isUp } = context
   if (listed.length === shard.nodes.length) return
@@ -104,7 +140,7 @@ export async function revealListing(
   const areReported = (await Promise.all(toRefresh.map((node) => leases.refresh(node)))).every(Boolean)
   const hasAll = (node: ServerNode) =>
     areReported && listed.every((source) => leases.isAllCovered(source, node) ?? isOneServer(context))
-  await currentCopies.recordRevealed(shard, [...listed, ...absent.filter(hasAll)])
+  await record(context, shard, [...listed, ...absent.filter(hasAll)], before)
 }
 
 interface MissingCopy extends RevealedVersion {
@@ -170,8 +206,11 @@ function isOneServer({ tree }: ConsistencyContext): boolean {
 /** A later conditional write may have overlooked the version, which then never was the state of the name. The lookup must begin again. */
 function requireNotOvertaken(result: HeadResult, { version }: RevealedVersion): void {
   const present = versionIn(result)
-  if (present > version && isConditional(present))
-    throw new ClusterError('NODES_AWAY', 'The photo keeps changing: try again', { isOvertaken: true })
+  if (present > version && isConditional(present)) throw overtaken()
+}
+
+function overtaken(): ClusterError {
+  return new ClusterError('NODES_AWAY', 'The copies keep changing: try again', { isOvertaken: true })
 }
 
 /** Whether the node would not contradict the version. One without the name needs no tombstone: it may have dropped that already. */

@@ -75,6 +75,18 @@ test('before the first comparison, a task from before the record keeps its node 
   expect(await (await open()).read()).toBe('new')
 })
 
+test('a coordinator reads the queue again after the record was lost', async () => {
+  const { open, reachOnly, loseRecord } = await twoMachines({ isCompared: false, areDaemons: true })
+  const { read, write, zooKeeper } = await open()
+  reachOnly('A')
+  expect(await read()).toBe('missing')
+  await write('new')
+  await loseRecord()
+  await zooKeeper.untilRecordIsRead()
+  reachOnly('B')
+  expect(await read()).toBe('NODES_AWAY')
+})
+
 test('before the first comparison, nodes that each lack a name serve together', async () => {
   const { open, storeOf } = await twoMachines({ isCompared: false, areDaemons: true })
   await storeOf('B').put('-/b/photos/y', Buffer.from('on B'), { version: 2n })

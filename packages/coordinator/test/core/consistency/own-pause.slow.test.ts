@@ -103,10 +103,15 @@ describe('the record of current copies', () => {
   ])('is changed by a paused reader if the node then $node: $isChanged', async ({ next, isChanged }) => {
     const lookUp = vi.fn(() => next).mockImplementationOnce(() => pause(2 * limitMs).then(() => missing))
     const recordRevealed = vi.fn()
-    await revealVersion(contextWith({ lookUp }, recordRevealed), { shard, name: '-/b/photos/a', version }, [
-      { node: local, result: found },
-      { node: remote, result: missing },
-    ])
+    await revealVersion(
+      contextWith({ lookUp }, recordRevealed),
+      { shard, name: '-/b/photos/a', version },
+      [
+        { node: local, result: found },
+        { node: remote, result: missing },
+      ],
+      record,
+    )
     expect(recordRevealed).toHaveBeenCalledTimes(isChanged ? 1 : 0)
   })
 

@@ -30,8 +30,10 @@ export async function twoMachines({ isCompared = true, isServer = false, areDaem
     const begun = await model.changeCopyRecord(tree, (record) => model.planJoining(record, both))
     await model.changeCopyRecord(tree, (record) => model.planJoined(record, begun, both))
   }
+  const loseRecord = () =>
+    model.writeNode(tree, recordPath, model.copyRecordCodec.encode(model.emptyCopyRecord))
   if (isCompared) await recordBothCurrent()
-  else await model.writeNode(tree, recordPath, model.copyRecordCodec.encode(model.emptyCopyRecord))
+  else await loseRecord()
   await until(
     () => [...stores.values()].every(({ store }) => store.leases.totalSum() !== undefined),
     'the stores have their sums',
@@ -40,6 +42,7 @@ export async function twoMachines({ isCompared = true, isServer = false, areDaem
     holdRead,
     queue: cluster.queue,
     recordBothCurrent,
+    loseRecord,
     storeOf: (id: string) => stores.get(id)!.store,
     reachOnly: (reached: string) => {
       for (const id of ids) unreachable.add(id)
@@ -47,7 +50,8 @@ export async function twoMachines({ isCompared = true, isServer = false, areDaem
     },
     open: async () => {
       const zooKeeper = new ZooKeeperView(tree)
-      const bucket = (await coordinate(cluster, { cluster: zooKeeper.tree, limits })).bucket('photos')
+      const coordinator = await coordinate(cluster, { cluster: zooKeeper.tree, limits })
+      const bucket = coordinator.bucket('photos')
       const readName = (name: string) =>
         bucket.get(name).then((found) => (found ? text(found.body) : 'missing'), codeOf)
       return {

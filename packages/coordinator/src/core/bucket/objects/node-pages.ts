@@ -1,5 +1,5 @@
 // Requests a page of names from the nodes of a bucket. docs/design/formats/names.md describes the requests.
-import type { ServerNode, Shard } from '@backpack/cluster-model'
+import type { CopyRecord, ServerNode, Shard } from '@backpack/cluster-model'
 import { ClusterError, detailOf, type PackedHead } from '@backpack/protocol'
 import { isOutrun } from '@backpack/store-client'
 import { sleep } from '@backpack/system'
@@ -13,7 +13,7 @@ import type { BucketReadContext, BucketScope } from './bucket-scope.js'
 import { bucketOf, withShards } from '../../consistency/current-bucket.js'
 import type { PageLimits } from './page-limits.js'
 import { requireCaughtUp } from '../../consistency/completeness.js'
-import { revealListing } from '../../consistency/reveal-version.js'
+import { againIfOvertaken, revealListing } from '../../consistency/reveal-version.js'
 
 export interface NameQuery {
   /** With the namespace, like `after`. */
@@ -42,7 +42,15 @@ const silentMs = 1_000
 const comparedNamesMin = 64
 
 /** `limits` is for each node of a shard. Throws NODES_AWAY and NOT_CONFIGURED. */
-export async function queryPages(
+export function queryPages(
+  scope: BucketScope,
+  query: NameQuery,
+  limits: PageLimits,
+): Promise<readonly NodeResponse<NodePage>[]> {
+  return againIfOvertaken(() => queryNodes(scope, query, limits))
+}
+
+async function queryNodes(
   scope: BucketScope,
   query: NameQuery,
   limits: PageLimits,
@@ -96,7 +104,7 @@ export async function queryPages(
     if ((code !== 'NAME_INDEX_BEHIND' && !wasSilent && !mayBeCurrentNow) || performance.now() > deadlineMs) {
       if (needs === 'every shard') requireEveryShard(round)
       if (needs === 'every node') requireEveryNode(round)
-      if (query.isRevealed === true && !round.isComplete) await revealPages(scope, responses)
+      if (query.isRevealed === true && !round.isComplete) await revealPages(scope, responses, copiesBefore)
       return responses
     }
     await sleep(retryDelayMs)
@@ -106,10 +114,11 @@ export async function queryPages(
 async function revealPages(
   { context }: BucketScope,
   pages: readonly NodeResponse<NodePage>[],
+  before: CopyRecord,
 ): Promise<void> {
   const sendersIn = (shard: Shard) => shard.nodes.filter((node) => pages.some((page) => page.node === node))
   const shards = [...new Set(pages.map(({ shard }) => shard))]
-  await Promise.all(shards.map((shard) => revealListing(context, shard, sendersIn(shard))))
+  await Promise.all(shards.map((shard) => revealListing(context, shard, sendersIn(shard), before)))
 }
 
 /** The nodes that are up, and whose disks are slow while a sibling's is not. */
