@@ -270,7 +270,7 @@ export const timelines = {
       ...random.pick([
         [],
         after('write', 450, [fault('kill', c2, [], 0, 100)]),
-        after('arrival', 450, [fault('hang disk', b, [], 0, 200), fault('refuse', c1, b, 0, 500)]),
+        after('arrival', 450, [fault('hang disk', b, [], 0, 200), fault('refuse', c1, b, 0, 1_200)]),
       ]),
     ],
   },

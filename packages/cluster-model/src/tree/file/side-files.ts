@@ -32,9 +32,11 @@ export function identitiesIn(
     .filter((identity) => identityPattern.exec(identity)?.[0] === identity)
 }
 
+const open = promisify(fs.open)
+
 /** Closing a file that has a name and no content does not wait for the disk. */
 export async function createEmpty(path: string): Promise<void> {
-  fs.closeSync(await promisify(fs.open)(path, 'wx', privateFileMode))
+  fs.closeSync(await open(path, 'wx', privateFileMode))
 }
 
 /** The file may be missing. */
