@@ -10,7 +10,7 @@ import { required } from '../lists.mjs'
 import { interleave, median, medianOf } from '../store/measure/interleave.mjs'
 import { syncDisks } from '../store/measure/memory.mjs'
 import { readCpu, readCpuByThread, readDeviceBytes } from '../store/measure/process-cpu.mjs'
-import { compare, cpu } from '../store/report/row.mjs'
+import { compare, cpu, single } from '../store/report/row.mjs'
 import { runProgram } from '../store/servers/child.mjs'
 import { programIn } from './backpack.mjs'
 import { earlierKey, kinds, startContenders } from './contenders.mjs'
@@ -132,11 +132,15 @@ export async function measureSdkRows(context) {
 
 /**
  * `name` is that of our contender.
- * @param {Context} context @param {Record<string, Contender>} contenders @param {SdkRow & { key: string, name: string }} row
+ * @param {Context} context @param {Record<string, Contender>} all @param {SdkRow & { key: string, name: string }} row
  * @returns {Promise<Line[]>}
  */
-async function measureRow(context, contenders, row) {
+async function measureRow(context, all, row) {
   const { key, name } = row
+  // SeaweedFS 4.18 responds to these ACLs with 500.
+  const contenders = Object.fromEntries(
+    Object.entries(all).filter(([, { role }]) => role === 'ours' || row.operation !== 'acl'),
+  )
   const { group, copies } = required(kinds[name])
   const setting = [clients[row.client].label, group === 'https' ? 'HTTPS' : 'HTTP', `copies: ${copies}`]
   const work = `${row.work}, ${row.atOnce === 1 ? 'one by one' : `${row.atOnce} at once`} (${setting.join(', ')})`
@@ -146,7 +150,7 @@ async function measureRow(context, contenders, row) {
   const load = { ...row, path, folder: key }
   for (const contender of Object.values(contenders)) await fill(contender, load, 0, row.stored)
   if (row.operation === 'acl')
-    for (const { folder } of Object.values(contenders).filter(({ role }) => role === 'ours')) {
+    for (const { folder } of Object.values(contenders)) {
       const words = ['bucket', 'object-acls', bucket, '--yes', '--file', join(folder, 'data')]
       await runProgram(process.execPath, [programIn(workspaceRoot), ...words], loadMsMax)
     }
@@ -155,23 +159,19 @@ async function measureRow(context, contenders, row) {
   )
   const ours = required(measured[name])
   const least = row.client === 'js' && name === 'start' ? (row.least ?? 1) : 1
-  return Object.keys(contenders).flatMap((other) => {
-    if (other === name) return []
+  /** @param {(typeof ours)[]} series */
+  const notesOf = (...series) => {
+    const each = (/** @type {'perSecond' | 'writtenKb'} */ field) =>
+      series.map((runs) => Number(medianOf(runs, field).toPrecision(3))).join(' against ')
+    const share = Math.round(medianOf(ours, 'mainPercent'))
+    return [`${each('perSecond')} per s`, `${each('writtenKb')} KB written`, `${share} % on the main thread`]
+  }
+  const others = Object.entries(contenders).filter(([other]) => other !== name)
+  if (others.length === 0) return [single({ key, work, ...cpu }, medianOf(ours, 'cpuUs'), notesOf(ours))]
+  return others.map(([other, { label }]) => {
     const theirs = required(measured[other])
-    const both = (/** @type {'perSecond' | 'writtenKb' | 'mainPercent'} */ field) =>
-      [ours, theirs].map((runs) => Math.round(medianOf(runs, field))).join(' against ')
-    const notes = [
-      `${both('perSecond')} per s`,
-      `${both('writtenKb')} KB written`,
-      `${Math.round(medianOf(ours, 'mainPercent'))} % on the main thread`,
-    ]
     const goal = row.isRewrite || other === earlierKey(name) ? undefined : { least }
-    const line = compare(
-      { key, work, ...cpu, goal },
-      { ours, theirs },
-      required(contenders[other]).label,
-      notes,
-    )
+    const line = compare({ key, work, ...cpu, goal }, { ours, theirs }, label, notesOf(ours, theirs))
     return { ...line, value: median(ours.map((run, round) => required(theirs[round]).cpuUs / run.cpuUs)) }
   })
 }
