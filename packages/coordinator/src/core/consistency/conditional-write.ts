@@ -13,11 +13,12 @@ import type { Shard, TreeLock } from '@backpack/cluster-model'
 import { ClusterError, codeOf, noVersion } from '@backpack/protocol'
 import { asConditional } from '../clock/version-clock.js'
 import type { ConsistencyScope } from './consistency-context.js'
-import { bucketOf } from './current-bucket.js'
+import { bucketOf, withShards } from './current-bucket.js'
 import { findName, type NameLookup } from './find-name.js'
 import { versionIn } from './name-query.js'
 import type { WriteIntent } from './intent-reader.js'
 import { lockName } from './name-lock.js'
+import { queryShards } from './query-shards.js'
 import { isRejectedEverywhere, writeConflict } from './write-conflict.js'
 import { isSettled, NameIntents, unrecorded, versionsInShard } from './write-intents.js'
 
@@ -116,7 +117,7 @@ export class ConditionalWrite {
       const unsent: WriteIntent[] = []
       const noteUnsent = () => unsent.push(...this.#own.splice(-1))
       try {
-        await this.#requireUnchanged(noteUnsent)
+        if (intent.path !== unrecorded) await this.#requireUnchanged(noteUnsent)
         return await send({ version: intent.version, expected: this.#seen, noteUnsent })
       } catch (error) {
         // Its intent would block the name while a node of the shard is down.
@@ -133,6 +134,7 @@ export class ConditionalWrite {
   /** Call it after the write. The write may be acknowledged only if this resolves. Throws COORDINATOR_BUSY and TREE_AWAY. */
   async confirm(): Promise<void> {
     const intent = this.#own.at(-1) as WriteIntent
+    if (intent.path === unrecorded && (await this.#hasStillOneShard())) return this.#requireLock()
     const lookup = await findName(this.#scope, this.#options.name, 'write')
     // The stores of one shard cannot reject a write because of what another shard has taken.
     if (
@@ -154,6 +156,15 @@ export class ConditionalWrite {
     await this.#lock?.release()
   }
 
+  /** The node rejects this request, which reads no disk, if another coordinator has begun to write to a further shard. */
+  async #hasStillOneShard(): Promise<boolean> {
+    const { context } = this.#scope
+    await withShards(this.#scope, (shards) =>
+      queryShards(context, shards, (node) => context.nodes.peek(node, this.#options.name)),
+    )
+    return bucketOf(this.#scope).shards.length === 1
+  }
+
   /** Whoever takes the lock after this has resolved finds the intent. */
   async #record(shard: Shard): Promise<WriteIntent> {
     const known = [this.#seen, ...[...this.#earlier, ...this.#own].map(({ version }) => version)]
@@ -168,7 +179,7 @@ export class ConditionalWrite {
     const planned = { version, expected: this.#seen, shardId: shard.id }
     const intent = isDecidedByNode ? { ...planned, path: unrecorded } : await this.#intents.add(planned)
     try {
-      await this.#requireLock()
+      if (!isDecidedByNode) await this.#requireLock()
     } catch (error) {
       await this.#intents.remove([intent]).catch(ignoreUnreachable)
       throw error
