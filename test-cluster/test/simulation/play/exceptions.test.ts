@@ -141,8 +141,9 @@ test('each exception has a section in the manual', () => {
       'the node of the first write is reachable': { faults: [outage({ nodes: [1], endMs: 5 })] },
       'the first write has reached both nodes': { replicas: [...replicas, on(2, '20', 4)] },
       'the first write is acknowledged': { operations: [first, put(3, 5, '20'), conditional, ...reads] },
-      'a later read returns the first write': {
+      'a read returns the first write after the conditional one is replicated': {
         operations: [first, lone, conditional, ...reads, get(11, 12, '20')],
+        replicas: [...replicas, on(1, '31', 10.5, { sender: 'replicator1' })],
       },
       'a third write is replaced': { operations: [first, lone, conditional, ...reads, put(11, 12, '22')] },
     },

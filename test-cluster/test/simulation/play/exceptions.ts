@@ -112,7 +112,7 @@ function failedRivals(operation: Operation, history: SimulatedHistory): Value[] 
     .flatMap(({ writes = null }) => (isReadAfter(replicatedAtMs, writes, history) ? [] : [writes]))
 }
 
-/** A failed unconditional write is only on a node that this failed write cannot reach. Only a read in flight has returned it. */
+/** A failed unconditional write is only on a node that this failed write cannot reach. No read returns it once this one is replicated. */
 function loneCopies(operation: Operation, history: SimulatedHistory): Value[] {
   const { isIndeterminate, endMs } = operation
   if (isIndeterminate !== true) return []
@@ -122,9 +122,10 @@ function loneCopies(operation: Operation, history: SimulatedHistory): Value[] {
     const sent = sentBy(other, history).filter(({ fromMs }) => fromMs < endMs)
     return sent.every(({ node }) => unreachable.includes(node)) && isOvertaken(sent, own)
   }
+  const replicatedAtMs = Math.min(...own.map((each) => whenReplicated(each, history)))
   return history.operations
     .filter((other) => other.isIndeterminate === true && other.expects === undefined && isLone(other))
-    .flatMap(({ writes = null }) => (isReadAfter(endMs, writes, history) ? [] : [writes]))
+    .flatMap(({ writes = null }) => (isReadAfter(replicatedAtMs, writes, history) ? [] : [writes]))
 }
 
 /** Each further version of an unconditional write takes effect too, once it is stored. It also ends the ETag of the one before. */
