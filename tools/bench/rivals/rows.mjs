@@ -124,7 +124,7 @@ const quiet = { windowMs: 100, cpuUsMax: 10_000, windowsMax: 50 }
 const settled = { windowMs: 6_000, cpuUsMax: 600_000, windowsMax: 20 }
 
 /** `weed server` sometimes begins to use all cores for nothing. Its figures would flatter Backpack. */
-class BusyRival extends Error {}
+export class BusyRival extends Error {}
 const attemptsMax = 4
 
 /**
