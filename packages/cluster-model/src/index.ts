@@ -282,7 +282,7 @@ export {
   readDiskRecords,
   unansweredDoubtOf,
 } from './copies/disk-records.js'
-export { noteQueuedMisses } from './copies/queued-misses.js'
+export { noteQueuedMisses, recordLoss } from './copies/queued-misses.js'
 export {
   awaitedSiblingsOf,
   copyEntryOf,

@@ -45,10 +45,18 @@ const copyOf = async (tree: ClusterTree) =>
 describe.each(['file', 'zookeeper'] as const)('in a tree of the kind %s', (kind) => {
   const backend = useTreeBackend(kind)
 
+  test('separate daemons lose a record that they have inherited, and have not kept', async () => {
+    const tree = await openFormer()
+    await write(tree, '/servers-map', { 1: { host: 'a', port: '1' }, 2: { host: 'b', port: '1' } })
+    await migrateConfiguration(tree)
+    expect((await readCopyRecord(tree)).stores).toEqual({})
+  })
+
   /** A configuration as 1.7.0 writes it. */
   async function openFormer(epochOfSecond: object = { keepsCopies: true }): Promise<ClusterTree> {
     const tree = await backend.open()
-    await write(tree, '/servers-map', { 1: { host: 'a', port: '1' }, 2: { host: 'b', port: '1' } })
+    const local = { host: '127.0.0.1', port: '1', local: { directory: 'store-1', port: 1 } }
+    await write(tree, '/servers-map', { 1: local, 2: { host: 'b', port: '1' } })
     await write(tree, '/shards-map', { 1: { nodes: ['1', '2'] } })
     await write(tree, '/shard-size-1', { capacity: 9, current: 0 })
     await write(tree, '/queue', { key: 'queue', servers: [] })

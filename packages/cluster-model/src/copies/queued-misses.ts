@@ -1,14 +1,17 @@
 // A write from before the record of current copies shows only in the queue. See docs/design/protocol.md#before-the-first-comparison.
-import type { ClusterSnapshot } from '../cluster-snapshot.js'
+import type { ClusterSnapshot, Shard } from '../cluster-snapshot.js'
 import type { ReplicationQueue } from '../queue/replication-queue.js'
 import type { ClusterTree } from '../tree/cluster-tree.js'
-import { planEarlyMiss } from './copy-plans.js'
-import { changeCopyRecord, type CopyRecord } from './copy-record.js'
+import { planEarlyMiss, planLost } from './copy-plans.js'
+import { changeCopyRecord, type CopyRecord, readCopyRecord, reduceCopyRecord } from './copy-record.js'
+import { shardCopiesOf } from './shard-copies.js'
+
+type Queue = Pick<ReplicationQueue, 'figures' | 'parked'>
 
 /** Records that each node with a task has missed a write, unless its shard was compared. Throws the errors of the queue and the tree. */
 export async function noteQueuedMisses(
   tree: ClusterTree,
-  queue: Pick<ReplicationQueue, 'figures' | 'parked'>,
+  queue: Queue,
   { shards }: Pick<ClusterSnapshot, 'shards'>,
 ): Promise<CopyRecord> {
   const { byTarget = {}, needsRepair, parked } = await queue.figures()
@@ -24,4 +27,26 @@ export async function noteQueuedMisses(
       }
     return stores
   })
+}
+
+/**
+ * The store was wiped or restored. Resolves when no coordinator relies on it, or on a sibling that needed its writes. See planLost() for
+ * `isReplaced`. Throws the errors of the queue and the tree.
+ */
+export async function recordLoss(
+  { tree, queue }: { readonly tree: ClusterTree; readonly queue: Queue },
+  {
+    shard,
+    nodeId,
+    isReplaced,
+  }: { readonly shard: Shard | undefined; readonly nodeId: string; readonly isReplaced: boolean },
+): Promise<void> {
+  if (
+    !isReplaced &&
+    shard !== undefined &&
+    shard.nodes.length > 1 &&
+    shardCopiesOf(await readCopyRecord(tree), shard) === undefined
+  )
+    await noteQueuedMisses(tree, queue, { shards: new Map([[shard.id, shard]]) })
+  await reduceCopyRecord(tree, (record) => planLost(record, [nodeId], { isReplaced }))
 }

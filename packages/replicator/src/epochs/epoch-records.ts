@@ -3,9 +3,7 @@ import {
   type EpochRecord,
   type ClusterTree,
   epochRecordCodec,
-  planLost,
   readCopyRecord,
-  reduceCopyRecord,
   treePaths,
   writeNode,
   readIfValid,
@@ -16,23 +14,13 @@ const pathOf = (nodeId: string) => `${treePaths.lineage}/${nodeId}`
 export class EpochRecords {
   readonly #tree: ClusterTree
 
-  readonly #noteQueue: () => Promise<void>
-
-  /** `noteQueue` records the misses that only the queue knows of, if the shard was never compared. */
-  constructor(tree: ClusterTree, noteQueue: () => Promise<void> = async () => undefined) {
-    this.#noteQueue = noteQueue
+  constructor(tree: ClusterTree) {
     this.#tree = tree
   }
 
   /** Undefined if there is none, or none that can be read. Throws TREE_AWAY and TREE_CLOSED. */
   read(nodeId: string): Promise<EpochRecord | undefined> {
     return readIfValid(this.#tree, pathOf(nodeId), epochRecordCodec)
-  }
-
-  /** Resolves when no coordinator takes the node for current any more. Throws the errors of the tree and the queue. */
-  async noteLost(nodeId: string, { isReplaced = false } = {}): Promise<void> {
-    if (!isReplaced) await this.#noteQueue()
-    await reduceCopyRecord(this.#tree, (copies) => planLost(copies, [nodeId], { isReplaced }))
   }
 
   /** Whether the owner has made the node current. Throws the errors of the tree. */

@@ -4,13 +4,11 @@ import type { Jobs, PeriodicJob } from '@backpack/system'
 import {
   keepNode,
   markIncomplete,
-  noteQueuedMisses,
-  readCopyRecord,
   readIncomplete,
+  recordLoss,
   type ReplicationQueue,
   type ServerNode,
   type Shard,
-  shardCopiesOf,
   treePaths,
 } from '@backpack/cluster-model'
 import { codeOf } from '@backpack/protocol'
@@ -251,15 +249,9 @@ export class RepairLoop {
       copyTask,
       log,
       jobs,
-      records: new EpochRecords(tree, async () => {
-        const shard = watch.snapshot.shards.get(shardId)
-        if (
-          shard !== undefined &&
-          shard.nodes.length > 1 &&
-          shardCopiesOf(await readCopyRecord(tree), shard) === undefined
-        )
-          await noteQueuedMisses(tree, queue, { shards: new Map([[shardId, shard]]) })
-      }),
+      records: new EpochRecords(tree),
+      noteLost: (nodeId, isReplaced) =>
+        recordLoss({ tree, queue }, { shard: watch.snapshot.shards.get(shardId), nodeId, isReplaced }),
       shardOf: (nodeId) =>
         [...watch.snapshot.shards.values()].find((shard) => shard.nodes.some(({ id }) => id === nodeId))?.id,
       onBack: () => {

@@ -17,9 +17,9 @@ test('a failed write to the tree is retried at the next check, even if nothing c
   const epochs = new ShardEpochs('1', {
     jobs: new Jobs(silentLog),
     nodes: client,
+    noteLost: () => Promise.resolve(),
     records: {
       read: (id) => Promise.resolve(written.get(id)),
-      noteLost: () => Promise.resolve(),
       isPromoted: () => Promise.resolve(false),
       write: (id, next) => {
         if (next.problem === undefined && failures++ < 2) {

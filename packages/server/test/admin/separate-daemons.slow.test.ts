@@ -38,7 +38,6 @@ async function start() {
     cluster,
     photos,
     replicator,
-    replicate,
     settle,
     run: (...args: string[]) =>
       backpackCluster([...args, '--zookeeper', servers.zooKeeper.connectString, '--root', root]),
@@ -116,12 +115,11 @@ test('a store that was wiped does not serve alone, although no replicator has no
 })
 
 test('after an upgrade, a store with queued copies does not serve beside a sibling that has lost them', async () => {
-  const { cluster, replicator, replicate, read, run } = await failInTurn()
+  const { cluster, replicator, read, run } = await failInTurn()
   await replicator.close()
   // Separate daemons of 1.x leave only their epochs and their queue.
   await cluster.tree.remove(treePaths.currentCopies)
   await cluster.store('2').restartEmpty()
-  await replicate()
   await expect.poll(read).toEqual(refused)
   expect((await run('server', 'promote', '--yes')).code).toBe(0)
   expect(await read()).toEqual(['old', 'old', 'missing'])

@@ -7,6 +7,8 @@ import {
   epochRecordCodec,
   markIncomplete,
   readIfValid,
+  recordLoss,
+  type ReplicationQueue,
   type ServerNode,
   setStoreUuid,
   treePaths,
@@ -18,6 +20,7 @@ import type { NodeFigures } from './measurements.js'
 export interface StoreUuidsContext {
   readonly tree: ClusterTree
   readonly watch: ClusterWatch
+  readonly queue: Pick<ReplicationQueue, 'figures' | 'parked'>
   readonly nodes: Pick<NodeClient, 'identify' | 'post'>
   /** Whether there is a cluster secret. Without one, nobody can prove anything. */
   readonly signs: boolean
@@ -64,10 +67,17 @@ export class StoreUuids {
     // Without a record of the store's epochs, the old UUID is the only sign that it has lost its data. That of a
     // local store is not replaced here.
     const isReplaced = node.storeUuid !== undefined && (node.localDirectory ?? node.machine) === undefined
-    if (isReplaced && (await readEpochRecord(tree, node))?.run === undefined) {
-      for (const { id, nodes: members } of watch.snapshot.shards.values())
-        if (members.some((member) => member.id === node.id)) await markIncomplete(tree, id, 0)
-      await sendHistoryGap(nodes, { ...node, storeUuid }, 'wiped', signal)
+    if (isReplaced) {
+      const shard = [...watch.snapshot.shards.values()].find((each) =>
+        each.nodes.some(({ id }) => id === node.id),
+      )
+      const epochs = await readEpochRecord(tree, node)
+      // No replicator may have noticed it yet, and the store serves as soon as its UUID is published.
+      await recordLoss(this.#context, { shard, nodeId: node.id, isReplaced: epochs?.isReplaced === true })
+      if (epochs?.run === undefined) {
+        if (shard !== undefined) await markIncomplete(tree, shard.id, 0)
+        await sendHistoryGap(nodes, { ...node, storeUuid }, 'wiped', signal)
+      }
     }
     await setStoreUuid(tree, node.id, storeUuid)
     this.#logged.delete(node.id)

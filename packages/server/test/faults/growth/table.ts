@@ -161,6 +161,7 @@ export const table: Readonly<Record<string, Entry>> = {
   'backpack-cluster server list': nothing(command('backpack-cluster server list')),
   'backpack-cluster server replace': bytes(),
   'backpack-cluster server drain': names(),
+  'backpack-cluster server promote': unmeasured('nothing', needs.daemons),
   'backpack-cluster server remove': unmeasured('nothing', needs.daemons),
   'backpack-cluster shard add': unmeasured('nothing', needs.shards),
   'backpack-cluster doctor': nothing(command('backpack-cluster doctor', [0, 1])),
