@@ -76,6 +76,16 @@ const revertedFixes: readonly SimulatedMutant[] = [
     ],
   },
   {
+    title: 'sends a conditional write to another shard while the first is unreachable',
+    edits: [
+      {
+        file: `${consistency}/conditional-write.ts`,
+        text: 'isLive(newest) && newest.shard.id === shardId',
+        replacement: 'true',
+      },
+    ],
+  },
+  {
     title: 'reveals a version at once before the first comparison',
     edits: [
       {

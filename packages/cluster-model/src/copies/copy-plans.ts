@@ -82,25 +82,20 @@ export function planJoined(
 }
 
 /**
- * These stores were wiped or restored. A comparison with a current one that is still running proves nothing any more. A store that has
- * missed writes which only they had becomes outdated, so that its shard waits for the owner even before the first comparison. With
- * `isReplaced`, the owner has given those writes up already.
+ * These stores were wiped or restored. A comparison with a current one that is still running proves nothing any more. With `isEmptied`, a
+ * store that has missed writes which only they had becomes outdated. Its shard then waits for the owner even before the first comparison.
  */
 export function planLost(
   { stores, revision }: CopyRecord,
   nodeIds: readonly string[],
-  { isReplaced = false } = {},
+  { isEmptied = false } = {},
 ): CopyEntries {
   const reduced = nodeIds.flatMap((id) => (stores[id]?.state === 'current' ? stores[id].shard : []))
   const hasCurrent = (shard: string) =>
     Object.values(stores).some((each) => each.shard === shard && each.state === 'current')
   const changed = (entry: CopyEntry): CopyEntry => {
     const { joining: _, lacksWritesOf, ...stopped } = entry
-    if (
-      !isReplaced &&
-      lacksWritesOf?.every((id) => nodeIds.includes(id)) === true &&
-      !hasCurrent(entry.shard)
-    )
+    if (isEmptied && lacksWritesOf?.every((id) => nodeIds.includes(id)) === true && !hasCurrent(entry.shard))
       return { ...stopped, state: 'outdated', revision: revision + 1 }
     return reduced.includes(entry.shard) ? stopped : entry
   }

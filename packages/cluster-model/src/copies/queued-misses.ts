@@ -30,23 +30,23 @@ export async function noteQueuedMisses(
 }
 
 /**
- * The store was wiped or restored. Resolves when no coordinator relies on it, or on a sibling that needed its writes. See planLost() for
- * `isReplaced`. Throws the errors of the queue and the tree.
+ * The store was wiped or restored. Resolves when no coordinator relies on it, or on a sibling that needed its writes. `isEmptied`: it has
+ * nothing left, and the owner has not given it up. Throws the errors of the queue and the tree.
  */
 export async function recordLoss(
   { tree, queue }: { readonly tree: ClusterTree; readonly queue: Queue },
   {
     shard,
     nodeId,
-    isReplaced,
-  }: { readonly shard: Shard | undefined; readonly nodeId: string; readonly isReplaced: boolean },
+    isEmptied,
+  }: { readonly shard: Shard | undefined; readonly nodeId: string; readonly isEmptied: boolean },
 ): Promise<void> {
   if (
-    !isReplaced &&
+    isEmptied &&
     shard !== undefined &&
     shard.nodes.length > 1 &&
     shardCopiesOf(await readCopyRecord(tree), shard) === undefined
   )
     await noteQueuedMisses(tree, queue, { shards: new Map([[shard.id, shard]]) })
-  await reduceCopyRecord(tree, (record) => planLost(record, [nodeId], { isReplaced }))
+  await reduceCopyRecord(tree, (record) => planLost(record, [nodeId], { isEmptied }))
 }

@@ -36,7 +36,7 @@ const unreachableMsMax = 10_000
 export interface ShardEpochsContext {
   readonly records: Pick<EpochRecords, 'read' | 'write' | 'isPromoted'>
   /** See recordLoss(). */
-  readonly noteLost: (nodeId: string, isReplaced: boolean) => Promise<void>
+  readonly noteLost: (nodeId: string, isEmptied: boolean) => Promise<void>
   readonly nodes: HealerContext['nodes']
   /** Copies a photo to a node that has a damaged one. */
   readonly copyTask: HealerContext['copyTask']
@@ -299,7 +299,7 @@ export class ShardEpochs {
     try {
       if (known.judged === undefined) known.record = await this.#context.records.read(id)
       if (known.judged?.run !== report.run && (judge() ?? 'new') !== 'new')
-        await this.#context.noteLost(id, known.record?.isReplaced === true)
+        await this.#context.noteLost(id, judge() === 'emptied' && known.record?.isReplaced !== true)
     } catch {
       // Without the tree nobody leads a shard. This is retried with the next report.
       return

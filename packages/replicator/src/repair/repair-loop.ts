@@ -250,8 +250,8 @@ export class RepairLoop {
       log,
       jobs,
       records: new EpochRecords(tree),
-      noteLost: (nodeId, isReplaced) =>
-        recordLoss({ tree, queue }, { shard: watch.snapshot.shards.get(shardId), nodeId, isReplaced }),
+      noteLost: (nodeId, isEmptied) =>
+        recordLoss({ tree, queue }, { shard: watch.snapshot.shards.get(shardId), nodeId, isEmptied }),
       shardOf: (nodeId) =>
         [...watch.snapshot.shards.values()].find((shard) => shard.nodes.some(({ id }) => id === nodeId))?.id,
       onBack: () => {

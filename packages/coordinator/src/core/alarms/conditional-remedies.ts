@@ -184,7 +184,7 @@ export function catchUp(situation: Situation): string {
   const hasRestored = up.some((each) => hasBeenFilled(facts.epochs?.get(each.id)))
   const canPromote =
     up.some((each) => hasMissedWrites(copyRecord, shard, each)) && (copies !== undefined || hasRestored)
-  const promote = command(setup === 'daemons' ? 'server promote' : 'machine promote')
+  const promote = setup === 'daemons' ? '`backpack-cluster server promote`' : command('machine promote')
   if (!canPromote && hasRestored) {
     const names = current.map(({ id }) => nameOfStore(facts.model, 'node', id)).join(' or ')
     return `Requests fail until you decide. Bring back ${names || 'the original disk or another copy'} if you can. To serve from the restored disk, which may lack recent writes, run ${promote}.`

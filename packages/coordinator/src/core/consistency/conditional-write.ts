@@ -14,11 +14,11 @@ import { ClusterError, codeOf, noVersion } from '@backpack/protocol'
 import { asConditional } from '../clock/version-clock.js'
 import type { ConsistencyScope } from './consistency-context.js'
 import { bucketOf, withShards } from './current-bucket.js'
-import { findName, type NameLookup } from './find-name.js'
+import { findName, isLive, type NameLookup } from './find-name.js'
 import { versionIn } from './name-query.js'
 import type { WriteIntent } from './intent-reader.js'
 import { lockName } from './name-lock.js'
-import { queryShards } from './query-shards.js'
+import { queryShards, requireEveryShard } from './query-shards.js'
 import { isRejectedEverywhere, writeConflict } from './write-conflict.js'
 import { isSettled, NameIntents, unrecorded, versionsInShard } from './write-intents.js'
 
@@ -117,7 +117,7 @@ export class ConditionalWrite {
       const unsent: WriteIntent[] = []
       const noteUnsent = () => unsent.push(...this.#own.splice(-1))
       try {
-        if (intent.path !== unrecorded) await this.#requireUnchanged(noteUnsent)
+        if (intent.path !== unrecorded) await this.#requireUnchanged(shard.id, noteUnsent)
         return await send({ version: intent.version, expected: this.#seen, noteUnsent })
       } catch (error) {
         // Its intent would block the name while a node of the shard is down.
@@ -143,6 +143,7 @@ export class ConditionalWrite {
       )
     )
       throw writeConflict({ mayBeStored: true })
+    this.#requireOtherShards(lookup, intent.shardId)
     await (isSettled(lookup, intent) ? this.#intents.remove([intent]) : this.#intents.confirm(intent))
     await this.#requireLock()
     await Promise.all([
@@ -189,12 +190,23 @@ export class ConditionalWrite {
   }
 
   /** An unconditional write either shows here, or was stored after the intent was recorded and can find it. */
-  async #requireUnchanged(noteUnsent: () => void): Promise<void> {
-    const { newest } = await findName(this.#scope, this.#options.name, 'write').catch((error: unknown) => {
+  async #requireUnchanged(shardId: string, noteUnsent: () => void): Promise<void> {
+    let lookup: NameLookup
+    try {
+      lookup = await findName(this.#scope, this.#options.name, 'write')
+      this.#requireOtherShards(lookup, shardId)
+    } catch (error) {
       noteUnsent()
       throw error
-    })
-    if (this.#isNews(newest?.version ?? noVersion)) throw writeConflict({ mayBeStored: false })
+    }
+    if (this.#isNews(lookup.newest?.version ?? noVersion)) throw writeConflict({ mayBeStored: false })
+  }
+
+  /** An unreachable shard may have taken a write since the check. Only the shard that has the object would get a tombstone for that. */
+  #requireOtherShards({ unreachable, cause }: NameLookup, shardId: string): void {
+    const { newest } = this.lookup
+    if (isLive(newest) && newest.shard.id === shardId) return
+    requireEveryShard({ unreachable: unreachable.filter(({ id }) => id !== shardId), cause })
   }
 
   #isNews(version: string): boolean {

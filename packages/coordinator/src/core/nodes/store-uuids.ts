@@ -73,7 +73,7 @@ export class StoreUuids {
       )
       const epochs = await readEpochRecord(tree, node)
       // No replicator may have noticed it yet, and the store serves as soon as its UUID is published.
-      await recordLoss(this.#context, { shard, nodeId: node.id, isReplaced: epochs?.isReplaced === true })
+      await recordLoss(this.#context, { shard, nodeId: node.id, isEmptied: epochs?.isReplaced !== true })
       if (epochs?.run === undefined) {
         if (shard !== undefined) await markIncomplete(tree, shard.id, 0)
         await sendHistoryGap(nodes, { ...node, storeUuid }, 'wiped', signal)

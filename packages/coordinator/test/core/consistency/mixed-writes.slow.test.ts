@@ -126,6 +126,21 @@ test('a write outranks a conditional write that another shard has taken meanwhil
   expect([await plain, (await other.ask('GET a')).text]).toEqual([200, 'plain'])
 })
 
+test('a conditional write does not move on to another shard after it has lost contact with the first', async () => {
+  const held = await heldCluster({ 1: ['11'], 2: ['21'] })
+  const [delayed, other] = [await held.open(), await held.open()]
+  const { etag } = await other.ask('PUT a', {}, 'old')
+  const holding = held.hold('11')
+  const conditional = delayed.status('PUT a', { 'if-match': etag }, 'conditional')
+  const release = await holding
+  expect(await other.status('PUT a', {}, 'plain')).toBe(200)
+  held.unreachable.add('11')
+  release('lose')
+  expect(await conditional).toBe(503)
+  held.unreachable.clear()
+  await expect.poll(async () => (await other.ask('GET a')).text).toBe('plain')
+})
+
 test('only a write that misses a node reads the intents, and it does not wait for them', async () => {
   const held = await heldCluster({ 1: ['11', '12'] })
   const { status, link } = await held.open()

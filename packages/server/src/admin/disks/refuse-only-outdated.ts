@@ -35,7 +35,7 @@ export async function refuseOnlyOutdated(
       ? awaitedSiblingsOf(record, shard, kept).length > 0
       : kept.some(isOutdated) && !kept.some(isCurrent)
   if (!losesWrites) return
-  const force = canForce ? ', or with --force' : ''
+  const force = canForce ? ', or with `backpack-cluster server replace --force`' : ''
   throw new CliError(`The nodes that would stay in shard ${shard.id} have missed writes.`, {
     advice: `Wait for \`${programFor(model)} repair --watch\`. If the current copy is lost, give up those writes with \`backpack-cluster server promote\`${force}.`,
   })

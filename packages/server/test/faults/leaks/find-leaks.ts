@@ -58,6 +58,8 @@ const optionalJobs: Record<string, (setup: Setup) => unknown> = {
   'job crash-check': (setup) => setup.hasWorkers,
   // It runs once, after the name index of an old store was rebuilt.
   'job name-attributes': () => false,
+  // Only separate daemons have it.
+  'job zookeeper-access': () => false,
   'job worker-crashes': (setup) => setup.hasWorkers,
   'job workers': (setup) => setup.hasWorkers,
   'job saved-configuration': (setup) => setup.cluster,

@@ -1,9 +1,11 @@
 // The last steps of a write or delete in a bucket: they remove what it has replaced.
 import type { Shard } from '@backpack/cluster-model'
 import { pathOfName, versionBefore } from '@backpack/protocol'
+import { isConditional } from '../../clock/version-clock.js'
 import { bucketOf } from '../../consistency/current-bucket.js'
-import type { NameLookup } from '../../consistency/find-name.js'
+import { findName, type NameLookup } from '../../consistency/find-name.js'
 import { findElsewhere } from '../../consistency/unconditional-write.js'
+import { writeConflict } from '../../consistency/write-conflict.js'
 import { deleteAt, queueDeletes } from '../../delete/handle-delete.js'
 import type { BucketWriteScope } from './bucket-scope.js'
 import { pointerIn } from './photo-of.js'
@@ -15,7 +17,7 @@ import { pointerIn } from './photo-of.js'
  * Each writer looks at the other shards only after it has stored its own copy. So of two concurrent writers, at least one sees the
  * other. If C1 stores v4 in shard 1 while C2 stores v6 in shard 2, either of them may be the one that deletes v4.
  *
- * `elsewhere` is that lookup, if the caller has made it already. Throws QUEUE_AWAY and NODES_AWAY.
+ * `elsewhere` is that lookup, if the caller has made it already. Throws QUEUE_AWAY, NODES_AWAY and COORDINATOR_BUSY.
  */
 export async function removeOlderCopies(
   scope: BucketWriteScope,
@@ -40,9 +42,11 @@ export async function removeOlderCopies(
   losers.delete(winner.shard)
   const path = pathOfName(name)
   const version = versionBefore(winner.version)
+  let hasMetNewer = false
   const drop = async (shard: Shard) => {
     const queried = shard === own || holders.includes(shard) ? shard.nodes.filter(context.isUp) : []
     const results = await Promise.all(queried.map((node) => deleteAt(context, node, path, version)))
+    if (results.some((result) => result?.outcome === 'older')) hasMetNewer = true
     const left = shard.nodes.filter((node) => results[queried.indexOf(node)] === undefined)
     if (left.length === shard.nodes.length)
       await context.incompleteShards.recordMissed(shard.id, winner.version)
@@ -56,6 +60,16 @@ export async function removeOlderCopies(
       })
   }
   await Promise.all([...losers].map(drop))
+  if (!hasMetNewer || isBeaten) return
+  // A conditional write has reached the shard of the old object before the tombstone. It may not have seen this write.
+  const { newest: rival } = await findName(scope, name, 'write')
+  if (
+    rival !== undefined &&
+    rival.shard.id !== own.id &&
+    rival.version > written.version &&
+    isConditional(rival.version)
+  )
+    throw writeConflict({ mayBeStored: true })
 }
 
 /** If the lookup found a multipart object, its parts are removed some time later. Takes the name in the bucket. */
