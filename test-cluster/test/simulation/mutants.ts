@@ -86,6 +86,16 @@ const revertedFixes: readonly SimulatedMutant[] = [
     ],
   },
   {
+    title: 'removes its own write for a failed one in another shard',
+    edits: [
+      {
+        file: 'coordinator/src/core/bucket/objects/remove-replaced.ts',
+        text: 'if (isBeaten) await requireEstablished(scope, name, newest)',
+        replacement: '',
+      },
+    ],
+  },
+  {
     title: 'reveals a version at once before the first comparison',
     edits: [
       {

@@ -141,6 +141,20 @@ test('a conditional write does not move on to another shard after it has lost co
   await expect.poll(async () => (await other.ask('GET a')).text).toBe('plain')
 })
 
+test('a write that yields to a failed one in another shard does not leave the name missing', async () => {
+  const held = await heldCluster({ 1: ['11'], 2: ['21', '22'] })
+  const { status, ask } = await held.open({ limits: { furtherCopiesMs: 300 } })
+  const holding = held.hold('11')
+  const plain = status('PUT a', {}, 'plain')
+  const release = await holding
+  const version = BigInt(Date.now() + 10) << 16n
+  await held.stores.get('22')!.store.put('-/b/photos/a', Buffer.from('failed'), { version })
+  release()
+  expect(await plain).toBe(200)
+  held.unreachable.add('22')
+  expect((await ask('GET a')).status).toBe(503)
+})
+
 test('only a write that misses a node reads the intents, and it does not wait for them', async () => {
   const held = await heldCluster({ 1: ['11', '12'] })
   const { status, link } = await held.open()

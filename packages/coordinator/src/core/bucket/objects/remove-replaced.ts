@@ -3,7 +3,7 @@ import type { Shard } from '@backpack/cluster-model'
 import { pathOfName, versionBefore } from '@backpack/protocol'
 import { isConditional } from '../../clock/version-clock.js'
 import { bucketOf } from '../../consistency/current-bucket.js'
-import { findName, type NameLookup } from '../../consistency/find-name.js'
+import { findIn, findName, type NameLookup, type Needle } from '../../consistency/find-name.js'
 import { findElsewhere } from '../../consistency/unconditional-write.js'
 import { writeConflict } from '../../consistency/write-conflict.js'
 import { deleteAt, queueDeletes } from '../../delete/handle-delete.js'
@@ -35,6 +35,7 @@ export async function removeOlderCopies(
   const { newest, responses, unreachable } = lookup
   if (newest === undefined && unreachable.length === 0) return
   const isBeaten = newest !== undefined && newest.version > written.version
+  if (isBeaten) await requireEstablished(scope, name, newest)
   const winner = isBeaten ? newest : { shard: own, version: written.version }
   context.places.note(name, winner.shard.id, winner.version)
   const holders = responses.flatMap(({ shard, result }) => (result.outcome === 'found' ? shard : []))
@@ -70,6 +71,17 @@ export async function removeOlderCopies(
     isConditional(rival.version)
   )
     throw writeConflict({ mayBeStored: true })
+}
+
+/** A write may remove its own copy only for a version that cannot disappear again. That may be one of a failed write, on a single node. */
+async function requireEstablished(
+  { context }: BucketWriteScope,
+  name: string,
+  { shard, version }: Needle,
+): Promise<void> {
+  // The lookup of a condition reveals what it finds.
+  const { newest } = await findIn(context, [shard], name, 'condition')
+  if ((newest?.version ?? '') < version) throw writeConflict({ mayBeStored: true })
 }
 
 /** If the lookup found a multipart object, its parts are removed some time later. Takes the name in the bucket. */
