@@ -88,6 +88,13 @@ export class Nemesis {
         ...[...links.stores.keys(), 'ZooKeeper'].map((target) => `link ${each} ${target}`),
       ]),
     ]
+    // No protocol survives the loss of the only copy of a write. So these faults wait for all copies, and have no other fault beside them.
+    const lossClaims = [
+      'model',
+      'race',
+      ...timelineClaims,
+      ...this.shards.flat().flatMap((each) => [`disk ${each}`, cluster.store(each).name]),
+    ]
     const diskClaims = nodes.map((each) => `disk ${each}`)
     switch (kind) {
       case 'pause a store':
@@ -172,15 +179,13 @@ export class Nemesis {
       case 'alternate between shards':
         return { claims: ['model', ...timelineClaims], run: () => this.#alternateShards(id) }
       case 'wipe a store':
-        return { claims: [store.name], run: () => this.#replaceDisk(node, { to: this.#newPath() }) }
+        return { claims: lossClaims, run: () => this.#loseDisk(node, { to: this.#newPath() }) }
       case 'restore a store':
-        return { claims: [store.name], run: () => this.#restoreBackup(node, wait) }
+        return { claims: lossClaims, run: () => this.#restoreBackup(node, wait) }
       case 'empty and restore a shard':
-        return { claims: nodes.map((each) => cluster.store(each).name), run: () => this.#emptyShard(nodes) }
-      case 'restore an old configuration': {
-        const claims = coordinatorIds.flatMap((each) => [`coordinator ${each}`, `link ${each} ZooKeeper`])
-        return { claims: ['model', ...claims], run: () => this.#restoreOldModel() }
-      }
+        return { claims: lossClaims, run: () => this.#withoutClients(() => this.#emptyShard(nodes)) }
+      case 'restore an old configuration':
+        return { claims: lossClaims, run: () => this.#restoreOldModel() }
     }
   }
 
@@ -375,7 +380,6 @@ export class Nemesis {
         await workload.read(other, key)
         await workload.put(other, key, 'unchanged')
       }
-      // Always the same way round: a coordinator does not trust a shard whose only reachable node has failed recently.
       return this.#cut(1, this.#nodeOfEachShard(0), () =>
         this.#cut(2, this.#nodeOfEachShard(1), () => Promise.all(keys.map(compete))),
       )
@@ -400,6 +404,20 @@ export class Nemesis {
     return this.shards.flatMap((nodes) => nodes[at] ?? [])
   }
 
+  /** For a fault in which the owner takes objects away. Background work goes on, and must not delete anything for that reason. */
+  #withoutClients(work: () => Promise<unknown>): Promise<void> {
+    const untilCurrent = async () => {
+      for (const shardId of this.#faulty.cluster.shards.keys()) await this.#faulty.untilCompared(shardId)
+    }
+    return this.#workload.withoutSteps(() => untilCurrent().then(work))
+  }
+
+  /** The clients go on as soon as the store has stopped. */
+  async #loseDisk(node: number, paths: { to: string; from?: string }): Promise<void> {
+    await this.#withoutClients(() => this.#faulty.cluster.store(node).kill())
+    await this.#replaceDisk(node, paths)
+  }
+
   #replaceDisk(node: number, paths: { to: string; from?: string }): Promise<void> {
     const what = paths.from === undefined ? 'is wiped' : 'is restored'
     return this.#kill(this.#faulty.cluster.store(node), () => this.#faulty.swapDisk(node, paths), what)
@@ -414,7 +432,7 @@ export class Nemesis {
       'is backed up',
     )
     await meanwhile()
-    await this.#replaceDisk(node, { to: this.#newPath(), from: backup })
+    await this.#loseDisk(node, { to: this.#newPath(), from: backup })
   }
 
   async #emptyShard(nodes: readonly number[]): Promise<void> {
@@ -432,7 +450,7 @@ export class Nemesis {
     await this.#spreadObjects()
     // A sweep looks only at uploads that can no longer be open, and only after the replicator has compared the nodes again.
     const uploadsEnded = passed(limits.partUploadMs + limits.partsGraceMs)
-    await this.#logged('an old configuration is restored', async () => {
+    const restore = async () => {
       await cluster.zookeeper(1).loseData()
       await cluster.zookeeper(1).restart()
       await cluster.admin('model', 'restore', firstModelPath, '--yes')
@@ -442,7 +460,8 @@ export class Nemesis {
         await cluster.admin('bucket', 'grow', buckets[Math.floor(at / 2)] ?? '', String(2 + (at % 2)))
       // A coordinator that shows a later change has read the restored configuration.
       await this.#drain('3', () => this.#untilDisabledIsKnown())
-    })
+    }
+    await this.#withoutClients(() => this.#logged('an old configuration is restored', restore))
   }
 
   /** Completes uploads while shard 1 is disabled, so that some objects have only their parts there. */

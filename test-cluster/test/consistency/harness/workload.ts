@@ -64,6 +64,8 @@ export function keysOf(bucket: string, use?: keyof typeof keyCounts): string[] {
 }
 
 export class Workload {
+  readonly #steps = new Set<Promise<unknown>>()
+  #rest: Promise<unknown> | undefined
   readonly operations: Operation[] = []
   /** Responses that are wrong whatever the order of operations. */
   readonly problems: string[] = []
@@ -88,8 +90,22 @@ export class Workload {
       this.#socketAgents.set(coordinator, new Agent({ connect: { socketPath } }))
   }
 
-  /** Sends a random request. */
+  /** No step runs during `work`. */
+  async withoutSteps(work: () => Promise<unknown>): Promise<void> {
+    const done = Promise.all(this.#steps).then(work)
+    this.#rest = done.catch(() => undefined).then(() => (this.#rest = undefined))
+    await done
+  }
+
   async step(client: Client): Promise<void> {
+    while (this.#rest !== undefined) await this.#rest
+    const step = this.#step(client).finally(() => this.#steps.delete(step))
+    this.#steps.add(step)
+    await step
+  }
+
+  /** Sends a random request. */
+  async #step(client: Client): Promise<void> {
     const random = this.#random
     const keyOf = (use?: keyof typeof keyCounts) => random.pick(keysOf(client.bucket, use))
     const hot = () => keyOf(random.pick(['mixed', 'mixed', 'mixed', 'guarded', 'copy']))
