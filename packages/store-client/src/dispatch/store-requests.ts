@@ -269,11 +269,9 @@ function signRequest(
     },
     signingTimeFor(storeUuid),
   )
-  const signed: Record<string, string> = {
-    ...headers,
-    [protocolHeader]: ownProtocol,
-    [daemonSignatureHeader]: signature,
-  }
+  const signed: Record<string, string> = Object.assign({}, headers)
+  signed[protocolHeader] = ownProtocol
+  signed[daemonSignatureHeader] = signature
   if (trailing !== undefined) signed['Content-Length'] = String(trailing.sizeBytes)
   return { method, path, headers: signed, body, peer }
 }

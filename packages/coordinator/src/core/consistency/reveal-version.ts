@@ -54,7 +54,7 @@ export function revealFromOne(
   revealed: RevealedVersion,
 ): Promise<void> | undefined {
   const { shard, name, version } = revealed
-  if (isEstablished(context, revealed) || !isYoung(context, version)) return undefined
+  if (!isYoung(context, version) || isEstablished(context, revealed)) return undefined
   if (shard.nodes.every((node) => context.leases.hasReported(node, name, version))) return undefined
   return querySiblings(context, revealed)
 }
