@@ -100,12 +100,15 @@ function failedRivals(operation: Operation, history: SimulatedHistory): Value[] 
   const own = sentBy(operation, history)
   const mayHaveLostLock = (write: Operation) =>
     faultsDuring(write, history).some(({ isWithoutZooKeeper }) => isWithoutZooKeeper)
+  const hasLostLock = (other: Operation) =>
+    other.endMs > operation.startMs && [operation, other].some(mayHaveLostLock)
+  const isStoredLate = (other: Operation) =>
+    sentBy(other, history).every(({ fromMs }) => fromMs > Math.max(other.endMs, operation.startMs))
   const competes = (other: Operation) =>
     other.isIndeterminate === true &&
     other.startMs < operation.endMs &&
-    other.endMs > operation.startMs &&
     isDeepStrictEqual(other.expects, operation.expects) &&
-    [operation, other].some(mayHaveLostLock)
+    (hasLostLock(other) || isStoredLate(other))
   const replicatedAtMs = Math.min(...own.map((each) => whenReplicated(each, history)))
   return history.operations
     .filter((other) => competes(other) && isOvertaken(sentBy(other, history), own))
