@@ -107,7 +107,23 @@ const revertedFixes: readonly SimulatedMutant[] = [
   },
 ]
 
-export const mutants: readonly SimulatedMutant[] = [...revertedFixes, ...ofHistories, ...ofPackages]
+const withoutIntents: SimulatedMutant = {
+  title: 'ignores the intents of conditional writes',
+  edits: [
+    {
+      file: `${consistency}/intent-reader.ts`,
+      text: '(await tree.children(folder)) ?? []',
+      replacement: '[]',
+    },
+  ],
+}
+
+export const mutants: readonly SimulatedMutant[] = [
+  ...revertedFixes,
+  withoutIntents,
+  ...ofHistories,
+  ...ofPackages,
+]
 
 export function mutantOf(title: string): SimulatedMutant {
   const mutant = mutants.find((each) => each.title === title)
