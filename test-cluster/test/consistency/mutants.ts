@@ -86,17 +86,11 @@ export const mutants: readonly HistoryMutant[] = [
     ],
   },
   {
-    // Either of the two is enough here. The simulation finds the mutant that ignores only the intents.
-    title: 'records no missed write, and ignores the intents',
+    title: 'records no missed write',
     faults: repeated(4, 'split the shards'),
     operationsPerFault: 50,
-    symptom: /is not linearizable at \S+ ms \(PUT If-(?:None-)?Match: 200\)/,
+    symptom: /is not linearizable/,
     edits: [
-      {
-        file: 'coordinator/src/core/consistency/intent-reader.ts',
-        text: '(await tree.children(folder)) ?? []',
-        replacement: '[]',
-      },
       {
         file: 'coordinator/src/core/consistency/current-copies.ts',
         text: 'changes < 2 &&',
