@@ -130,6 +130,23 @@ test('each exception has a section in the manual', () => {
 }
 
 {
+  const conditional = put(4, 7, '31', { ...failed, expects: { is: '10' } })
+  const operations = [put(0, 2, '10'), put(3, 12, '20'), conditional, get(8, 9, '20'), get(14, 15, '31')]
+  const replicas = [on(1, '10', 1), on(1, '20', 5), on(2, '31', 6)]
+  describeException(
+    'Conditional and unconditional writes compete for one name while nodes fail',
+    { operations, replicas, faults: [outage({ isWithoutZooKeeper: true })] },
+    {
+      'the unconditional write reaches ZooKeeper': { faults: [] },
+      'it has reached the node of the conditional write first': { replicas: [...replicas, on(2, '20', 5)] },
+      'the conditional write is acknowledged': {
+        operations: operations.with(2, put(4, 7, '31', { expects: { is: '10' } })),
+      },
+    },
+  )
+}
+
+{
   const [first, lone] = [put(0, 2, '10'), put(3, 5, '20', failed)]
   const conditional = put(6, 9, '31', { ...failed, expects: { is: '10' } })
   const reads = [get(7, 10, '20'), get(14, 15, '31')]

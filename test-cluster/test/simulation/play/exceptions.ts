@@ -31,6 +31,7 @@ type Exception = (operation: Operation, history: SimulatedHistory) => Operation[
 /** By their headings. */
 const exceptions = {
   'A write fails, and a copy fails too': overlooking(hiddenMoves),
+  'Conditional and unconditional writes compete for one name while nodes fail': overlooking(delayedRivals),
   'Competing conditional writes both fail': overlooking(failedRivals),
   'A conditional write fails after another write has failed': overlooking(loneCopies),
   'A write is sent twice': sentTwice,
@@ -92,6 +93,37 @@ function hiddenMoves(operation: Operation, history: SimulatedHistory): Value[] {
   return moves.flatMap(({ node, value, version }) =>
     previous.some((old) => old.version < version && !shardOf(node, history).includes(old.node)) ? value : [],
   )
+}
+
+/**
+ * A delayed unconditional write has reached only nodes that this failed write has missed. It prevails if it is sent again. It may lose only
+ * without ZooKeeper, or in another shard.
+ */
+function delayedRivals(operation: Operation, history: SimulatedHistory): Value[] {
+  if (operation.isIndeterminate !== true) return []
+  const own = sentBy(operation, history)
+  const isAbove = ({ version }: SentReplica) => own.every((each) => version > each.version)
+  const isElsewhere = ({ node }: SentReplica) =>
+    !own.some((each) => shardOf(node, history).includes(each.node))
+  const competes = (other: Operation) => {
+    const sent = sentBy(other, history)
+    const mayLose =
+      faultsDuring(other, history).some(({ isWithoutZooKeeper }) => isWithoutZooKeeper) ||
+      sent.every(isElsewhere)
+    return (
+      isOvertaken(
+        sent.filter((each) => !isAbove(each)),
+        own,
+      ) &&
+      (mayLose || sent.some(isAbove))
+    )
+  }
+  return history.operations
+    .filter(
+      ({ expects, startMs, endMs }) =>
+        expects === undefined && startMs < operation.endMs && endMs > operation.startMs,
+    )
+    .flatMap((other) => (other.writes !== undefined && competes(other) ? [other.writes] : []))
 }
 
 /** Two writes with the same condition have reached different nodes, and both have failed. The later one replaces the earlier one. */
