@@ -36,6 +36,16 @@ const revertedFixes: readonly SimulatedMutant[] = [
     ],
   },
   {
+    title: 'overlooks a conditional write that has reached every node',
+    edits: [
+      {
+        file: `${consistency}/unconditional-write.ts`,
+        text: 'await this.#requireNoRival(sent)',
+        replacement: ';',
+      },
+    ],
+  },
+  {
     title: 'lists a write before the leases have expired',
     edits: [
       {

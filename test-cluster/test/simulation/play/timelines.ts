@@ -212,6 +212,27 @@ export const timelines = {
       ...send(2, 'get', 2_800),
     ],
   },
+  // A conditional write overlooks such an upload. C1 then cannot read its intent: either it is gone, or ZooKeeper is.
+  'unread intent': {
+    round: ({ a, b }, random) => [
+      ...send(2, 'get', 0),
+      fault('refuse', c1, b, 50, 1_400),
+      fault('refuse', c2, a, 50, 900),
+      ...send(1, 'put', 100),
+      ...after('arrival', 50, [fault('hang disk', a, [], 0, 200), ...send(2, 'conditional put', 50)]),
+      ...random.pick([
+        after('arrival', 50, [
+          fault('pause', c1, [], 0, 2_200),
+          ...send(2, 'conditional put', random.between(1_500, 2_100)),
+        ]),
+        [
+          ...after('write', 50, [fault('kill', c2, [], 0, 100)]),
+          ...after('arrival', 50, [fault('lose majority', c1, [], 300, 1_200)]),
+        ],
+      ]),
+      ...send(2, 'get', 3_200),
+    ],
+  },
   // A write moves its object, and its coordinator may die before it has recorded that. Then the new shard is unreachable.
   'move to a lost shard': {
     shards: 2,

@@ -13,9 +13,11 @@ import { codeOf } from '@backpack/protocol'
 import { isConditional } from '../clock/version-clock.js'
 import type { ConsistencyScope } from './consistency-context.js'
 import { bucketOf, withShards } from './current-bucket.js'
-import { findIn, type NameLookup } from './find-name.js'
+import { findIn, findName, type NameLookup } from './find-name.js'
 import type { WriteIntent } from './intent-reader.js'
+import { unread } from './name-query.js'
 import type { LeaseUse } from './read-leases.js'
+import { writeConflict } from './write-conflict.js'
 
 /** A write that at least one node has stored. */
 interface SentWrite {
@@ -49,11 +51,12 @@ export class UnconditionalWrite {
     return this.#elsewhere
   }
 
-  /** Undefined if the write may be acknowledged. Otherwise it must be sent again, with a version above the returned one. */
+  /** Undefined if the write may be acknowledged. Otherwise it must be sent again, with a version above the returned one. Throws COORDINATOR_BUSY and NODES_AWAY. */
   async versionToExceed(sent: SentWrite): Promise<string | undefined> {
     const { shard, version, newer } = sent
     if (newer !== undefined && !this.#hasQueriedAllOf(shard)) return newer
     const leaseUse = sent.isOnAllNodes ? 'keep' : undefined
+    // After an error, the missing copies must still be queued. removeOlderCopies() repeats the lookup, and reports it.
     const elsewhere = await findElsewhere(this.#scope, this.#name, shard.id, leaseUse).catch(ignoreCoded)
     this.#elsewhere = sent.isOnAllNodes ? elsewhere : undefined
     const rival = elsewhere?.newest?.version ?? ''
@@ -65,10 +68,24 @@ export class UnconditionalWrite {
       await this.#scope.context.currentCopies.recordHolders(shard, sent.nodes)
     // A conditional write that has no intent yet looks the name up later, and finds this write.
     const intents = await this.#scope.context.intents.read(this.#name)
-    if (intents === undefined) return newer
+    const later = intents?.filter((intent) => version < intent.version)
     // A conditional write removes the intent of the conditional write that it has seen, and that one may have overlooked this write.
     const mayHaveOverlooked = ({ expected }: WriteIntent) => expected < version || isConditional(expected)
-    return intents.findLast((intent) => version < intent.version && mayHaveOverlooked(intent))?.version
+    const toExceed = later === undefined ? newer : later.findLast(mayHaveOverlooked)?.version
+    if (toExceed === undefined && !later?.length && !sent.isOnAllNodes) await this.#requireNoRival(sent)
+    return toExceed
+  }
+
+  /**
+   * While this write waited, a conditional one may have reached every node, which ends its intent. Then nothing tells whether it has seen
+   * this write. An acknowledgement could be a loss, and sending again could undo a rightful successor, so the client must decide.
+   */
+  async #requireNoRival({ shard, version }: SentWrite): Promise<void> {
+    const lookup = await findName(this.#scope, this.#name, 'write').catch(ignoreCoded)
+    const isChecked = lookup?.responses.some((each) => each.shard.id === shard.id && each.result !== unread)
+    const newest = lookup?.newest?.version ?? ''
+    if (isChecked !== true || (newest > version && isConditional(newest)))
+      throw writeConflict({ mayBeStored: true })
   }
 
   /** Otherwise a newer version on a node may have been acknowledged before this write began. */
@@ -96,7 +113,6 @@ export async function findElsewhere(
   )
 }
 
-/** The missing copies must still be queued. removeOlderCopies() repeats the lookup, and reports its error. */
 function ignoreCoded(error: unknown): undefined {
   if (codeOf(error) === undefined) throw error
   return undefined
