@@ -2,6 +2,7 @@
 export { declaredFrames } from './containers/declared-frames.js'
 export type { Capture, Header, ImageFacts, Picture, SharedPhoto } from './job.js'
 export { type Limits, timerMsMax } from './limits.js'
+export { isOutdated, judgedBytes } from './outdated.js'
 export { freeOriginal } from './pool/free-original.js'
 export type { Priority, Waiter } from './pool/priority.js'
 export type { Worker } from './pool/worker.js'

@@ -32,6 +32,8 @@ export type JobOutput = Picture | ImageFacts | Header
 export interface Picture {
   readonly contentType: string
   readonly data: Buffer
+  /** Set if it has fewer frames than its original, as `83/150`. An asterisk stands for a number that is unknown. */
+  readonly frames?: string | undefined
 }
 
 /** What a page needs to reserve the place of a picture. */
@@ -60,6 +62,9 @@ export interface Header {
   /** The width of one frame, upright. */
   readonly width: number
   readonly height: number
+  /** Those that can be decoded. */
   readonly frames: number
+  /** Only for JPEG XL, which does not state the number of its frames. */
+  readonly isAnimated?: true
   readonly hasAlpha: boolean
 }

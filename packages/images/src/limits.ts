@@ -21,7 +21,7 @@ export interface Limits {
   /** The size of a compressed SVG after decompression. The caller checks the size of the file itself. */
   readonly originalBytesMax: number
   readonly originalPixelsMax: number
-  /** Of an animation with more frames, only the first is used. */
+  /** An animation with more frames loses some, and keeps its length. */
   readonly framesMax: number
   /** The pixels of a variant, and of each intermediate image. */
   readonly madePixelsMax: number

@@ -25,10 +25,12 @@ export interface Variant {
   readonly quality: number | undefined
   /** Undefined: JPEG, PNG or GIF, whichever suits the original. */
   readonly format: Format | undefined
-  /** Whether `format` is only a preference. It is then replaced if it cannot hold the picture, as AVIF cannot hold an animation. */
+  /** Whether `format` is only a preference. It is then replaced if the picture is too long for it. */
   readonly negotiates: boolean
   /** Only for JPEG. */
   readonly isProgressive?: boolean | undefined
+  /** Whether a JPEG has its colours at full resolution. */
+  readonly hasFullChroma?: boolean | undefined
   /** Undefined if there are none. */
   readonly edits?: Edits | undefined
   /** The result is no picture, but the ImageFacts of the original as JSON. The other fields have no effect. */
@@ -83,6 +85,8 @@ export interface Edits {
   readonly background?: string | undefined
   readonly blur?: number | undefined
   readonly markName?: string | undefined
+  /** Only the first frame of an animation. */
+  readonly isStill?: true | undefined
 }
 
 export type Focus =

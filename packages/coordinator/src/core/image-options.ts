@@ -26,9 +26,9 @@ export const imageLimits = {
   originalBytesMax: 256 * 1024 ** 2,
   /** Originals with more pixels are rejected with 422 before they are decoded. */
   originalPixelsMax: 210_000_000,
-  /** If an animation has more frames, or its frames together exceed a pixel limit, only the first frame is used. */
+  /** The frames of a variant. A longer animation loses frames, and keeps its length. */
   framesMax: 300,
-  /** Variants with more pixels are rejected with 422. */
+  /** Variants with more pixels are rejected with 422. An animation loses frames instead. */
   madePixelsMax: 40_000_000,
   /** Without an allow-list, how many more pixels than its original an unsigned request can get, in all frames together. Beyond that it fails with 403. */
   addedPixelsMax: 6_500_000,

@@ -1,4 +1,5 @@
 // Reads the colours from an AV1 sequence header (AV1 specification, 5.3 and 5.5), for AVIF files without an `nclx` box. Pure.
+import { bitReader, type ReadBits } from '../containers/iso-boxes.js'
 
 /** As in ITU-T H.273. */
 export interface CodePoints {
@@ -6,9 +7,6 @@ export interface CodePoints {
   readonly transfer: number
   readonly isFullRange: boolean
 }
-
-/** Reads so many bits, and zeros beyond the end. */
-type ReadBits = (count: number) => number
 
 const sequenceHeaderType = 1
 /** Only a delimiter, metadata or padding can precede the sequence header. */
@@ -30,16 +28,6 @@ export function av1CodePoints(data: Buffer): CodePoints | undefined {
     at += sizeBytes
   }
   return undefined
-}
-
-function bitReader(data: Buffer): ReadBits {
-  let at = 0
-  return (count) => {
-    let value = 0
-    for (const end = at + count; at < end; at++)
-      value = 2 * value + (((data[at >> 3] ?? 0) >> (7 - (at & 7))) & 1)
-    return value
-  }
 }
 
 function readSequenceHeader(bits: ReadBits): CodePoints {

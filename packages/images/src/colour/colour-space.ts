@@ -22,6 +22,10 @@ const smpte170 = [0.63, 0.34, 0.31, 0.595, 0.155, 0.07, ...d65]
 export const bt709: Primaries = [0.64, 0.33, 0.3, 0.6, 0.15, 0.06, ...d65]
 export const bt2020: Primaries = [0.708, 0.292, 0.17, 0.797, 0.131, 0.046, ...d65]
 export const srgb: ColourSpace = { primaries: bt709, transfer: 'srgb' }
+export const adobeRgb: ColourSpace = {
+  primaries: [0.64, 0.33, 0.21, 0.71, 0.15, 0.06, ...d65],
+  transfer: 563 / 256,
+}
 
 /** H.273, table 2. */
 const primariesByCode: Readonly<Record<number, Primaries>> = {

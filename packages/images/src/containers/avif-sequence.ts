@@ -95,7 +95,7 @@ function stillHeader(frames: readonly Frame[], isPremultiplied: boolean, dataOff
   return Buffer.concat([box('ftyp', 'avif', u32(0), 'avifmif1miaf'), box('meta', u32(0), ...meta)])
 }
 
-function box(type: string, ...parts: (Buffer | string)[]): Buffer {
+export function box(type: string, ...parts: (Buffer | string)[]): Buffer {
   const bytes = Buffer.concat([u32(0), ...[type, ...parts].map((part) => Buffer.from(part))])
   bytes.writeUInt32BE(bytes.length)
   return bytes

@@ -50,6 +50,19 @@ export function uintAt(bytes: Buffer, offset: number, sizeBytes: number): number
   return bytes.subarray(offset, offset + sizeBytes).reduce((sum, byte) => sum * 256 + byte, 0)
 }
 
+/** Reads so many bits, and zeros beyond the end. */
+export type ReadBits = (count: number) => number
+
+export function bitReader(data: Buffer): ReadBits {
+  let at = 0
+  return (count) => {
+    let value = 0
+    for (const end = at + count; at < end; at++)
+      value = 2 * value + (((data[at >> 3] ?? 0) >> (7 - (at & 7))) & 1)
+    return value
+  }
+}
+
 /** The properties of the primary image, followed by those of its first tile if it is a grid. */
 export function primaryProperties(file: Buffer): Box[] {
   return propertiesOf(file, primaryItems(findBox(file, 'meta')))
@@ -103,14 +116,14 @@ export function thumbnailItems(file: Buffer): number[] {
 }
 
 /** `to` is the first item that each refers to. */
-function referencesOf(meta: Buffer, kind: string): { readonly from: number; readonly to: number }[] {
+export function referencesOf(meta: Buffer, kind: string): { readonly from: number; readonly to: number }[] {
   const idBytes = boxesIn(meta).find(({ type }) => type === 'iref')?.body[0] === 0 ? 2 : 4
   return boxesIn(findBox(meta, 'iref'))
     .filter(({ type }) => type === kind)
     .map(({ body }) => ({ from: uintAt(body, 0, idBytes), to: uintAt(body, idBytes + 2, idBytes) }))
 }
 
-function primaryItems(meta: Buffer): number[] {
+export function primaryItems(meta: Buffer): number[] {
   const pitm = findBox(meta, 'pitm')
   if (pitm.length === 0) return []
   const primary = uintAt(pitm, 4, pitm[0] === 0 ? 2 : 4)
@@ -125,7 +138,9 @@ function propertyNumbers(ipma: Buffer, item: number): number[] {
 }
 
 /** Each item of an `ipma` box, with a view of each entry in its list of properties. */
-export function* associationsIn(ipma: Buffer): Generator<{ id: number; entries: () => Buffer[] }> {
+export function* associationsIn(
+  ipma: Buffer,
+): Generator<{ id: number; idField: Buffer; entries: () => Buffer[] }> {
   const idBytes = ipma[0] === 0 ? 2 : 4
   const entryBytes = uintAt(ipma, 3, 1) & 1 ? 2 : 1
   for (let at = 8; at < ipma.length;) {
@@ -135,6 +150,7 @@ export function* associationsIn(ipma: Buffer): Generator<{ id: number; entries: 
       ipma.subarray(first + index * entryBytes, first + (index + 1) * entryBytes)
     yield {
       id: uintAt(ipma, at, idBytes),
+      idField: ipma.subarray(at, at + idBytes),
       entries: () => Array.from({ length }, (_, index) => entryAt(index)),
     }
     at = first + length * entryBytes

@@ -17,13 +17,18 @@ const ratios = [
 const headerBytesMax = 256
 
 /** Throws a RangeError if the header is incomplete. */
-export function jxlHeaderOf(file: Buffer): { width: number; height: number; hasAlpha: boolean } {
+export function jxlHeaderOf(file: Buffer): {
+  width: number
+  height: number
+  hasAlpha: boolean
+  isAnimated?: true
+} {
   const reader = new BitReader(codestreamStartOf(file))
   if (reader.bits(16) !== 0x0a_ff) throw new RangeError('no JPEG XL codestream')
   const [across, down] = readSize(reader)
-  const { orientation, hasAlpha } = reader.flag() ? { orientation: 1, hasAlpha: false } : readMetadata(reader)
+  const { orientation, ...rest } = reader.flag() ? { orientation: 1, hasAlpha: false } : readMetadata(reader)
   const [width, height] = orientation > 4 ? [down, across] : [across, down]
-  return { width, height, hasAlpha }
+  return { width, height, ...rest }
 }
 
 /** A container has the codestream in one box, or in several that each begin with their number. */
@@ -41,21 +46,23 @@ function readSize(reader: BitReader): [width: number, height: number] {
   return [ratio === undefined ? readSide() : Math.floor((height * ratio[0]) / ratio[1]), height]
 }
 
-function readMetadata(reader: BitReader): { orientation: number; hasAlpha: boolean } {
+function readMetadata(reader: BitReader): { orientation: number; hasAlpha: boolean; isAnimated?: true } {
   let orientation = 1
+  let isAnimated = false
   if (reader.flag()) {
     orientation += reader.bits(3)
     // The recommended display size.
     if (reader.flag()) readSize(reader)
     if (reader.flag()) skipPreview(reader)
-    if (reader.flag()) skipAnimation(reader)
+    isAnimated = reader.flag()
+    if (isAnimated) skipAnimation(reader)
   }
   const isFloat = reader.flag()
   reader.integer([0, 0, 0, 0, 0, 0, 1, 6])
   // The bits of the exponent, and whether 16-bit buffers suffice.
   reader.bits(isFloat ? 5 : 1)
   // Other extra channels are rare, and counting one as transparency only makes the variant a PNG.
-  return { orientation, hasAlpha: reader.bits(2) > 0 }
+  return { orientation, hasAlpha: reader.bits(2) > 0, ...(isAnimated && { isAnimated }) }
 }
 
 function skipPreview(reader: BitReader): void {

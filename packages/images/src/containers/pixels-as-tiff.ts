@@ -6,6 +6,8 @@ export interface PixelLayout {
   readonly height: number
   /** RGB or RGBA. */
   readonly channels: 3 | 4
+  /** Per sample. Default: 8. Those of 16 bits are little-endian. */
+  readonly bits?: number
   readonly isPremultiplied?: boolean
   readonly icc?: Buffer | undefined
   /** As in EXIF. */
@@ -19,10 +21,10 @@ const rowsPerStrip = 278
 const directoryBytes = 256
 const stripRows = 64
 
-/** `rowAt` returns the bytes of a row, with 8 bits per sample. Any padding at its end is dropped. */
+/** `rowAt` returns the bytes of a row. Any padding at its end is dropped. */
 export function pixelsAsTiff(layout: PixelLayout, rowAt: (y: number) => Uint8Array): Buffer {
-  const { width, height, channels, icc = Buffer.alloc(0), orientation = 1 } = layout
-  const rowBytes = width * channels
+  const { width, height, channels, bits = 8, icc = Buffer.alloc(0), orientation = 1 } = layout
+  const rowBytes = (width * channels * bits) / 8
   const strips = Math.ceil(height / stripRows)
   const offsetsAt = directoryBytes
   const countsAt = directoryBytes + 4 * strips
@@ -32,7 +34,7 @@ export function pixelsAsTiff(layout: PixelLayout, rowAt: (y: number) => Uint8Arr
   const entries: (readonly [tag: number, type: number, count: number, value: number])[] = [
     [tiffTags.width, longType, 1, width],
     [tiffTags.height, longType, 1, height],
-    [tiffTags.bitsPerSample, shortType, 1, 8],
+    [tiffTags.bitsPerSample, shortType, 1, bits],
     [tiffTags.photometric, shortType, 1, 2],
     // A single value is stored in its entry.
     [tiffTags.stripOffsets, longType, strips, strips === 1 ? pixelsAt : offsetsAt],

@@ -4,6 +4,7 @@ import sharp, { type Metadata } from 'sharp'
 import { heifColourSpace } from '../colour/heif-colour.js'
 import { withoutBrokenMetadata } from '../containers/broken-metadata.js'
 import { matchingThumbnails } from '../containers/heif-thumbnails.js'
+import { hasScaledFullChroma } from '../containers/hevc-parameters.js'
 import { primaryProperties } from '../containers/iso-boxes.js'
 import { pixelsAsTiff } from '../containers/pixels-as-tiff.js'
 import { decodeTiles, factorFor } from './heif-tiles.js'
@@ -37,6 +38,12 @@ export async function openHeic(file: Buffer, limits: Limits): Promise<Source> {
     timeFactor: (width * height) / pixelsPerTimeLimit,
     keepsPixels: true,
     async decode(request) {
+      if (hasScaledFullChroma(original))
+        throw new ClusterError(
+          'IMAGE_UNSUPPORTED',
+          'This HEIC has 4:4:4 chroma and scaling lists, which the decoder would give false colours: export it as JPEG',
+          { quotesNothing: true },
+        )
       const space = heifColourSpace(original)
       const channels = hasAlpha ? 4 : 3
       // Only a conversion gains from more than 8 bits.
@@ -48,7 +55,10 @@ export async function openHeic(file: Buffer, limits: Limits): Promise<Source> {
           premultiplied: pixels.isPremultiplied,
           data: isDeep
             ? samplesOf(pixels, channels)
-            : pixelsAsTiff({ ...pixels, channels, icc: space === undefined ? icc : undefined }, pixels.rowAt),
+            : pixelsAsTiff(
+                { ...pixels, bits: 8, channels, icc: space === undefined ? icc : undefined },
+                pixels.rowAt,
+              ),
         }))
       // The decode is most of the cost, so its result is kept for the next widths, which may be up to 1,920 pixels.
       const keeper = request.sharing?.keeper

@@ -1,10 +1,14 @@
 // Decodes the formats that sharp reads by itself.
 import { ClusterError } from '@backpack/protocol'
+import readExif from 'exif-reader'
 import sharp, { type Metadata, type Sharp } from 'sharp'
-import { type ColourSpace, hdrSpaceOfProfile, unlessSrgb } from '../colour/colour-space.js'
+import { adobeRgb, type ColourSpace, hdrSpaceOfProfile, unlessSrgb } from '../colour/colour-space.js'
 import { heifColourSpace } from '../colour/heif-colour.js'
 import { pngColourSpace } from '../colour/png-colour.js'
 import { toSrgb } from './to-srgb.js'
+import { isPremultiplied, withTurnedAlpha } from '../containers/avif-alpha.js'
+import { firstFrameOfPng } from '../containers/declared-frames.js'
+import { pixelsAsTiff } from '../containers/pixels-as-tiff.js'
 import { firstFrameOfAvif, withoutTracks } from '../containers/avif-sequence.js'
 import { withoutBrokenMetadata } from '../containers/broken-metadata.js'
 import { orientFrames } from './orient-frames.js'
@@ -33,7 +37,9 @@ export async function openWithLibvips(original: Buffer, limits: Limits): Promise
   const jpeg = completeJpeg(original)
   const gif = completeGif(original)
   if (gif !== undefined) refuseIfMostlyMissing('GIF', gif.missingShare)
-  const file = withoutBrokenMetadata(still ?? jpeg ?? gif?.data ?? original)
+  const whole = withoutBrokenMetadata(still ?? jpeg ?? gif?.data ?? firstFrameOfPng(original) ?? original)
+  const isHeif = whole.toString('latin1', 4, 8) === 'ftyp'
+  const file = (isHeif ? withTurnedAlpha(whole) : undefined) ?? whole
   const metadata = await metadataOf(file)
   const extra = misreadChannelsOf(file, metadata)
   const isLab = isPackedLab(metadata)
@@ -45,33 +51,43 @@ export async function openWithLibvips(original: Buffer, limits: Limits): Promise
       still === undefined ? metadata : await metadataOf(withoutTracks(original)).catch(() => metadata),
     async decode(request) {
       if (jpeg !== undefined) refuseIfMostlyMissing('JPEG', await missingShareOfJpeg(jpeg, metadata))
-      const { animated } = request
+      refuseUnknownRange(metadata)
+      const { animated, range } = request
+      const isFloat = metadata.space === 'scrgb'
       const stated = animated ? undefined : colourSpaceOf(file, metadata)
       const turnsFrames = animated && (metadata.orientation ?? 1) > 1
       const usesProfile = stated === undefined && metadata.hasProfile
       // sharp applies an input's profile before it resizes, which takes five times as long as resizing.
       const convertsLast = usesProfile && request.scale < 1 && isPlainRgb(metadata)
-      const image = sharp(file, {
+      let image = sharp(file, {
         animated,
+        ...range,
         autoOrient: !turnsFrames,
         // Browsers display many photos that cause decoder warnings.
         failOn: (jpeg ?? gif) ? 'none' : 'truncated',
-        ignoreIcc: stated !== undefined || isLab || convertsLast,
+        ignoreIcc: stated !== undefined || isLab || convertsLast || isFloat,
         limitInputChannels: channelsMax,
         limitInputPixels: limits.originalPixelsMax,
       })
+      // libwebp reduces by averaging, which turns fine patterns into stripes.
+      if (metadata.format === 'webp') image.resize({ fastShrinkOnLoad: false })
+      if (isFloat && metadata.icc !== undefined) {
+        const tiff = await asIntegers(reduce(image, header, request), metadata.icc, header)
+        return (await openWithLibvips(tiff, limits)).decode({ ...request, scale: 1 })
+      }
       if (gif?.gaps !== undefined) return fillGaps(image, gif.gaps)
       if (turnsFrames) return orientFrames(image, metadata, request)
       if (isLab) return image.pipelineColourspace('srgb')
       // Without this, sharp also leaves 16-bit images that have a profile in Display P3.
       if (convertsLast || (usesProfile && metadata.space === 'rgb16'))
         image.withIccProfile('srgb', { attach: false })
-      const picture = extra === undefined ? image : await dropExtraChannels(image, extra)
+      if (extra !== undefined) image = await dropExtraChannels(image, extra)
+      if (isHeif && hasAlpha && isPremultiplied(file)) image = await unpremultiply(image)
       const space = unlessSrgb(stated)
-      if (space !== undefined) return toSrgb(picture, space, header, request)
+      if (space !== undefined) return toSrgb(image, space, header, request)
       if (usesProfile && metadata.space === 'grey16' && extra === undefined)
         return applyGreyProfile(reduce(image, header, request))
-      return picture
+      return image
     },
   }
 }
@@ -85,6 +101,47 @@ function isPlainRgb({ space, channels, pages = 1 }: Metadata): boolean {
   return space === 'srgb' && channels === 3 && pages === 1
 }
 
+/** libvips takes all other samples for numbers from 0 to 255. */
+function refuseUnknownRange({ depth, space }: Metadata): void {
+  if (
+    depth === 'uchar' ||
+    depth === 'ushort' ||
+    space.startsWith('lab') ||
+    (space === 'scrgb' && /float|double/.test(depth))
+  )
+    return
+  throw new ClusterError(
+    'IMAGE_UNSUPPORTED',
+    'This TIFF has signed samples, integers of 32 bits, or floats that are not RGB: export it with 8 or 16 bits',
+    { quotesNothing: true },
+  )
+}
+
+/** Returns a TIFF of 16 bits, because libvips cannot apply a profile to floats. Light beyond white is clipped. */
+async function asIntegers(image: Sharp, icc: Buffer, { hasAlpha }: Header): Promise<Buffer> {
+  const { data, info } = await image
+    .toColourspace('scrgb')
+    .raw({ depth: 'float' })
+    .toBuffer({ resolveWithObject: true })
+  const floats = new Float32Array(data.buffer, data.byteOffset, data.length / 4)
+  const channels = hasAlpha ? 4 : 3
+  const row = new Uint16Array(info.width * channels)
+  return pixelsAsTiff({ ...info, channels, bits: 16, icc }, (y) => {
+    for (let at = 0; at < row.length; at++) {
+      const value =
+        floats[(y * info.width + Math.floor(at / channels)) * info.channels + (at % channels)] ?? 0
+      row[at] = Math.min(1, Math.max(0, value)) * 65_535 + 0.5
+    }
+    return new Uint8Array(row.buffer)
+  })
+}
+
+async function unpremultiply(image: Sharp): Promise<Sharp> {
+  const { data, info } = await image.raw().toBuffer({ resolveWithObject: true })
+  const raw = { width: info.width, height: info.height, channels: info.channels, premultiplied: true }
+  return sharp(data, { raw, limitInputPixels: false })
+}
+
 function refuseIfMostlyMissing(name: string, missingShare: number): void {
   if (missingShare <= missingShareMax) return
   throw new ClusterError(
@@ -94,9 +151,20 @@ function refuseIfMostlyMissing(name: string, missingShare: number): void {
 }
 
 /** Undefined if libvips gets the colours right. */
-function colourSpaceOf(file: Buffer, { format, icc }: Metadata): ColourSpace | undefined {
+function colourSpaceOf(file: Buffer, { format, icc, exif }: Metadata): ColourSpace | undefined {
+  if (format === 'jpeg' && icc === undefined && exif !== undefined && statesAdobeRgb(exif)) return adobeRgb
   if (format === 'png') return pngColourSpace(file, icc)
   return format === 'heif' ? heifColourSpace(file) : hdrSpaceOfProfile(icc)
+}
+
+/** Cameras embed no profile for it, but follow DCF 2.0. */
+function statesAdobeRgb(exif: Buffer): boolean {
+  try {
+    const { Photo: photo, Iop: interoperability } = exif.includes('R03') ? readExif(exif) : {}
+    return photo?.ColorSpace === 0xffff && interoperability?.InteroperabilityIndex === 'R03'
+  } catch {
+    return false
+  }
 }
 
 /** Repeats the row above each missing one, as browsers do. */

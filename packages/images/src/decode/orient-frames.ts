@@ -5,7 +5,8 @@ import type { DecodeRequest } from './source.js'
 
 /** `image` has all frames as they are stored. `metadata` describes the first. */
 export async function orientFrames(image: Sharp, metadata: Metadata, request: DecodeRequest): Promise<Sharp> {
-  const { orientation = 1, pages = 1, delay, loop } = metadata
+  const { orientation = 1 } = metadata
+  const { pages = 1 } = request.range ?? metadata
   const { data, info } = await reduce(image, metadata, request).raw().toBuffer({ resolveWithObject: true })
   const frame = { ...info, height: info.height / pages }
   const frameBytes = data.length / pages
@@ -19,6 +20,5 @@ export async function orientFrames(image: Sharp, metadata: Metadata, request: De
     upright.copy(data, at)
   }
   const stack = orientation > 4 ? { ...info, width: frame.height, height: frame.width * pages } : info
-  // The timing holds for GIF output too.
-  return fromPixels(data, stack, pages).webp({ delay, loop })
+  return fromPixels(data, stack, pages)
 }

@@ -6,6 +6,8 @@ import type { Limits } from '../limits.js'
 export interface DecodeRequest {
   /** All frames instead of the first. */
   readonly animated: boolean
+  /** Only these frames of an animation. */
+  readonly range?: { readonly page: number; readonly pages: number } | undefined
   /** The factor by which the image will be resized. A vector image is drawn at that scale; other decoders may return anything between that and the full size. */
   readonly scale: number
   /** The pixels are only for a ThumbHash. An SVG that cannot be drawn is then transparent, so that its upload is still measured. */

@@ -5,6 +5,7 @@ import { fromPixels } from '../decode/pixels.js'
 import type { Source } from '../decode/source.js'
 import type { Limits } from '../limits.js'
 import { markOverlay } from './mark-overlay.js'
+import type { PicturePlan } from './plan-picture.js'
 import { type Box, clamp, type Editing, type Region, type Step } from './plan-geometry.js'
 
 interface Frame {
@@ -12,19 +13,15 @@ interface Frame {
   readonly raw: Raw
 }
 
-/** Returns an image that has only pixels and timing. */
+/** Returns an image that has only pixels. */
 export async function editFrames(
   source: Source,
-  { region, decoded, steps }: Editing,
-  { animated }: { readonly animated: boolean },
+  editing: Editing,
+  plan: Pick<PicturePlan, 'animated' | 'frames'>,
   limits: Limits,
 ): Promise<Sharp> {
-  const { width, height } = region ?? source.header
-  const scale = Math.max(decoded.width / width, decoded.height / height)
-  const image = await source.decode({ animated, scale })
-  if (region !== undefined) image.extract(await decodedRegion(image, source.header, region))
-  let frames = splitFrames(await frameOf(image.resize({ ...decoded, fit: 'fill' })), decoded.height)
-  for (const step of steps) {
+  let frames = await decodeFrames(source, editing, plan, limits)
+  for (const step of editing.steps) {
     const operation = await operationOf(step, frames[0] as Frame, limits)
     if (operation === undefined) continue
     const edited = []
@@ -33,12 +30,34 @@ export async function editFrames(
   }
   const first = frames[0] as Frame
   if (frames.length === 1) return imageOf(first)
-  const { delay, loop } = source.metadata
   const strip = Buffer.concat(frames.map(({ data }) => data))
-  return fromPixels(strip, { ...first.raw, height: first.raw.height * frames.length }, frames.length).webp({
-    delay,
-    loop,
-  })
+  return fromPixels(strip, { ...first.raw, height: first.raw.height * frames.length }, frames.length)
+}
+
+/** An animation is decoded in runs, so that the frames that are left out never fill the memory. */
+async function decodeFrames(
+  source: Source,
+  { region, decoded }: Editing,
+  { animated, frames }: Pick<PicturePlan, 'animated' | 'frames'>,
+  { madePixelsMax }: Limits,
+): Promise<Frame[]> {
+  const { width, height } = region ?? source.header
+  const scale = Math.max(decoded.width / width, decoded.height / height)
+  const count = animated ? source.header.frames : 1
+  const runLength = Math.max(1, Math.floor(madePixelsMax / (decoded.width * decoded.height)))
+  const wanted = new Set(frames.map(({ index }) => index))
+  const kept: Frame[] = []
+  for (let page = 0; page < count; page += runLength) {
+    const range = animated ? { page, pages: Math.min(runLength, count - page) } : undefined
+    const image = await source.decode({ animated, scale, range })
+    if (region !== undefined) image.extract(await decodedRegion(image, source.header, region))
+    const run = splitFrames(await frameOf(image.resize({ ...decoded, fit: 'fill' })), decoded.height)
+    if (!animated || wanted.size === count) kept.push(...run)
+    else
+      for (const [at, { data, raw }] of run.entries())
+        if (wanted.has(page + at)) kept.push({ data: Buffer.from(data), raw })
+  }
+  return kept
 }
 
 /** A decoder may already have reduced the image. */

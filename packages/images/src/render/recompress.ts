@@ -4,7 +4,7 @@ import sharp, { type Sharp } from 'sharp'
 import type { Format, Variant } from '../variant.js'
 import { fromPixels } from '../decode/pixels.js'
 import type { Source } from '../decode/source.js'
-import type { PicturePlan } from './plan-picture.js'
+import { type PicturePlan, timingOf } from './plan-picture.js'
 import type { Job, Picture } from '../job.js'
 
 const growthMax = 1.25
@@ -63,7 +63,7 @@ export async function recompress(first: Picture, recompression: Recompression): 
   const enlargement = Math.max(1, (plan.width * plan.height) / (header.width * header.height))
   const bytesMax = job.original.length * enlargement * growthMax + slackBytes
   if (first.data.length <= bytesMax || header.type === 'image/svg+xml') return first
-  const pixelCount = plan.width * plan.height * (plan.animated ? header.frames : 1)
+  const pixelCount = plan.width * plan.height * (plan.frames.length || 1)
   if ((job.output.quality ?? 0) > qualityMax || pixelCount * memoryBytesPerPixel > job.limits.memoryBytesMax)
     return first
   // A variant that is too large is better than one that times out.
@@ -119,7 +119,7 @@ function methodsFor({
     return fromPixels(data, info, info.height / plan.height).webp({
       lossless: true,
       effort: 2,
-      ...(plan.animated && { delay: metadata.delay, loop: metadata.loop }),
+      ...(plan.animated && timingOf(plan, metadata)),
     })
   }
   const png: Method = { format: 'png', isPalette: true, steps: palettes }
@@ -144,7 +144,14 @@ function methodsFor({
     case 'jpeg':
       return [
         ...(variant.format === undefined ? ifGraphic(png) : []),
-        lossy((image, quality) => image.jpeg({ quality, trellisQuantisation: true, optimiseScans: true })),
+        lossy((image, quality) =>
+          image.jpeg({
+            quality,
+            chromaSubsampling: variant.hasFullChroma === true ? '4:4:4' : '4:2:0',
+            trellisQuantisation: true,
+            optimiseScans: true,
+          }),
+        ),
       ]
     case 'webp':
       return [...ifGraphic(webp), lossy((image, quality) => image.webp({ quality, effort: 4 }))]

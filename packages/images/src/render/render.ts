@@ -1,7 +1,9 @@
 // Renders a variant of an original, or extracts its ImageFacts. Only the child processes import this file, and with it sharp.
+import { storedVariantBytesMax } from '@backpack/protocol'
 import type { Sharp } from 'sharp'
 import { rgbaToThumbHash } from 'thumbhash'
 import type { Variant } from '../variant.js'
+import { declaredFrames } from '../containers/declared-frames.js'
 import { captureIn } from './capture.js'
 import { copyrightIn } from './copyright.js'
 import { openSource } from '../decode/open-source.js'
@@ -10,7 +12,7 @@ import type { DecodeRequest, PixelKeeper, Source } from '../decode/source.js'
 import { editFrames } from './edit-frames.js'
 import { recompress } from './recompress.js'
 import type { Job, JobOutput } from '../job.js'
-import { checkEnlargement, type PicturePlan, planPicture } from './plan-picture.js'
+import { checkEnlargement, type PicturePlan, planPicture, timingOf } from './plan-picture.js'
 import { sharePixels } from './share-pixels.js'
 
 /** The largest input for a thumbhash. */
@@ -40,7 +42,7 @@ export async function render(
   const { header, metadata, timeFactor = 1 } = source
   if (output === 'header') return header
   if (output === 'capture') return { ...header, ...captureIn(original, metadata) }
-  const plan = planPicture(header, output === 'facts' ? thumbhashVariant : output, limits)
+  const plan = planPicture(header, output === 'facts' ? thumbhashVariant : output, limits, metadata.delay)
   if (limitsEnlargement === true) checkEnlargement(header, plan, limits)
   if (timeFactor > 1) extendTime(timeFactor)
   const { width, height, editing } = plan
@@ -54,16 +56,25 @@ export async function render(
     return { width: header.width, height: header.height, type: header.type, thumbhash }
   }
   if (plan.format === 'jpeg') image.flatten({ background: 'white' })
+  // The timing holds for GIF output too.
+  if (plan.animated) image.webp(timingOf(plan, metadata))
   // Without a notice, sharp writes no metadata at all. It writes none into a GIF in any case.
   const notice = plan.format === 'gif' ? undefined : copyrightIn(metadata)
   const pixels = () => pixelsOnly(image, plan, metadata)
   const withMetadata = (bare: Sharp) => (notice === undefined ? bare : withCopyright(bare, notice))
   const finished = notice === undefined ? image : withMetadata(await pixels())
   const data = await encode(finished, plan, output).toBuffer()
-  return recompress(
+  const picture = await recompress(
     { contentType: `image/${plan.format}`, data },
     { job: { original, output, limits }, source, plan, startedAtMs, pixels, withMetadata },
   )
+  const kept = plan.frames.length || 1
+  const framesMax = Math.floor((0.8 * kept * storedVariantBytesMax) / picture.data.length)
+  if (picture.data.length > storedVariantBytesMax && framesMax > 1)
+    return render({ ...job, limits: { ...limits, framesMax } }, extendTime)
+  const all =
+    header.isAnimated === true ? '*' : Math.max(header.frames, declaredFrames(original, header.type))
+  return kept === all ? picture : { ...picture, frames: `${kept}/${all}` }
 }
 
 async function resize(
@@ -80,14 +91,10 @@ async function resize(
  * Returns an image that has only the pixels and the timing of `image`. withExif() edits the EXIF block of its input and leaves the
  * thumbnail in it, so the encoder must never see the original.
  */
-async function pixelsOnly(
-  image: Sharp,
-  plan: PicturePlan,
-  { delay, loop }: Source['metadata'],
-): Promise<Sharp> {
+async function pixelsOnly(image: Sharp, plan: PicturePlan, metadata: Source['metadata']): Promise<Sharp> {
   const { data, info } = await image.raw().toBuffer({ resolveWithObject: true })
   const pixels = fromPixels(data, info, info.height / plan.height)
-  return plan.animated ? pixels.webp({ delay, loop }) : pixels
+  return plan.animated ? pixels.webp(timingOf(plan, metadata)) : pixels
 }
 
 function withCopyright(image: Sharp, notice: string): Sharp {
@@ -103,10 +110,18 @@ function withCopyright(image: Sharp, notice: string): Sharp {
   )
 }
 
-function encode(image: Sharp, { format }: PicturePlan, { quality, isProgressive = false }: Variant): Sharp {
+function encode(
+  image: Sharp,
+  { format }: PicturePlan,
+  { quality, isProgressive = false, hasFullChroma = false }: Variant,
+): Sharp {
   switch (format) {
     case 'jpeg':
-      return image.jpeg({ quality: quality ?? 80, progressive: isProgressive })
+      return image.jpeg({
+        quality: quality ?? 80,
+        progressive: isProgressive,
+        chromaSubsampling: hasFullChroma ? '4:4:4' : '4:2:0',
+      })
     case 'webp':
       return image.webp({ quality: quality ?? 78, effort: 2 })
     case 'avif':

@@ -61,6 +61,8 @@ const parameters = {
     aliases: ['format'],
     unsupported: ['blurhash', 'jp2', 'jxr', 'mp4', 'spritesheet', 'webm'],
   },
+  chromasub: { read: oneOf(['420', '422', '444']) },
+  frame: { read: (text) => text, supported: /^1$/ },
   q: { read: numberIn(0, 100), aliases: ['quality'] },
   auto: { read: (text) => text.split(','), isList: true, unsupported: ['enhance', 'redeye', 'true'] },
 } satisfies Record<string, Parameter<unknown>>
@@ -88,12 +90,11 @@ const unsupportedNames = wordsOf(`
   license-plate lp mark mask maskbg min mono monochrome nr nrs object-removal orient pad palette px sat sepia shad sharp
   transparency trim txt upscale usm usmrad vib`)
 /** Likewise, but URLs have these names for other purposes too, so they count only beside another image parameter. */
-const ambiguousNames = wordsOf('b con exp f fps frame high interval inv loop lossless m or page reverse skip')
+const ambiguousNames = wordsOf('b con exp f fps high interval inv loop lossless m or page reverse skip')
 /** Each with the values that ask for what Backpack does anyway. */
 const harmlessNames: ReadonlyMap<string, readonly string[]> = new Map(
   Object.entries({
     ch: [],
-    chromasub: ['420'],
     cs: ['srgb', 'tinysrgb', 'strip'],
     dpi: [],
     iptc: ['block'],

@@ -52,9 +52,10 @@ export function parseQuery(query: QueryPairs): ParsedQuery {
     return { variant: factsVariant, isUnspecific: false, unsupported, inactive: others }
   }
   const inactive = inactiveIn(values)
-  // Without a dimension, these two ask for nothing.
+  // Without a dimension, these ask for nothing.
   const isOriginal =
-    Object.keys(values).every((name) => name === 'fit' || name === 'dpr') && unsupported.length === 0
+    Object.keys(values).every((name) => ['fit', 'dpr', 'chromasub'].includes(name)) &&
+    unsupported.length === 0
   for (const name of inactive) delete values[name]
   const isAuto = fm === 'auto' || values.auto?.includes('format') === true
   const format = fm === 'auto' ? undefined : fm === 'pjpg' ? 'jpeg' : fm
@@ -79,9 +80,12 @@ export function parseQuery(query: QueryPairs): ParsedQuery {
     background: visible(values.bg),
     blur: Math.round(values.blur ?? 0) || undefined,
     markName: values.mark,
+    isStill: values.frame === undefined ? undefined : true,
   }
   const edits = Object.values(all).some((value) => value !== undefined) ? all : undefined
   const quality = q === undefined ? undefined : Math.max(1, Math.round(q))
+  // The default is that of libvips.
+  const hasFullChroma = values.chromasub === undefined ? (quality ?? 0) >= 90 : values.chromasub !== '420'
   const negotiates = isAuto || format === undefined
   const variant = {
     width,
@@ -92,6 +96,7 @@ export function parseQuery(query: QueryPairs): ParsedQuery {
     negotiates,
     edits,
     ...(fm === 'pjpg' && { isProgressive: true }),
+    ...(hasFullChroma && { hasFullChroma }),
   }
   const isUnspecific = (width ?? height ?? quality ?? format ?? edits) === undefined && !isAuto
   return { variant: isOriginal ? undefined : variant, isUnspecific, unsupported, inactive }
@@ -123,6 +128,7 @@ function inactiveIn(values: Values): ParameterName[] {
     'fp-y': hasFocalPoint,
     'fp-z': hasFocalPoint,
     'fill-color': fit === 'fill' || fit === 'fillmax',
+    chromasub: values.chromasub === '420' || values.fm === 'jpeg' || values.fm === 'pjpg',
   } satisfies Partial<Record<ParameterName, boolean>>
   const names = Object.keys(isActive) as (keyof typeof isActive)[]
   return names.filter((name) => values[name] !== undefined && !isActive[name])

@@ -11,8 +11,9 @@ const editsHashLength = 24
 export function keyOf(variant: Variant): string {
   if (variant.isFacts === true) return `${recipe}-facts.json`
   const { width = 0, height = 0, fit, quality = 0, format, negotiates, edits, mark } = variant
-  // An animation stays animated unless the format is requested explicitly, and AVIF output cannot be animated.
   const isProgressive = format === 'jpeg' && variant.isProgressive === true
+  const chroma = variant.hasFullChroma === true && (format ?? 'jpeg') === 'jpeg' ? '444' : ''
+  // A preferred AVIF can become another format where a required one cannot.
   const ending = format === 'avif' && negotiates ? 'best' : isProgressive ? 'pjpg' : (format ?? 'plain')
   const hash =
     edits &&
@@ -20,5 +21,5 @@ export function keyOf(variant: Variant): string {
       .update(JSON.stringify(edits) + (mark?.digest ?? ''))
       .digest('hex')
   const suffix = hash === undefined ? '' : `-${hash.slice(0, editsHashLength)}`
-  return `${recipe}-${width}x${height}-${fit}-${quality}${suffix}.${ending}`
+  return `${recipe}-${width}x${height}-${fit}-${quality}${suffix}.${ending}${chroma}`
 }

@@ -10,11 +10,11 @@ import {
   type WorkerPool,
 } from '@backpack/images'
 import { ClusterError, codeOf, detailOf, isAbandonment } from '@backpack/protocol'
-import type { StoredVariant } from '@backpack/store-client'
 import { LRUCache } from 'lru-cache'
 import { FailedVariants } from './failed-variants.js'
 import { factsVariant } from './parse-variant.js'
 import { readOriginal } from './read-original.js'
+import { findStored, fromStoredVariant, type StoredPicture, toStoredVariant } from './stored-form.js'
 import { keyOf } from './variant-key.js'
 import type { AwaitedJob, WaitingRequests } from './waiting-requests.js'
 import type { ImageLimits, Core, Original } from '../../core/index.js'
@@ -41,18 +41,6 @@ interface Flight extends AwaitedJob {
   made?: Promise<VariantPicture | undefined>
 }
 
-const metadataMark = '; metadata=2'
-/** It precedes the other mark, which earlier versions expect at the end. */
-const decoderMark = '; decoder=2'
-
-/** The name of the EXIF block in each container. GIF has none. */
-const exifNames: ReadonlyMap<string, string> = new Map([
-  ['image/jpeg', 'Exif\0\0'],
-  ['image/png', 'eXIf'],
-  ['image/webp', 'EXIF'],
-  ['image/avif', 'Exif'],
-])
-
 export class VariantMaker {
   readonly counts = { made: 0, found: 0, failed: 0 }
   readonly #core: Core
@@ -78,21 +66,19 @@ export class VariantMaker {
   /** The variant that came with the lookup of the original, if it may be served. */
   prefetched(original: Original): VariantPicture | undefined {
     const stored = original.prefetched?.variant?.stored
-    return this.#found(stored && fromStoredVariant(stored, original))
+    return this.#found(stored && fromStoredVariant(stored))
   }
 
-  /** Does not return what prefetched() does. Undefined if no other reachable node has it in a form that may be served. */
+  /** For a variant that prefetched() has not returned. Undefined if no reachable node has it in a form that may be served. */
   async find(original: Original, variant: Variant): Promise<VariantPicture | undefined> {
-    const picture = await this.#core.variants.read(original, keyOf(variant), (stored) =>
-      fromStoredVariant(stored, original),
-    )
-    return this.#found(picture)
+    return this.#found(await findStored(this.#core, original, variant))
   }
 
-  #found(picture: StoredVariant | undefined): VariantPicture | undefined {
+  #found(picture: StoredPicture | undefined): VariantPicture | undefined {
     if (picture === undefined) return undefined
     this.counts.found++
-    return { contentType: picture.contentType, data: picture.data, checksum: picture.checksum, isNew: false }
+    const { contentType, data, checksum, frames } = picture
+    return { contentType, data, checksum, frames, isNew: false }
   }
 
   /** Undefined if the original has gone meanwhile. Throws NODES_AWAY and the errors of WorkerPool.run() and Worker.run(). */
@@ -186,11 +172,7 @@ export class VariantMaker {
         flight,
       )
       if (picture === undefined) return undefined
-      const isStored = await this.#core.variants.store(
-        original,
-        keyOf(variant),
-        toStoredVariant(picture, original),
-      )
+      const isStored = await this.#core.variants.store(original, keyOf(variant), toStoredVariant(picture))
       this.counts.made++
       if (!isStored) this.#failures.noteUnstored(id)
       return { ...picture, isNew: true }
@@ -260,44 +242,4 @@ function withAdvice(error: unknown, { addedPixelsMax }: ImageLimits): unknown {
 /** A picture that is too long for WebP fails only if that format was requested. */
 function idOf({ shard, photo }: Original, variant: Variant): string {
   return `${shard.id} ${photo.etag} ${keyOf(variant)} ${variant.negotiates} ${photo.name}`
-}
-
-/** Compressed pixels can contain the name by chance. Such a variant is regenerated once, with the same bytes. */
-export function mayHaveExif({ contentType, data }: Picture): boolean {
-  const name = exifNames.get(contentType)
-  return name !== undefined && data.includes(name)
-}
-
-/** Whether version 1.1.0 may have rendered it wrongly: the colours of AVIF, the preview of a raw file, the text of an SVG. */
-function mayHaveWrongVariants({ photo }: Original): boolean {
-  return /\b(?:avif|svg|tiff?|dng|nef|arw|cr2|pef|srw)(?:$|[+;\n])/i.test(
-    `${photo.contentType}\n${photo.name}`,
-  )
-}
-
-/** The same for version 1.3.0: a HEIC was soft if it came from its thumbnail, and a TIFF with a saved selection could be blank. */
-function needsDecoderMark({ photo }: Original): boolean {
-  return /\b(?:hei[cf]|hif|tiff?)(?:$|[;\n])/i.test(`${photo.contentType}\n${photo.name}`)
-}
-
-/** Returns a newly rendered variant in the form in which it is stored. */
-export function toStoredVariant(picture: Picture, original: Original): Picture {
-  if (needsDecoderMark(original))
-    return { ...picture, contentType: picture.contentType + decoderMark + metadataMark }
-  return mayHaveExif(picture) || mayHaveWrongVariants(original)
-    ? { ...picture, contentType: picture.contentType + metadataMark }
-    : picture
-}
-
-/**
- * Decides which stored variants may be served. Version 1.1.0 copied the EXIF thumbnail of the original into a variant, so one
- * with EXIF is served only if its stored content type marks it as built from the allow-list. The same mark is required of
- * originals that it rendered wrongly. See docs/design/formats/variants.md. Returns undefined if the variant must be regenerated.
- */
-export function fromStoredVariant(stored: StoredVariant, original: Original): StoredVariant | undefined {
-  const { contentType, data, checksum } = stored
-  const needsBoth = needsDecoderMark(original)
-  const mark = needsBoth ? decoderMark + metadataMark : metadataMark
-  if (contentType.endsWith(mark)) return { contentType: contentType.slice(0, -mark.length), data, checksum }
-  return needsBoth || mayHaveExif(stored) || mayHaveWrongVariants(original) ? undefined : stored
 }

@@ -92,6 +92,42 @@ test('a soft variant that 1.3.0 made from the thumbnail of a HEIC is replaced on
   expect([await resized(300), await resized(300)]).toEqual(['made image/jpeg photo', 'kept image/jpeg photo'])
 })
 
+test('a variant of 1.7.0 is made again only if it was wrong', async () => {
+  const { photos, get } = await smallImages({}, { nodesPerShard: [1] })
+  const earlier = { contentType: 'image/jpeg', data: await jpegOf(30, 20, 'blue') }
+  const store = StoredVariants.prototype.put
+  const states: unknown[] = []
+  for (const original of [picture('adobe-rgb-in-exif.jpg'), await jpegOf(600, 400)]) {
+    await photos.put('a', original)
+    const asEarlier = vi.spyOn(StoredVariants.prototype, 'put').mockImplementation(function (
+      this: StoredVariants,
+      node,
+      address,
+    ) {
+      return store.call(this, node, address, earlier)
+    })
+    await get('/photos/a?w=30')
+    asEarlier.mockRestore()
+    for (const { headers, body } of [await get('/photos/a?w=30'), await get('/photos/a?w=30')])
+      states.push([headers['x-backpack-size'], headers['content-type'], body.equals(earlier.data)].join(' '))
+  }
+  expect(states).toEqual([
+    'made image/jpeg false',
+    'kept image/jpeg false',
+    'kept image/jpeg true',
+    'kept image/jpeg true',
+  ])
+})
+
+test('a JPEG has its colours at full resolution from quality 90, or if chromasub says so', async () => {
+  const { photos, get } = await smallImages({}, { nodesPerShard: [1] })
+  await photos.put('a', await jpegOf(40, 20))
+  const found: unknown[] = []
+  for (const query of ['q=89', 'q=90', 'q=90&chromasub=420', 'q=89&chromasub=444'])
+    found.push((await sharp((await get(`/photos/a?fm=jpg&${query}`)).body).metadata()).chromaSubsampling)
+  expect(found).toEqual(['4:2:0', '4:4:4', '4:2:0', '4:4:4'])
+})
+
 test('AVIF is served once it is ready', async () => {
   const { coordinator, get } = await smallImages()
   await coordinator.put('cat.jpg', await jpegOf(400, 200))

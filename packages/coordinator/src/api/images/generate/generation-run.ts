@@ -14,7 +14,7 @@ import {
   type ScanItem,
 } from '../../../core/index.js'
 import { keyOf } from '../variant-key.js'
-import { toStoredVariant } from '../variant-maker.js'
+import { toStoredVariant } from '../stored-form.js'
 import { CacheFull, CacheRoom, chargedBytesOf } from './cache-room.js'
 import {
   chooseVariants,
@@ -232,7 +232,7 @@ export class GenerationRun {
     for (const { variant, picture } of pictures) {
       signal.throwIfAborted()
       const bytes = chargedBytesOf(original.photo.name, picture.data.length)
-      const store = () => core.variants.store(original, keyOf(variant), toStoredVariant(picture, original))
+      const store = () => core.variants.store(original, keyOf(variant), toStoredVariant(picture))
       if (
         !(await this.#room.use(
           original.shard,

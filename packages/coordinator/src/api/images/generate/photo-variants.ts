@@ -15,8 +15,8 @@ import type { ImageContext } from '../open-images.js'
 import { parseVariantText } from '../parse-variant.js'
 import { asPregenerated, otherType } from '../pregenerated.js'
 import { readOriginal } from '../read-original.js'
+import { findStored } from '../stored-form.js'
 import { keyOf } from '../variant-key.js'
-import { fromStoredVariant } from '../variant-maker.js'
 
 export interface GenerationContext {
   readonly core: Core
@@ -76,9 +76,7 @@ export async function findMissing(
   original: Original,
   variants: readonly Variant[],
 ): Promise<Variant[]> {
-  const find = (variant: Variant) =>
-    core.variants.read(original, keyOf(variant), (stored) => fromStoredVariant(stored, original))
-  const found = await Promise.all(variants.map(find))
+  const found = await Promise.all(variants.map((variant) => findStored(core, original, variant)))
   return variants.filter((_, at) => found[at] === undefined)
 }
 

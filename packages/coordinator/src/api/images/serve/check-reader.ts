@@ -41,8 +41,6 @@ interface Address extends OriginalAddress {
 }
 
 interface Permission extends Address {
-  /** Whether the original may stand in for a variant that cannot be generated. */
-  readonly mayFallBack: boolean
   /** Whether other clients may get a different response. */
   readonly isPersonal: boolean
   readonly linkEnd: LinkEnd | undefined
@@ -99,7 +97,6 @@ export function checkReader(core: Core, config: ImageConfig, request: ImageReque
     shardId,
     publicVariants,
     right,
-    mayFallBack: right === 'object' || !hasPrivateOriginals,
     isPersonal: isForSender,
     linkEnd: isForSender ? endOfLink(signatureOver?.(asSent), bucket, target.key) : undefined,
     isSignedByKey,

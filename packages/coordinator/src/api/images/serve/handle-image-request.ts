@@ -133,7 +133,6 @@ async function readAs(
     const present = checkReader(core, images.config, request, target)
     if (
       present.right !== claimed.right ||
-      present.mayFallBack !== claimed.mayFallBack ||
       present.isPublicOnly !== claimed.isPublicOnly ||
       markOfBucket() !== bucketMark
     )
@@ -255,7 +254,7 @@ async function serve(
   } catch (error) {
     const svgHeaders = svgFallbackHeaders(error, wanted.choice.requested, request.headers.get('accept'))
     const fallsBack =
-      reading.mayFallBack &&
+      reading.right === 'object' &&
       wanted.choice.requested.isFacts !== true &&
       codeOf(error) === 'IMAGE_UNSUPPORTED' &&
       (svgHeaders !== undefined || images.config.unresizable === 'original')

@@ -17,7 +17,8 @@ import {
 } from '@backpack/protocol'
 import { addCacheHeaders } from '@backpack/store-client'
 import type { ResponseHeaders, ApiResponse, ApiRequest } from '../../common/messages.js'
-import { type VariantPicture, mayHaveExif } from '../variant-maker.js'
+import { mayHaveExif } from '../stored-form.js'
+import type { VariantPicture } from '../variant-maker.js'
 import type { Reading } from './check-reader.js'
 import { cacheControlOfLink } from '../../auth/link-caching.js'
 import { attachmentNamed, attachmentOfOriginal } from '../../common/download-name.js'
@@ -77,6 +78,7 @@ export function variantResponse(
   const variant = isNew ? 'miss' : 'hit'
   if (isUnchanged(conditions, validatorsOf(photo, etag))) return { status: 304, headers, variant }
   headers['content-type'] = contentType
+  if (picture.frames !== undefined) headers['x-backpack-frames'] = picture.frames
   headers['x-backpack-size'] = isNew ? 'made' : 'kept'
   return { status: 200, headers, body: data, variant }
 }

@@ -59,17 +59,20 @@ function refuseNotPublic({ variants, widths, qualities, ratios }: PublicVariants
 export function withoutDecoderMessage(error: unknown): unknown {
   const code = codeOf(error)
   // The refusal of an SVG names a feature from a fixed list.
-  if (code === 'IMAGE_UNSUPPORTED' && detailOf(error, 'svgEncoding') === undefined)
+  if (
+    code === 'IMAGE_UNSUPPORTED' &&
+    (detailOf(error, 'svgEncoding') ?? detailOf(error, 'quotesNothing')) === undefined
+  )
     return new ClusterError(code, 'This file cannot be converted, and its original is private')
   return error
 }
 
 /** An entry without a format allows every format, as a width does. */
 function covers(listed: Variant, variant: Variant): boolean {
-  const { format, negotiates } = listed
-  if (format === undefined) return keyOf(listed) === keyOf({ ...variant, format, negotiates })
+  const { format, negotiates, isProgressive, hasFullChroma } = listed
+  if (format === undefined) return keyOf(listed) === keyOf({ ...variant, format, negotiates, hasFullChroma })
   // The key does not show `auto=format`, which would add WebP and AVIF.
-  const isSame = keyOf(listed) === keyOf({ ...variant, isProgressive: listed.isProgressive })
+  const isSame = keyOf(listed) === keyOf({ ...variant, isProgressive, hasFullChroma })
   return isSame && (negotiates || !variant.negotiates)
 }
 

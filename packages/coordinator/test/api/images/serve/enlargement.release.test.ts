@@ -140,7 +140,7 @@ test('the less common parameters of imgix are implemented or reported', async ()
   for (const [query, result] of Object.entries(results))
     expect.soft(await shown(get(`/photos/a?w=20&${query}`)), query).toBe(result)
   const { status, headers } = await get('/photos/a?w=20&ch=Width,DPR&dpi=300&cs=srgb&chromasub=444')
-  expect([status, headers['x-backpack-ignored']]).toEqual([200, 'ch, dpi, chromasub'])
+  expect([status, headers['x-backpack-ignored']]).toEqual([200, 'chromasub, ch, dpi'])
   for (const format of ['jpg', 'pjpg']) {
     const { isProgressive } = await sharp((await get(`/photos/a?w=20&fm=${format}`)).body).metadata()
     expect(isProgressive).toBe(format === 'pjpg')

@@ -152,7 +152,13 @@ test('bytes, pixels, frames and memory have limits, and the next image is still 
       .gif()
       .toBuffer(),
   )
-  expect(await shown(get('/photos/a.gif?w=10'))).toBe('png 10x10')
+  const reduced = await get('/photos/a.gif?w=10')
+  expect([await shown(reduced), reduced.headers['x-backpack-frames']]).toEqual(['gif 10x10', '2/3'])
+  expect((await get('/photos/a.gif?w=10')).headers).toMatchObject({
+    'x-backpack-size': 'kept',
+    'x-backpack-frames': '2/3',
+  })
+  expect(await shown(get('/photos/a.gif?w=10&frame=1'))).toBe('png 10x10')
 })
 
 test('work that takes too long is aborted, and requests beyond the queue limit get 503', async () => {

@@ -275,12 +275,8 @@ test('a signed link opens exactly one variant', async () => {
       expect((await get(await sign('/photos/gps.jpg', 'px=3'), port)).body).not.toEqual(
         originals.get('gps.jpg'),
       )
-      expect((await get(await sign('/photos/film.mov', 'w=30'), port)).body).toEqual(
-        originals.get('film.mov'),
-      )
-      expect((await get(await sign('/photos/html.svg', 'w=30'), port, takesSvg)).body).toEqual(
-        originals.get('html.svg'),
-      )
+      for (const path of ['/photos/broken.svg', '/photos/html.svg'])
+        expect(await shown(get(await sign(path, 'w=30'), port, takesSvg))).toBe('415 IMAGE_UNSUPPORTED')
     }
     expect((await get(link, ports.s3)).status).toBe(403)
   }
