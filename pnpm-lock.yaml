@@ -357,9 +357,15 @@ importers:
         specifier: ^4.7.0
         version: 4.7.3
     optionalDependencies:
+      '@mediapipe/face_detection':
+        specifier: 0.4.1657300184
+        version: 0.4.1657300184
       '@node-rs/crc32':
         specifier: ^1.10.8
         version: 1.10.8
+      '@techstark/opencv-js':
+        specifier: 5.0.0-release.1
+        version: 5.0.0-release.1
       classic-level:
         specifier: ^3.0.0
         version: 3.0.0
@@ -430,6 +436,12 @@ importers:
         specifier: ~5.1.2
         version: 5.1.2(@opentelemetry/api@1.10.0)(@types/node@26.6.13)(vite@8.4.6(@types/node@26.6.13)(esbuild@0.28.2)(yaml@2.9.1))
     optionalDependencies:
+      '@mediapipe/face_detection':
+        specifier: 0.4.1657300184
+        version: 0.4.1657300184
+      '@techstark/opencv-js':
+        specifier: 5.0.0-release.1
+        version: 5.0.0-release.1
       jxl-oxide-wasm:
         specifier: ^0.12.5
         version: 0.12.5
@@ -1505,6 +1517,9 @@ packages:
     resolution: {integrity: sha512-9I2Zn6+NJLfaGoz9jN3lpwDgAYvfGeNYdbAIjJOqzs4Tpc+VU3Jqq4IofSUBKajiDS8k9fZIg18/z13mpk1bsA==}
     engines: {node: '>=8'}
 
+  '@mediapipe/face_detection@0.4.1657300184':
+    resolution: {integrity: sha512-k5aYtTf7av7GwD3C9T4LJB/okHK/uJwFQSOmJ9OHZMlwg7SdYVMolRgDlA962OU7fIBKsrOA7f7BzD2gpzcAKw==}
+
   '@noble/hashes@2.5.1':
     resolution: {integrity: sha512-mhnBGOEFngMqupzVZ3fN0kiDrb5SMM9mXnG3FE4FlUSR+wRlaUr1P5GGvTc7aaiZfW5ZtDwPMILuy7IyNpIE4g==}
     engines: {node: '>= 20.19.0'}
@@ -2173,6 +2188,9 @@ packages:
   '@smithy/types@4.23.0':
     resolution: {integrity: sha512-DL8W9jVYnG2cSOqXAKvjoMeiygdM7/IyJyHedRA8Vk5WR/ajC4bokcdqzaZ66yE3i0HSkmDeq0dLghXHIHp3rQ==}
     engines: {node: '>=18.0.0'}
+
+  '@techstark/opencv-js@5.0.0-release.1':
+    resolution: {integrity: sha512-PIm+eB0MFtieXoNC2GRao0dv/02sehG+Nv2nSW5D6pQm6J/4WqvDHm0RyoqOmGYQm67jdGiaOdIeTShCY3PIUg==}
 
   '@tokenizer/inflate@0.6.1':
     resolution: {integrity: sha512-EuqSyHdOXN61cc5/rsW6uUn1TJZJGZr56jlkUbsLwVJ6uHgvwQyFkYfOCf+zzPFAYjftPk1WeJnEhpLVvzbm1A==}
@@ -4326,6 +4344,9 @@ snapshots:
 
   '@lukeed/ms@2.0.2': {}
 
+  '@mediapipe/face_detection@0.4.1657300184':
+    optional: true
+
   '@noble/hashes@2.5.1': {}
 
   '@node-rs/crc32-android-arm-eabi@1.10.8':
@@ -4755,6 +4776,9 @@ snapshots:
   '@smithy/types@4.23.0':
     dependencies:
       tslib: 2.9.1
+
+  '@techstark/opencv-js@5.0.0-release.1':
+    optional: true
 
   '@tokenizer/inflate@0.6.1(supports-color@7.2.0)':
     dependencies:

@@ -126,10 +126,11 @@ export interface PublicGrants {
 export interface PublicVariants {
   /** Query strings such as `w=200&h=200&fit=crop`, and names from `sizes` in the image configuration. */
   readonly variants: readonly string[]
-  /** Like the next two, as in the image configuration. */
+  /** Like the next three, as in the image configuration. */
   readonly widths: readonly number[]
   readonly qualities: readonly number[]
   readonly ratios: readonly string[]
+  readonly crops?: readonly string[] | undefined
   /** If there are any, only keys that begin with one of them have public variants. */
   readonly prefixes: readonly string[]
 }

@@ -81,8 +81,8 @@ export function withoutExposures(entry: BucketEntry): BucketEntry {
 
 /** Such as `thumb, widths 400 800 of avatars/*`. Undefined if no variant is public. */
 export function describePublicVariants(allowed: PublicVariants): string | undefined {
-  const lists = (['widths', 'qualities', 'ratios'] as const).flatMap((field) =>
-    allowed[field].length === 0 ? [] : `${field} ${allowed[field].join(' ')}`,
+  const lists = (['widths', 'qualities', 'ratios', 'crops'] as const).flatMap((field) =>
+    allowed[field]?.length ? `${field} ${allowed[field].join(' ')}` : [],
   )
   const text = [...allowed.variants, ...lists].join(', ')
   if (text === '') return undefined

@@ -122,6 +122,7 @@ function splitRight(right: Right, others: readonly Right[]): { within: Right[]; 
     widths: own.widths.filter((each) => known.widths.includes(each) === areKnown),
     qualities: own.qualities.filter((each) => known.qualities.includes(each) === areKnown),
     ratios: own.ratios.filter((each) => known.ratios.includes(each) === areKnown),
+    ...(own.crops && { crops: own.crops.filter((each) => (known.crops ?? []).includes(each) === areKnown) }),
   })
   return {
     within: [inside, { ...shared, allowed: entries(true) }],

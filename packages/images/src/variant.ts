@@ -80,6 +80,8 @@ export interface Edits {
   readonly heightMax?: number | undefined
   /** What a crop keeps: the surroundings of a point, in fractions of the frame, or what a strategy of libvips finds. */
   readonly focus?: Focus | undefined
+  /** The crop keeps faces, and `focus` applies only if there are none. With `padding`, it shows that multiple of the main face. */
+  readonly faces?: { readonly padding?: number } | undefined
   /** Colours are `#rrggbbaa`. */
   readonly padding?: string | undefined
   readonly background?: string | undefined

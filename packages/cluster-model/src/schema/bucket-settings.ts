@@ -42,6 +42,7 @@ const publicVariantsSchema = z.strictObject({
   widths: z.array(z.int().min(1)).max(100),
   qualities: z.array(z.int().min(1).max(100)).max(100),
   ratios: words,
+  crops: words.optional(),
   prefixes: z.array(z.string().min(1).max(1024)).max(100),
 })
 

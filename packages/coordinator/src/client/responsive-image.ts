@@ -11,6 +11,7 @@ import {
 import { problemsOf } from '@backpack/system'
 import { thumbHashToDataURL } from 'thumbhash'
 import * as z from 'zod'
+import { imageUrl } from './image-url.js'
 
 /** Other properties are ignored, so this can be a row of a table. */
 export interface ResponsivePhoto {
@@ -44,6 +45,14 @@ export interface ResponsiveParameters {
   /** The point of `crop: 'focalpoint'`, from 0 to 1. */
   readonly 'fp-x'?: number | undefined
   readonly 'fp-y'?: number | undefined
+  /** Its zoom, from 1 to 100. */
+  readonly 'fp-z'?: number | undefined
+  /** The part of the photo to use, in pixels. */
+  readonly rect?: readonly [left: number, top: number, width: number, height: number] | undefined
+  /** Counter-clockwise, in degrees. The frame keeps its size. */
+  readonly rot?: number | undefined
+  /** 1 gives a still picture of an animation. */
+  readonly frame?: 1 | undefined
   /** Default: `webp`. With `auto`, browsers download a new variant twice: as WebP, and a minute later as AVIF. */
   readonly fm?: 'webp' | 'avif' | 'jpg' | 'pjpg' | 'png' | 'gif' | 'auto' | undefined
   /** The quality, from 0 to 100. */
@@ -74,10 +83,12 @@ export interface ResponsiveOptions {
   readonly periodSeconds?: number | undefined
 }
 
-/** For photos or variants that anybody may get. */
+/** For photos or variants that anybody may get, or that a token opens. */
 export interface UnsignedResponsiveOptions extends Pick<ResponsiveOptions, 'widths' | 'parameters'> {
   /** The encoded URL or absolute path that precedes the key, such as `https://cdn.example.com/photos/` or `/uploads/`. */
   readonly baseUrl: string
+  /** The content of the image server's `tokenFile`. With it, the URLs are signed as by imageUrl(), and exempt from the allow-lists. */
+  readonly token?: string | undefined
 }
 
 export interface ResponsiveImage {
@@ -118,6 +129,10 @@ const parametersSchema = z.strictObject({
     .optional(),
   'fp-x': fraction,
   'fp-y': fraction,
+  'fp-z': z.number().min(1).max(100).optional(),
+  rect: z.tuple([z.int().min(0), z.int().min(0), z.int().min(1), z.int().min(1)]).optional(),
+  rot: z.number().min(-360).max(360).optional(),
+  frame: z.literal(1).optional(),
   fm: z.enum(['webp', 'avif', 'jpg', 'pjpg', 'png', 'gif', 'auto']).default('webp'),
   q: z.number().min(0).max(100).optional(),
   blur: z.number().min(0).max(2_000).optional(),
@@ -170,13 +185,14 @@ const unsignedSchema = z.object({
           URL.canParse(text, 'http://localhost'),
         'must be like https://cdn.example.com/photos/ or /uploads/, without spaces or a query',
       ),
+    token: z.string().trim().min(1).optional(),
   }),
 })
 
 /**
  * Returns URLs of a photo in several widths, which browsers may cache. No variant is enlarged. Nothing is sent to the server.
- * With `baseUrl` the URLs are unsigned, and the allow-list must have the widths. Otherwise they are presigned, and open only these
- * variants.
+ * With `baseUrl` the allow-list must have the widths, unless `token` signs the URLs. Otherwise they are presigned, and open only
+ * these variants.
  * Throws TypeError for invalid arguments.
  */
 export function responsiveImage(
@@ -188,11 +204,14 @@ export function responsiveImage(
   if (!parsed.success) throw new TypeError(problemsOf(parsed.error, 'arguments').join('; '))
   const valid = parsed.data.options
   const { widths, parameters } = valid
-  const urlOf = 'baseUrl' in valid ? unsignedUrls(photo, valid.baseUrl) : signedUrls(photo, valid)
+  const urlOf = 'baseUrl' in valid ? unsignedUrls(photo, valid) : signedUrls(photo, valid)
   // Unlike `crop`, this mode does not enlarge.
-  const common = queryOf({ ...parameters, fit: parameters.ar && 'min' })
-  const ratio = parameters.ar === undefined ? photo.width / photo.height : ratioOf(parameters.ar)
-  const widthMax = Math.min(photo.width, pixelsOf(photo.height * ratio))
+  const common = queryOf({ ...parameters, fit: (parameters.ar ?? parameters['fp-z']) === undefined ? undefined : 'min' })
+  const [left, top, across, down] = parameters.rect ?? [0, 0, photo.width, photo.height]
+  if (left >= photo.width || top >= photo.height) throw new TypeError('options.parameters.rect: is outside the photo')
+  const frame = { width: Math.min(across, photo.width - left), height: Math.min(down, photo.height - top) }
+  const ratio = parameters.ar === undefined ? frame.width / frame.height : ratioOf(parameters.ar)
+  const widthMax = Math.min(frame.width, pixelsOf(frame.height * ratio))
   const entries: string[] = []
   let src = ''
   let width = 0
@@ -228,17 +247,18 @@ function signedUrls({ key, etag }: ResponsivePhoto, options: z.output<typeof opt
 }
 
 /** `w` comes first and `v` last, so that a proxy can match the query with a simple pattern. */
-function unsignedUrls({ key, etag }: ResponsivePhoto, baseUrl: string): UrlOfWidth {
+function unsignedUrls({ key, etag }: ResponsivePhoto, { baseUrl, token }: Pick<UnsignedResponsiveOptions, 'baseUrl' | 'token'>): UrlOfWidth {
   // After the base `/`, a leading slash would turn the key into a host name.
   const path = key.split('/').map(percentEncode).join('/').replace(/^\//, '%2F')
   const version = queryOf({ v: etag?.replaceAll('"', '') || undefined })
   return (width, common) => {
     const rest = [...common, ...version].map(([name, value]) => `&${name}=${percentEncode(value)}`)
-    return `${baseUrl.replace(/\/$/, '')}/${path}?w=${width}${rest.join('')}`
+    const url = `${baseUrl.replace(/\/$/, '')}/${path}?w=${width}${rest.join('')}`
+    return token === undefined ? url : imageUrl(url, {}, { token })
   }
 }
 
-function queryOf(values: Record<string, string | number | undefined>): Query {
+function queryOf(values: Record<string, string | number | readonly number[] | undefined>): Query {
   return Object.entries(values).flatMap(([name, value]) =>
     value === undefined ? [] : [[name, String(value)] as const],
   )

@@ -71,6 +71,8 @@ export interface ImageOptions {
   readonly qualities?: readonly number[] | undefined
   /** The proportions, such as `16:9`, that clients can request with `widths`, by `h` or `ar`, besides those of the original. Default: none. */
   readonly aspectRatios?: readonly (string | number)[] | undefined
+  /** The values of `crop`, such as `faces`, that clients can request with `aspectRatios`, besides the centre. Default: none. */
+  readonly crops?: readonly string[] | undefined
   /** The response for a size or quality that `widths` or a bucket does not list: 403, or the next listed one. Default: `refuse`. */
   readonly unlisted?: 'refuse' | 'round' | undefined
   /** Named watermarks, each with `file`, and optionally `position`, `size`, `opacity` and `tile`. */

@@ -2,7 +2,7 @@
 import type { BucketSettings, ClusterSnapshot } from '@backpack/cluster-model'
 import { sideMax } from '@backpack/images'
 import * as z from 'zod'
-import { readRatio } from '../api/common/image-parameters.js'
+import { listableCrops, readRatio } from '../api/common/image-parameters.js'
 import { parseVariantText } from '../api/images/parse-variant.js'
 import { examineSecret } from './examine-secret.js'
 import { invalidSetting } from './invalid-setting.js'
@@ -42,6 +42,7 @@ export const variantsSchema = z.object({
   widths: wholeNumbersUpTo(sideMax),
   qualities: wholeNumbersUpTo(100),
   ratios: listOf(ratio),
+  crops: listOf(z.string().pipe(z.enum(listableCrops, `must be some of ${listableCrops.join(', ')}, separated by commas`))),
   prefix: prefixesArgument,
   /** False removes the watermark, and undefined keeps it. */
   mark: z.union([z.string().regex(/^[\w-]{1,32}$/, markMessage), z.literal(false)], markMessage).optional(),
@@ -55,18 +56,20 @@ type VariantsArguments = z.output<typeof variantsSchema>
 export function variantsSettings(
   args: VariantsArguments,
 ): Pick<BucketSettings, 'publicVariants' | 'requiredMark'> {
-  const { variants, widths, qualities, ratios, prefix, mark, signedOnly, off } = args
+  const { variants, widths, qualities, ratios, crops, prefix, mark, signedOnly, off } = args
   const isListing = variants.length + widths.length > 0
   if ([isListing, signedOnly, off].filter(Boolean).length !== 1)
     throw invalidSetting('variants: list some or give --widths; otherwise use either --signed-only or --off')
   if (widths.length === 0 && qualities.length + ratios.length > 0)
     throw invalidSetting('widths: is required, because qualities and ratios apply only to the listed widths')
+  if (ratios.length === 0 && crops.length > 0)
+    throw invalidSetting('ratios: is required, because crops apply only to the listed ratios')
   if (!isListing && prefix.length > 0)
     throw invalidSetting('prefix: applies only to listed variants and widths')
   if (!isListing && typeof mark === 'string')
     throw invalidSetting('mark: applies only to listed variants and widths')
   return {
-    publicVariants: off ? undefined : { variants, widths, qualities, ratios, prefixes: prefix },
+    publicVariants: off ? undefined : { variants, widths, qualities, ratios, prefixes: prefix, ...(crops.length > 0 && { crops }) },
     // Somebody who only adds a width must not publish the photos without their mark.
     ...((off || mark !== undefined) && { requiredMark: mark === false ? undefined : mark }),
   }

@@ -1,4 +1,4 @@
-// Finds the files of decoders that are optional dependencies.
+// Finds the files of optional dependencies.
 import { ClusterError } from '@backpack/protocol'
 import { createRequire } from 'node:module'
 import { dirname } from 'node:path'
@@ -14,6 +14,7 @@ export function folderOf({ library, format }: { library: string; format: string 
   throw new ClusterError(
     'IMAGE_UNSUPPORTED',
     `This is ${format}, which requires an optional dependency of the server: npm install ${library}`,
+    { quotesNothing: true },
   )
 }
 

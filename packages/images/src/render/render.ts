@@ -10,6 +10,7 @@ import { openSource } from '../decode/open-source.js'
 import { fromPixels } from '../decode/pixels.js'
 import type { DecodeRequest, PixelKeeper, Source } from '../decode/source.js'
 import { editFrames } from './edit-frames.js'
+import { focusOnFaces } from './focus-on-faces.js'
 import { recompress } from './recompress.js'
 import type { Job, JobOutput } from '../job.js'
 import { checkEnlargement, type PicturePlan, planPicture, timingOf } from './plan-picture.js'
@@ -42,9 +43,11 @@ export async function render(
   const { header, metadata, timeFactor = 1 } = source
   if (output === 'header') return header
   if (output === 'capture') return { ...header, ...captureIn(original, metadata) }
-  const plan = planPicture(header, output === 'facts' ? thumbhashVariant : output, limits, metadata.delay)
-  if (limitsEnlargement === true) checkEnlargement(header, plan, limits)
+  let plan = planPicture(header, output === 'facts' ? thumbhashVariant : output, limits, metadata.delay)
   if (timeFactor > 1) extendTime(timeFactor)
+  if (output !== 'facts' && output.edits?.faces !== undefined)
+    plan = planPicture(header, await focusOnFaces(source, output, plan, job, keeper), limits, metadata.delay)
+  if (limitsEnlargement === true) checkEnlargement(header, plan, limits)
   const { width, height, editing } = plan
   const shared = keeper === undefined ? source : sharePixels(source, job, plan, keeper)
   const image = await (editing === undefined

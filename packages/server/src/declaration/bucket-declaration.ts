@@ -30,6 +30,8 @@ export interface VariantsDeclaration {
   readonly qualities?: readonly number[] | undefined
   /** Such as `16:9`. */
   readonly ratios?: readonly string[] | undefined
+  /** Values of `crop`, such as `faces`. */
+  readonly crops?: readonly string[] | undefined
   /** Default: the whole bucket. */
   readonly folders?: readonly string[] | undefined
   /** The name of a watermark that public variants must have. False removes it. */

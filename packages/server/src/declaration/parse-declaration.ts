@@ -83,13 +83,14 @@ const acceptSection = z.strictObject({
   maxPixels: textOf.pipe(acceptSchema.shape.maxPixels.unwrap()).optional(),
 } satisfies Record<keyof AcceptDeclaration, unknown>)
 
-const { variants: sizes, widths, qualities, ratios, mark } = variantsSchema.shape
+const { variants: sizes, widths, qualities, ratios, crops, mark } = variantsSchema.shape
 const variantsSection = z.strictObject(
   {
     sizes: z.preprocess((given) => [given].flat(), sizes).default([]),
     widths: widths.default([]),
     qualities: qualities.default([]),
     ratios: ratios.default([]),
+    crops: crops.default([]),
     folders: listOf(folder)
       .refine((list) => list.length > 0, 'is empty; leave it out for the whole bucket')
       .default([]),

@@ -18,6 +18,9 @@ const crops = [
   'faces',
 ] as const
 
+/** The values of `crop` that an allow-list can name. Each gives one picture. */
+export const listableCrops = ['faces', 'top', 'bottom', 'left', 'right', 'entropy', 'edges'] as const
+
 /** Can be iterated repeatedly. */
 export type QueryPairs = Iterable<readonly [name: string, value: string]>
 
@@ -46,6 +49,7 @@ const parameters = {
   'fp-x': { read: numberIn(0, 1) },
   'fp-y': { read: numberIn(0, 1) },
   'fp-z': { read: numberIn(1, 100) },
+  facepad: { read: numberIn(1, 10) },
   rect: { read: readRect },
   flip: { read: oneOf(['h', 'v', 'hv', 'vh']) },
   rot: { read: numberIn(-360, 360) },
@@ -86,7 +90,7 @@ const entries = table.map(([name, parameter]) => ({
 
 /** The parameters of imgix that change the picture and are not implemented. Each can be followed by a suffix, as in `txt-size`. */
 const unsupportedNames = wordsOf(`
-  background bg blend blendcolor border bri colorquant corner duotone face faceindex facepad fill fp gam htn hue invert
+  background bg blend blendcolor border bri colorquant corner duotone face faceindex fill fp gam htn hue invert
   license-plate lp mark mask maskbg min mono monochrome nr nrs object-removal orient pad palette px sat sepia shad sharp
   transparency trim txt upscale usm usmrad vib`)
 /** Likewise, but URLs have these names for other purposes too, so they count only beside another image parameter. */

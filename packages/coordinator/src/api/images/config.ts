@@ -8,7 +8,7 @@ import { dirname, resolve } from 'node:path'
 import * as z from 'zod'
 import { defaultImageLimits } from './default-limits.js'
 import { type Marks, markSchema, readMarks } from './marks.js'
-import { expectedRatio, readRatio } from '../common/image-parameters.js'
+import { expectedRatio, listableCrops, readRatio } from '../common/image-parameters.js'
 import { parseVariantText } from './parse-variant.js'
 import type { ImageLimits, ImageOptions } from '../../core/index.js'
 
@@ -19,6 +19,7 @@ export interface ImageConfig {
   readonly qualities: readonly number[]
   /** Such as `16:9`. */
   readonly ratios: readonly string[]
+  readonly crops: readonly string[]
   readonly unlisted: 'refuse' | 'round'
   readonly marks: Marks
   /** Undefined: the listener decides. */
@@ -99,6 +100,7 @@ const schema = z.strictObject(
       .array(positiveInteger(qualityMessage).max(100, qualityMessage), 'must be a list such as [75]')
       .optional(),
     aspectRatios: z.array(ratioSchema, 'must be a list such as ["1:1", "16:9"]').optional(),
+    crops: z.array(z.enum(listableCrops, `must be one of ${listableCrops.join(', ')}`), 'must be a list such as [faces]').optional(),
     unlisted: z.enum(['refuse', 'round'], 'must be refuse or round').optional(),
     marks: z
       .record(nameSchema, markSchema, 'must be a map with entries such as "logo: { file: logo.png }"')
@@ -145,12 +147,13 @@ export async function readImageConfig({ configFile, ...rest }: ImageOptions): Pr
     width > sideMax ? [{ path: ['widths', index], message }] : [],
   )
   const warnings = [...(file?.warnings ?? []), ...tooWide.map(locate).map(showProblem)]
-  const { qualities = [], aspectRatios: ratios = [], unlisted = 'refuse', strict } = options
+  const { qualities = [], aspectRatios: ratios = [], crops = [], unlisted = 'refuse', strict } = options
   return {
     sizes,
     widths,
     qualities,
     ratios,
+    crops,
     unlisted,
     marks,
     strict,
@@ -220,7 +223,7 @@ function parseVariants({ sizes: named = {}, presets: listed = [], marks = {} }: 
 
 function allowListProblems(settings: Settings): ConfigProblem[] {
   // Without widths they would restrict nothing.
-  const problems = (['qualities', 'aspectRatios'] as const)
+  const problems = (['qualities', 'aspectRatios', 'crops'] as const)
     .filter((key) => settings[key] !== undefined && settings.widths === undefined)
     .map((key): ConfigProblem => ({ path: [key], message: 'needs widths, such as "widths: [400, 800]"' }))
   for (const [index, text] of (settings.aspectRatios ?? []).entries()) {

@@ -54,6 +54,7 @@ export function parseQuery(query: QueryPairs): ParsedQuery {
   const inactive = inactiveIn(values)
   // Without a dimension, these ask for nothing.
   const isOriginal =
+    values.fit !== 'facearea' &&
     Object.keys(values).every((name) => ['fit', 'dpr', 'chromasub'].includes(name)) &&
     unsupported.length === 0
   for (const name of inactive) delete values[name]
@@ -64,7 +65,8 @@ export function parseQuery(query: QueryPairs): ParsedQuery {
   const { flip, rotation } = turnOf(values)
   const isBox = width !== undefined && height !== undefined
   const isOpen = (widthFraction ?? heightFraction ?? aspectRatio ?? widthMax ?? heightMax) !== undefined
-  // The key depends on the order of these fields. It covers all of them, and an allow-list admits none, so a new field needs no
+  const canCrop = crops(fit) && (isBox || isOpen)
+  // The key depends on the order of these fields. It covers all of them, and an allow-list admits only its crops, so a new field needs no
   // change in either.
   const all: Edits = {
     rect: values.rect?.join() === '0,0,full,full' ? undefined : values.rect,
@@ -75,7 +77,8 @@ export function parseQuery(query: QueryPairs): ParsedQuery {
     aspectRatio,
     widthMax,
     heightMax,
-    focus: focusOf(values, { canCrop: crops(fit) && (isBox || isOpen) }),
+    focus: focusOf(values, { canCrop }),
+    faces: facesOf(values, { canCrop }),
     padding: fit === 'fill' || fit === 'fillmax' ? visible(values['fill-color']) : undefined,
     background: visible(values.bg),
     blur: Math.round(values.blur ?? 0) || undefined,
@@ -127,6 +130,7 @@ function inactiveIn(values: Values): ParameterName[] {
     'fp-x': hasFocalPoint,
     'fp-y': hasFocalPoint,
     'fp-z': hasFocalPoint,
+    facepad: values.fit === 'facearea',
     'fill-color': fit === 'fill' || fit === 'fillmax',
     chromasub: values.chromasub === '420' || values.fm === 'jpeg' || values.fm === 'pjpg',
   } satisfies Partial<Record<ParameterName, boolean>>
@@ -184,12 +188,14 @@ function focusOf(values: Values, { canCrop }: { canCrop: boolean }): Focus | und
         y: crop.includes('top') ? 0 : crop.includes('bottom') ? 1 : 0.5,
         zoom,
       }
-  // Faces are not detected, so what the query names for an image without faces comes first.
   if (point.x !== 0.5 || point.y !== 0.5) return point
   if (crop.includes('entropy')) return 'entropy'
-  return crop.includes('faces') || crop.includes('edges') || values.fit === 'facearea'
-    ? 'attention'
-    : undefined
+  return crop.includes('edges') ? 'attention' : undefined
+}
+
+function facesOf({ fit, crop, facepad = 2 }: Values, { canCrop }: { canCrop: boolean }): Edits['faces'] {
+  if (fit === 'facearea') return { padding: Math.round(facepad * 10) / 10 }
+  return canCrop && crop?.includes('faces') === true ? {} : undefined
 }
 
 function visible(colour: string | undefined): string | undefined {

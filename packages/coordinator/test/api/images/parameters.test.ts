@@ -66,8 +66,8 @@ test.each([
   ['max-w=400', 'w=400&rot=360&blur=0&bg=0fff&rect=0,0,full,full&crop=top'],
   ['rot=180', 'flip=hv'],
   ['rot=-90&bg=red', 'bg=F00&rot=270'],
-  ['w=9&h=9&fit=crop&crop=faces,top', 'w=9&h=9&fit=crop&crop=focalpoint&fp-y=0'],
-  ['w=9&h=9&fit=facearea&fm=png8', 'w=9&h=9&fit=crop&crop=faces&fm=png'],
+  ['w=9&h=9&fit=crop&crop=top', 'w=9&h=9&fit=crop&crop=focalpoint&fp-y=0'],
+  ['w=9&h=9&fit=facearea&fm=png8', 'w=9&h=9&fit=facearea&facepad=2&fm=png'],
 ])('%s and %s are one variant', (one, other) => {
   expect(parseVariantText(one)).toEqual(parseVariantText(other))
   expect(keyOfText(one)).toBe(keyOfText(other))

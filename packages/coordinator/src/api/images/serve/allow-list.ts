@@ -2,6 +2,7 @@
 // variant, so neither the proportions of originals nor rounding let a client generate more of them. Pure.
 import { boundedSides, enlarges, sideMax, type Variant } from '@backpack/images'
 import type { ImageConfig } from '../config.js'
+import { parseQuery } from '../parse-variant.js'
 import { readRatio } from '../../common/image-parameters.js'
 
 export interface AllowList {
@@ -9,6 +10,8 @@ export interface AllowList {
   readonly qualities: readonly number[]
   /** Such as `16:9`. */
   readonly ratios: readonly string[]
+  /** Values of `crop`. */
+  readonly crops?: readonly string[] | undefined
 }
 
 export interface Permitted {
@@ -23,11 +26,12 @@ const heightErrorMax = 1.5
 /** That error grows with the width. All heights in the proportions of the original share one variant, so they can have more room. */
 const ownHeightErrorRatio = 0.01
 
-/** Admits no edits: each would multiply the number of variants that an anonymous client can generate. */
-export function isListed({ widths, qualities, ratios }: AllowList, variant: Variant): boolean {
-  const { width = 0, height, quality, edits } = variant
+/** Admits no edits but the listed crops: each would multiply the number of variants that an anonymous client can generate. */
+export function isListed(list: AllowList, variant: Variant): boolean {
+  const { widths, qualities, ratios } = list
+  const { width = 0, height, quality } = variant
   return (
-    edits === undefined &&
+    hasListedEdits(list, variant) &&
     widths.includes(width) &&
     (quality === undefined || qualities.includes(quality)) &&
     (height === undefined ||
@@ -44,7 +48,7 @@ export function listedSubstitute(
   const { width, height, fit, edits } = requested
   const side = width ?? height
   const widths = list.widths.filter((each) => each <= sideMax)
-  if (edits !== undefined || requested.isFacts === true) return refuse()
+  if (!hasListedEdits(list, requested) || requested.isFacts === true) return refuse()
   const quality = requested.quality && roundedUp(list.qualities, requested.quality)
   const ofWidth = (wanted: number): Variant => ({
     ...requested,
@@ -52,6 +56,7 @@ export function listedSubstitute(
     height: undefined,
     fit: side !== undefined && enlarges(fit) ? 'clip' : 'max',
     quality,
+    edits: undefined,
   })
   const variant = ofWidth(side ?? sideMax)
   // A height above the maximum has reduced the width too, which may have been a listed one.
@@ -68,9 +73,14 @@ export function listedSubstitute(
     if (unlisted === 'refuse') return refuse()
     if (keepsProportions) return ofWidth(Math.round(height * own))
     const ratio = nearest([own, ...list.ratios.map((text) => readRatio(text, 'ratio'))], width / height)
-    return ratio === own ? variant : { ...variant, ...boundedSides(variant, ratio), fit }
+    return ratio === own ? variant : { ...variant, ...boundedSides(variant, ratio), fit, edits }
   }
   return { variant, forRatio }
+}
+
+function hasListedEdits({ crops = [] }: AllowList, { edits }: Variant): boolean {
+  const editsOf = (crop: string) => parseQuery(Object.entries({ w: '1', h: '1', fit: 'crop', crop })).variant?.edits
+  return edits === undefined || crops.some((crop) => JSON.stringify(editsOf(crop)) === JSON.stringify(edits))
 }
 
 /** The largest if all are smaller. Undefined if there are none. */

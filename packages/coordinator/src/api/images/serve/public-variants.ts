@@ -46,8 +46,8 @@ function isPublicVariant({ sizes }: ImageConfig, allowed: PublicVariants, varian
   )
 }
 
-function refuseNotPublic({ variants, widths, qualities, ratios }: PublicVariants): never {
-  const lists = Object.entries({ w: widths, q: qualities, ar: ratios }).flatMap(([name, values]) =>
+function refuseNotPublic({ variants, widths, qualities, ratios, crops = [] }: PublicVariants): never {
+  const lists = Object.entries({ w: widths, q: qualities, ar: ratios, crop: crops }).flatMap(([name, values]) =>
     values.length === 0 ? [] : `${name}=${values.join('|')}`,
   )
   const named = variants.map((text) => (text.includes('=') ? text : `size=${text}`))

@@ -38,14 +38,14 @@ export function parseQueryFor({ marks }: ImageConfig, target: Target): ParsedQue
 
 /** `target` is as it was sent. Throws SIZE_REFUSED. */
 export function allowedVariant(config: ImageConfig, target: string, variant: Variant): Permitted {
-  const { sizes, widths, qualities, ratios, unlisted } = config
+  const { sizes, widths, qualities, ratios, crops, unlisted } = config
   if (widths === undefined || [...sizes.values()].includes(variant)) return { variant }
-  const list = { widths, qualities, ratios }
+  const list = { widths, qualities, ratios, crops }
   if (isListed(list, variant) || isSigned(config, target)) return { variant }
   return listedSubstitute(list, variant, { unlisted, refuse: () => refuseUnlisted(config, variant) })
 }
 
-function refuseUnlisted({ sizes, widths = [], qualities, ratios }: ImageConfig, variant: Variant): never {
+function refuseUnlisted({ sizes, widths = [], qualities, ratios, crops }: ImageConfig, variant: Variant): never {
   if (variant.isFacts === true)
     throw new ClusterError(
       'SIZE_REFUSED',
@@ -54,7 +54,7 @@ function refuseUnlisted({ sizes, widths = [], qualities, ratios }: ImageConfig, 
   throw new ClusterError(
     'SIZE_REFUSED',
     `Without a valid signature, you can request only named sizes (${listOf([...sizes.keys()])}), and widths (${listOf(widths)}) ` +
-      `with qualities (${listOf(qualities)}) and aspect ratios (${listOf([...ratios, 'that of the original'])})`,
+      `with qualities (${listOf(qualities)}), crops (${listOf([...crops, 'center'])}) and aspect ratios (${listOf([...ratios, 'that of the original'])})`,
   )
 }
 
