@@ -68,9 +68,12 @@ const imageLibraries = new Set([
   ...[
     'buffer',
     'child_process',
+    'crypto',
     'events',
     'fs',
+    'fs/promises',
     'module',
+    'os',
     'path',
     'stream',
     'timers/promises',

@@ -131,6 +131,8 @@ export interface PublicVariants {
   readonly qualities: readonly number[]
   readonly ratios: readonly string[]
   readonly crops?: readonly string[] | undefined
+  /** Whether the lists apply to videos too. */
+  readonly posters?: true | undefined
   /** If there are any, only keys that begin with one of them have public variants. */
   readonly prefixes: readonly string[]
 }
@@ -237,6 +239,10 @@ export interface BucketSettings {
   readonly lifecycle?: readonly LifecycleRule[] | undefined
   /** The ETags that new objects have in S3 and the image server. Default: those of the stores, which are opaque. */
   readonly etags?: 'md5' | undefined
+  /** Query strings of the variants to generate after each upload. They replace the presets of the server. */
+  readonly presets?: readonly string[] | undefined
+  /** How long caches may keep a public object or variant without a Cache-Control of its own. It replaces the time of the shard. */
+  readonly maxAgeSeconds?: number | undefined
   /** The name of the watermark on its public variants. */
   readonly requiredMark?: string | undefined
   /** Uploads are refused if the objects and the unfinished uploads would have more bytes. Only the operator sets it. */

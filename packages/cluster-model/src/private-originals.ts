@@ -84,7 +84,9 @@ export function describePublicVariants(allowed: PublicVariants): string | undefi
   const lists = (['widths', 'qualities', 'ratios', 'crops'] as const).flatMap((field) =>
     allowed[field]?.length ? `${field} ${allowed[field].join(' ')}` : [],
   )
-  const text = [...allowed.variants, ...lists].join(', ')
+  const text = [...allowed.variants, ...lists, ...(allowed.posters === true ? ['video posters'] : [])].join(
+    ', ',
+  )
   if (text === '') return undefined
   return allowed.prefixes.length === 0
     ? text

@@ -123,6 +123,7 @@ function splitRight(right: Right, others: readonly Right[]): { within: Right[]; 
     qualities: own.qualities.filter((each) => known.qualities.includes(each) === areKnown),
     ratios: own.ratios.filter((each) => known.ratios.includes(each) === areKnown),
     ...(own.crops && { crops: own.crops.filter((each) => (known.crops ?? []).includes(each) === areKnown) }),
+    ...(own.posters === true && (known.posters === true) === areKnown && { posters: own.posters }),
   })
   return {
     within: [inside, { ...shared, allowed: entries(true) }],

@@ -30,7 +30,7 @@ import type { CombinedListening, CombinedOptions, Listening, ListenOptions } fro
 import { type GatewaySettings, withSettings } from './api/gateway/gateway-settings.js'
 import type { GatewayListening } from './api/gateway/start-gateway.js'
 import { startGenerationJob } from './api/images/generate/generation-job.js'
-import { inspectOnDemand } from './api/images/inspect-on-demand.js'
+import { inspectOnDemand, watchBucketsOnDemand } from './api/images/inspect-on-demand.js'
 import type { ImageContext } from './api/images/open-images.js'
 import {
   type AlarmNews,
@@ -123,6 +123,7 @@ export class Coordinator implements AsyncDisposable {
       const coordinator = new Coordinator(core, { gateway, closers, signs })
       if (resolved.images !== undefined) await coordinator.#openImages(resolved.images)
       inspectOnDemand(core, () => coordinator.#openImages({}))
+      watchBucketsOnDemand(core, () => coordinator.#openImages({}))
       // It ends with the listeners, so that it takes no stopped image process for the failure of a photo.
       if (resolved.mayLead)
         coordinator.#listening.add({ drain: startGenerationJob(core, () => coordinator.#openImages({})) })

@@ -7,7 +7,7 @@ export { freeOriginal } from './pool/free-original.js'
 export type { Priority, Waiter } from './pool/priority.js'
 export type { Worker } from './pool/worker.js'
 export { WorkerPool } from './pool/worker-pool.js'
-export { sniff, sniffBytes } from './sniff.js'
+export { sniff, sniffBytes, videoTypes } from './sniff.js'
 export {
   boundedSides,
   crops,

@@ -34,6 +34,8 @@ export interface Picture {
   readonly data: Buffer
   /** Set if it has fewer frames than its original, as `83/150`. An asterisk stands for a number that is unknown. */
   readonly frames?: string | undefined
+  /** Whether its original is a video. */
+  readonly isPoster?: boolean | undefined
 }
 
 /** What a page needs to reserve the place of a picture. */
@@ -45,6 +47,8 @@ export interface ImageFacts {
   readonly type: string
   /** In Base64. */
   readonly thumbhash: string
+  /** Only for a video, in seconds. */
+  readonly duration?: number
 }
 
 /** What the metadata says about the taking of a photo. */
@@ -67,4 +71,6 @@ export interface Header {
   /** Only for JPEG XL, which does not state the number of its frames. */
   readonly isAnimated?: true
   readonly hasAlpha: boolean
+  /** Only for a video, in seconds. */
+  readonly duration?: number
 }

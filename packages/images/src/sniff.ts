@@ -18,8 +18,14 @@ export const rawTypes: readonly string[] = [
   'image/x-dcraw',
 ]
 
+/** The videos that have a poster. */
+export const videoTypes: readonly string[] = ['video/mp4', 'video/quicktime']
+
 /** Decoders and browsers do not distinguish these. */
-const synonyms: ReadonlyMap<string, string> = new Map([['image/apng', 'image/png']])
+const synonyms: ReadonlyMap<string, string> = new Map([
+  ['image/apng', 'image/png'],
+  ['video/x-m4v', 'video/mp4'],
+])
 
 /** Returns undefined for an unknown format. Never throws. */
 export async function sniff(bytes: Buffer): Promise<string | undefined> {

@@ -86,6 +86,8 @@ export interface Edits {
   readonly padding?: string | undefined
   readonly background?: string | undefined
   readonly blur?: number | undefined
+  /** From 1 to 100. */
+  readonly sharpening?: number | undefined
   readonly markName?: string | undefined
   /** Only the first frame of an animation. */
   readonly isStill?: true | undefined

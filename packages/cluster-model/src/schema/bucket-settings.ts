@@ -43,6 +43,7 @@ const publicVariantsSchema = z.strictObject({
   qualities: z.array(z.int().min(1).max(100)).max(100),
   ratios: words,
   crops: words.optional(),
+  posters: z.literal(true).optional(),
   prefixes: z.array(z.string().min(1).max(1024)).max(100),
 })
 
@@ -96,7 +97,9 @@ export const acceptedImageLimits = { bytesMax: 256 * 1024 ** 2, pixelsMax: 10_00
 
 const acceptedImagesSchema = z.object({
   types: z
-    .array(z.string().regex(/^image\/[a-z0-9.+-]{1,64}$/, 'must be a media type such as image/jpeg'))
+    .array(
+      z.string().regex(/^(?:image|video)\/[a-z0-9.+-]{1,64}$/, 'must be a media type such as image/jpeg'),
+    )
     .min(1)
     .max(100),
   bytesMax: z.int().min(1).max(acceptedImageLimits.bytesMax),
@@ -148,6 +151,12 @@ export const bucketSettingsShape = {
   keptPublic: publicPatterns.optional(),
   keptOriginMs: z.int().optional(),
   etags: z.literal('md5').optional(),
+  presets: words.max(16).optional(),
+  maxAgeSeconds: z
+    .int()
+    .min(0)
+    .max(365 * 86_400)
+    .optional(),
   requiredMark: z.string().min(1).max(255).optional(),
   acceptedImages: acceptedImagesSchema.optional(),
   quotaBytes: z.int().min(1).optional(),

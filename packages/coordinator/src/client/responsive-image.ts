@@ -59,6 +59,8 @@ export interface ResponsiveParameters {
   readonly q?: number | undefined
   /** From 0 to 2,000. */
   readonly blur?: number | undefined
+  /** From 0 to 100. */
+  readonly sharp?: number | undefined
   /** The colour behind transparent areas. */
   readonly bg?: string | undefined
   /** The name of a watermark in the image configuration. One that the bucket requires needs no parameter. */
@@ -95,6 +97,8 @@ export interface ResponsiveImage {
   /** The largest variant. Like `srcset`, it is not escaped for HTML. */
   readonly src: string
   readonly srcset: string
+  /** The `<source>` elements that precede the `<img>` in a `<picture>`: the same widths as AVIF. Empty unless `fm` is `webp`, `jpg` or `pjpg`. */
+  readonly sources: readonly { readonly type: string; readonly srcset: string }[]
   /** The width of the largest variant, in pixels. */
   readonly width: number
   readonly height: number
@@ -136,6 +140,7 @@ const parametersSchema = z.strictObject({
   fm: z.enum(['webp', 'avif', 'jpg', 'pjpg', 'png', 'gif', 'auto']).default('webp'),
   q: z.number().min(0).max(100).optional(),
   blur: z.number().min(0).max(2_000).optional(),
+  sharp: z.number().min(0).max(100).optional(),
   bg: z.string().optional(),
   mark: z
     .string()
@@ -206,13 +211,19 @@ export function responsiveImage(
   const { widths, parameters } = valid
   const urlOf = 'baseUrl' in valid ? unsignedUrls(photo, valid) : signedUrls(photo, valid)
   // Unlike `crop`, this mode does not enlarge.
-  const common = queryOf({ ...parameters, fit: (parameters.ar ?? parameters['fp-z']) === undefined ? undefined : 'min' })
+  const common = queryOf({
+    ...parameters,
+    fit: (parameters.ar ?? parameters['fp-z']) === undefined ? undefined : 'min',
+  })
   const [left, top, across, down] = parameters.rect ?? [0, 0, photo.width, photo.height]
-  if (left >= photo.width || top >= photo.height) throw new TypeError('options.parameters.rect: is outside the photo')
+  if (left >= photo.width || top >= photo.height)
+    throw new TypeError('options.parameters.rect: is outside the photo')
   const frame = { width: Math.min(across, photo.width - left), height: Math.min(down, photo.height - top) }
   const ratio = parameters.ar === undefined ? frame.width / frame.height : ratioOf(parameters.ar)
   const widthMax = Math.min(frame.width, pixelsOf(frame.height * ratio))
   const entries: string[] = []
+  const avifEntries: string[] = []
+  const asAvif = common.map(([name, value]) => [name, name === 'fm' ? 'avif' : value] as const)
   let src = ''
   let width = 0
   // The first width that the photo cannot fill is requested as it is, so that presets and allow-lists match. The server does not enlarge.
@@ -220,10 +231,14 @@ export function responsiveImage(
     src = urlOf(String(requested), common)
     width = Math.min(requested, widthMax)
     entries.push(`${src} ${width}w`)
+    avifEntries.push(`${urlOf(String(requested), asAvif)} ${width}w`)
     if (width === widthMax) break
   }
   const placeholder = placeholderOf(photo.thumbhash ?? '')
-  return { src, srcset: entries.join(', '), width, height: pixelsOf(width / ratio), placeholder }
+  const sources = /webp|jpg/.test(parameters.fm)
+    ? [{ type: 'image/avif', srcset: avifEntries.join(', ') }]
+    : []
+  return { src, srcset: entries.join(', '), sources, width, height: pixelsOf(width / ratio), placeholder }
 }
 
 function signedUrls({ key, etag }: ResponsivePhoto, options: z.output<typeof optionsSchema>): UrlOfWidth {
@@ -247,7 +262,10 @@ function signedUrls({ key, etag }: ResponsivePhoto, options: z.output<typeof opt
 }
 
 /** `w` comes first and `v` last, so that a proxy can match the query with a simple pattern. */
-function unsignedUrls({ key, etag }: ResponsivePhoto, { baseUrl, token }: Pick<UnsignedResponsiveOptions, 'baseUrl' | 'token'>): UrlOfWidth {
+function unsignedUrls(
+  { key, etag }: ResponsivePhoto,
+  { baseUrl, token }: Pick<UnsignedResponsiveOptions, 'baseUrl' | 'token'>,
+): UrlOfWidth {
   // After the base `/`, a leading slash would turn the key into a host name.
   const path = key.split('/').map(percentEncode).join('/').replace(/^\//, '%2F')
   const version = queryOf({ v: etag?.replaceAll('"', '') || undefined })

@@ -79,7 +79,13 @@ export interface UploadWatcher {
 
 export interface CoreContext extends ConsistencyContext, PlacementContext {
   /** There is a watcher if the options require processing of uploaded images. Without an inspector, no image is admitted. */
-  readonly images: { watcher?: UploadWatcher; inspector?: ImageInspector; planner?: GenerationPlanner }
+  readonly images: {
+    watcher?: UploadWatcher
+    /** Replaces `watcher` in a bucket with presets of its own. */
+    bucketWatcher?: UploadWatcher
+    inspector?: ImageInspector
+    planner?: GenerationPlanner
+  }
   /** For reads whose responses are forwarded as they arrive. They have connections of their own. */
   readonly reads: StoreRequests
   readonly partLists: PartListCache

@@ -226,7 +226,7 @@ export interface Variants {
   /** Returns whether any node has stored it. */
   readonly store: (original: Original, key: string, variant: StoredVariant) => Promise<boolean>
   /** The watcher gets every upload of a photo from now on. */
-  readonly watchUploads: (watcher: UploadWatcher) => void
+  readonly watchUploads: (watcher: UploadWatcher, role?: 'bucketWatcher') => void
   /** The inspector gets the uploads to buckets that accept only images. */
   readonly inspectUploads: (inspector: ImageInspector) => void
   /** The planner gets the calls of planGeneration(). */
@@ -286,8 +286,8 @@ export function coreOf(
       findOriginal: (address, variantKey) => findOriginal(context, address, variantKey),
       read: (original, key, accept) => readVariant(context, { original, key }, accept),
       store: (original, key, variant) => storeVariant(context, { original, key }, variant),
-      watchUploads: (watcher) => {
-        context.images.watcher = watcher
+      watchUploads: (watcher, role) => {
+        context.images[role ?? 'watcher'] = watcher
       },
       inspectUploads: (inspector) => {
         context.images.inspector = inspector

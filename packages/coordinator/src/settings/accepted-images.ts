@@ -13,11 +13,15 @@ const mediaTypes: ReadonlyMap<string, string> = new Map([
   ['dng', 'image/x-adobe-dng'],
   ['ico', 'image/x-icon'],
   ['svg', 'image/svg+xml'],
+  ['mp4', 'video/mp4'],
+  ['mov', 'video/quicktime'],
 ])
 const synonyms: ReadonlyMap<string, string> = new Map([
   ['jpg', 'jpeg'],
   ['apng', 'png'],
   ['heif', 'heic'],
+  ['quicktime', 'mov'],
+  ['m4v', 'mp4'],
   ['tif', 'tiff'],
   ['x-adobe-dng', 'dng'],
   ['x-icon', 'ico'],
@@ -59,7 +63,7 @@ function mediaTypeOf(text: string): string {
   const name = text
     .trim()
     .toLowerCase()
-    .replace(/^image\//, '')
+    .replace(/^(?:image|video)\//, '')
   const type = mediaTypes.get(synonyms.get(name) ?? name)
   if (type !== undefined) return type
   throw invalidSetting(`types: ${JSON.stringify(text)} is not one of ${[...mediaTypes.keys()].join(', ')}`)

@@ -42,7 +42,12 @@ export const variantsSchema = z.object({
   widths: wholeNumbersUpTo(sideMax),
   qualities: wholeNumbersUpTo(100),
   ratios: listOf(ratio),
-  crops: listOf(z.string().pipe(z.enum(listableCrops, `must be some of ${listableCrops.join(', ')}, separated by commas`))),
+  crops: listOf(
+    z
+      .string()
+      .pipe(z.enum(listableCrops, `must be some of ${listableCrops.join(', ')}, separated by commas`)),
+  ),
+  posters: z.boolean('must be true or false').optional(),
   prefix: prefixesArgument,
   /** False removes the watermark, and undefined keeps it. */
   mark: z.union([z.string().regex(/^[\w-]{1,32}$/, markMessage), z.literal(false)], markMessage).optional(),
@@ -56,7 +61,7 @@ type VariantsArguments = z.output<typeof variantsSchema>
 export function variantsSettings(
   args: VariantsArguments,
 ): Pick<BucketSettings, 'publicVariants' | 'requiredMark'> {
-  const { variants, widths, qualities, ratios, crops, prefix, mark, signedOnly, off } = args
+  const { variants, widths, qualities, ratios, crops, posters, prefix, mark, signedOnly, off } = args
   const isListing = variants.length + widths.length > 0
   if ([isListing, signedOnly, off].filter(Boolean).length !== 1)
     throw invalidSetting('variants: list some or give --widths; otherwise use either --signed-only or --off')
@@ -64,12 +69,24 @@ export function variantsSettings(
     throw invalidSetting('widths: is required, because qualities and ratios apply only to the listed widths')
   if (ratios.length === 0 && crops.length > 0)
     throw invalidSetting('ratios: is required, because crops apply only to the listed ratios')
+  if (!isListing && posters === true)
+    throw invalidSetting('posters: applies only to listed variants and widths')
   if (!isListing && prefix.length > 0)
     throw invalidSetting('prefix: applies only to listed variants and widths')
   if (!isListing && typeof mark === 'string')
     throw invalidSetting('mark: applies only to listed variants and widths')
   return {
-    publicVariants: off ? undefined : { variants, widths, qualities, ratios, prefixes: prefix, ...(crops.length > 0 && { crops }) },
+    publicVariants: off
+      ? undefined
+      : {
+          variants,
+          widths,
+          qualities,
+          ratios,
+          prefixes: prefix,
+          ...(crops.length > 0 && { crops }),
+          ...(posters === true && { posters }),
+        },
     // Somebody who only adds a width must not publish the photos without their mark.
     ...((off || mark !== undefined) && { requiredMark: mark === false ? undefined : mark }),
   }

@@ -6,7 +6,7 @@ import { Ballast, type DaemonLog, lazily, watchLimits } from '@backpack/system'
 import { startCombined } from '../api/combined/start-combined.js'
 import type { CombinedListening, Listening } from '../api/common/open-port.js'
 import type { ImageService } from '../api/images/index.js'
-import { inspectOnDemand } from '../api/images/inspect-on-demand.js'
+import { inspectOnDemand, watchBucketsOnDemand } from '../api/images/inspect-on-demand.js'
 import { startS3 } from '../api/s3/index.js'
 import { type EventSink, openCore, resolveOptions } from '../core/index.js'
 import { Channel } from './channel.js'
@@ -68,6 +68,7 @@ async function serve(): Promise<void> {
   )
   if (options.images !== undefined) await openImages()
   inspectOnDemand(core, openImages)
+  watchBucketsOnDemand(core, openImages)
   let images: ImageService | undefined
   const onImages = (service: ImageService) => (images = service)
   await parent.call('releasePorts')

@@ -1,5 +1,6 @@
 import aws4 from 'aws4'
 import { expect, onTestFinished, test, vi } from 'vitest'
+import { imageUrl } from '../../src/client/image-url.js'
 import { responsiveImage } from '../../src/client.js'
 
 const credentials = { accessKeyId: 'app', secretAccessKey: 'a secret' }
@@ -110,4 +111,23 @@ test('an unsigned URL stays below its base, and is never made by accident', () =
   expect(() => responsiveImage(photo, { ...options, baseUrl: '/uploads/' })).toThrow(/credentials/)
   // @ts-expect-error only baseUrl makes unsigned URLs
   expect(() => responsiveImage(photo, { ...options, credentials: undefined })).toThrow(/credentials/)
+})
+
+test('the sources have the same widths as AVIF, a region bounds them, and a token signs each URL', () => {
+  const cat = { key: 'cat.jpg', width: 800, height: 600 }
+  const given = {
+    baseUrl: '/photos/',
+    widths: [100, 400, 800],
+    token: 'secret',
+    parameters: { rect: [500, 0, 400, 150] },
+  } as const
+  const { sources, width, height } = responsiveImage(cat, given)
+  const urlOf = (w: number) =>
+    imageUrl('/photos/cat.jpg', { w, rect: [500, 0, 400, 150], fm: 'avif' }, { token: 'secret' })
+  expect([sources, width, height]).toEqual([
+    [{ type: 'image/avif', srcset: `${urlOf(100)} 100w, ${urlOf(400)} 300w` }],
+    300,
+    150,
+  ])
+  expect(responsiveImage(cat, { baseUrl: '/', parameters: { fm: 'png' } }).sources).toEqual([])
 })

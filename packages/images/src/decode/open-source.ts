@@ -1,6 +1,6 @@
 // Chooses the decoder for an original by its bytes. A decoder is loaded when it is first needed.
 import { ClusterError } from '@backpack/protocol'
-import { rawTypes, sniff } from '../sniff.js'
+import { rawTypes, sniff, videoTypes } from '../sniff.js'
 import { openWithLibvips } from './libvips.js'
 import type { Decoder, Source } from './source.js'
 import type { Limits } from '../limits.js'
@@ -24,13 +24,16 @@ const decoders: Readonly<Record<string, () => Promise<Decoder>>> = {
   'image/bmp': async () => (await import('./bmp.js')).openBmp,
   'image/x-icon': async () => (await import('./bmp.js')).openIco,
   ...Object.fromEntries(
+    videoTypes.map((type) => [type, async () => (await import('./video.js')).videoDecoder(type)]),
+  ),
+  ...Object.fromEntries(
     rawTypes.map((type) => [type, async () => (await import('./raw.js')).rawDecoder(type)]),
   ),
 }
 
 /** What people call the files that they most often mistake for images. */
 const names: readonly (readonly [RegExp, string])[] = [
-  [/^video\/|^application\/mxf$/, 'a video'],
+  [/^video\/|^application\/mxf$/, 'a video other than MP4 or QuickTime'],
   [/^audio\//, 'an audio file'],
   [/\/pdf$/, 'a PDF document'],
   [/photoshop$/, 'a Photoshop document'],

@@ -25,7 +25,10 @@ interface OpenCv {
   readonly ENGINE_CLASSIC: number
   readonly MatVector: new () => Mats
   FS_createDataFile(folder: string, name: string, data: Buffer, canRead: boolean): void
-  readNetFromTFLite(path: string, engine: number): { setInput(input: Mat): void; forward2(outputs: Mats, names: string[]): void }
+  readNetFromTFLite(
+    path: string,
+    engine: number,
+  ): { setInput(input: Mat): void; forward2(outputs: Mats, names: string[]): void }
   matFromArray(rows: number, columns: number, type: number, data: Buffer): Mat
   blobFromImage(image: Mat, scale: number, size: Box, mean: number[]): Mat
 }
@@ -57,7 +60,9 @@ async function facesIn(picture: Sharp, { width, height }: Box): Promise<Face[]> 
   for (const [cell, logit] of logits.entries()) {
     const score = 1 / (1 + Math.exp(-logit))
     if (score < scoreMin) continue
-    const [x = 0, , across = 0, down = 0, , eyeY = 0, , otherEyeY = 0, , , , mouthY = 0] = boxes.subarray(cell * resultLength)
+    const [x = 0, , across = 0, down = 0, , eyeY = 0, , otherEyeY = 0, , , , mouthY = 0] = boxes.subarray(
+      cell * resultLength,
+    )
     const y = (eyeY + otherEyeY) / 4 + mouthY / 2
     const [column, row] = [cell % (detectorSide / cellSide), Math.floor(cell / (detectorSide / cellSide))]
     candidates.push({
@@ -71,7 +76,13 @@ async function facesIn(picture: Sharp, { width, height }: Box): Promise<Face[]> 
   // Neighbouring cells report the same face.
   const faces: Face[] = []
   for (const face of candidates.sort((one, other) => other.score - one.score))
-    if (!faces.some((known) => Math.abs(known.x - face.x) < known.width / 2 && Math.abs(known.y - face.y) < known.height / 2)) faces.push(face)
+    if (
+      !faces.some(
+        (known) =>
+          Math.abs(known.x - face.x) < known.width / 2 && Math.abs(known.y - face.y) < known.height / 2,
+      )
+    )
+      faces.push(face)
   return faces.sort((one, other) => other.width * other.score - one.width * one.score)
 }
 
@@ -84,7 +95,12 @@ async function load(): Promise<(pixels: Buffer) => [logits: Float32Array, boxes:
   const net = cv.readNetFromTFLite('/faces', cv.ENGINE_CLASSIC)
   return (pixels) => {
     const image = cv.matFromArray(detectorSide, detectorSide, cv.CV_8UC3, pixels)
-    const input = cv.blobFromImage(image, 1 / 127.5, { width: detectorSide, height: detectorSide }, [127.5, 127.5, 127.5, 0])
+    const input = cv.blobFromImage(
+      image,
+      1 / 127.5,
+      { width: detectorSide, height: detectorSide },
+      [127.5, 127.5, 127.5, 0],
+    )
     const outputs = new cv.MatVector()
     net.setInput(input)
     net.forward2(outputs, ['reshaped_classifier_face_4', 'reshaped_regressor_face_4'])

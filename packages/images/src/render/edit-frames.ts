@@ -121,6 +121,8 @@ async function operationOf(
     }
     case 'blur':
       return (image) => image.blur({ sigma: step.sigma, minAmplitude: 0.02 })
+    case 'sharpen':
+      return (image) => image.sharpen({ sigma: 1, m1: step.amount / 50, m2: step.amount / 20 })
     case 'mark': {
       const overlay = await markOverlay(step.mark, { frame: raw, content: step.content }, limits)
       // Compositing adds an alpha channel.

@@ -15,22 +15,39 @@ const headRatio = 1.8
 const known = new Map<string, readonly Face[]>()
 
 /** `shape` is the size of the variant. */
-export async function focusOnFaces(source: Source, variant: Variant, shape: Box, { limits, photo }: Job, keeper?: PixelKeeper): Promise<Variant> {
+export async function focusOnFaces(
+  source: Source,
+  variant: Variant,
+  shape: Box,
+  { limits, photo }: Job,
+  keeper?: PixelKeeper,
+): Promise<Variant> {
   const { rect, flip, rotation, faces: wanted, focus } = variant.edits ?? {}
   const edits = { rect, flip, rotation, isStill: true } as const
-  const plan = planPicture(source.header, { ...variant, width: detectorSide, height: detectorSide, fit: 'clip', edits }, limits)
+  const plan = planPicture(
+    source.header,
+    { ...variant, width: detectorSide, height: detectorSide, fit: 'clip', edits },
+    limits,
+  )
   const id = JSON.stringify([photo?.id, photo?.version, edits])
   // A HEIC is slow to decode, and keeps its pixels for the variant.
-  const sharing = keeper && { keeper, scale: Math.max(shape.width / source.header.width, shape.height / source.header.height) }
+  const sharing = keeper && {
+    keeper,
+    scale: Math.max(shape.width / source.header.width, shape.height / source.header.height),
+  }
   const whole: Source = { ...source, decode: (request) => source.decode({ ...request, sharing }) }
-  const faces = known.get(id) ?? (await detectFaces(await editFrames(whole, plan.editing as Editing, plan, limits), plan))
+  const faces =
+    known.get(id) ?? (await detectFaces(await editFrames(whole, plan.editing as Editing, plan, limits), plan))
   if (photo?.version !== undefined) known.set(id, faces)
   if (known.size > knownMax) known.delete(known.keys().next().value as string)
   // Without a face, a head is most likely to be near the top.
   const guess = { x: 0.5, y: plan.height > plan.width ? 0 : 1 / 3, zoom: 1 }
   const ratio = shape.width / shape.height / (plan.width / plan.height)
   const window = { width: Math.min(1, ratio), height: Math.min(1, 1 / ratio) }
-  return { ...variant, edits: { ...variant.edits, focus: focusOf(faces, window, wanted?.padding) ?? focus ?? guess } }
+  return {
+    ...variant,
+    edits: { ...variant.edits, focus: focusOf(faces, window, wanted?.padding) ?? focus ?? guess },
+  }
 }
 
 /** `window` is the largest crop, in fractions of the picture. It is centred on all faces, as far as the main head stays in it. */

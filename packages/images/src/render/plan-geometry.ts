@@ -53,6 +53,7 @@ export type Step =
   | { readonly kind: 'pad'; readonly box: Box; readonly with: string }
   | { readonly kind: 'background'; readonly colour: string }
   | { readonly kind: 'blur'; readonly sigma: number }
+  | { readonly kind: 'sharpen'; readonly amount: number }
   /** `content` is the part in the centre of the image that is not padding. */
   | { readonly kind: 'mark'; readonly mark: Mark; readonly content: Box }
 
@@ -95,6 +96,7 @@ export function planGeometry(header: Header, variant: Variant, pixelsMax: number
   if (fit === 'contain') all.push({ kind: 'pad', box, with: padding })
   if (edits.background !== undefined) all.push({ kind: 'background', colour: edits.background })
   if (edits.blur !== undefined) all.push(...blurSteps(box, edits.blur))
+  if (edits.sharpening !== undefined) all.push({ kind: 'sharpen', amount: edits.sharpening })
   // It comes last, so that no other step can crop, cover or blur it.
   if (edits.markName !== undefined) all.push(markStep(variant, content))
   return { ...box, fit, editing: { region, decoded, steps: all, pixels } }

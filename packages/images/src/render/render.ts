@@ -36,12 +36,19 @@ export async function render(
   const { original, output, limits, limitsEnlargement, refusesPreview } = job
   if (typeof output === 'object' && output.isFacts === true) {
     const facts = await render({ original, output: 'facts', limits, photo: job.photo }, extendTime, keeper)
-    return { contentType: 'application/json', data: Buffer.from(JSON.stringify(facts)) }
+    return {
+      contentType: 'application/json',
+      data: Buffer.from(JSON.stringify(facts)),
+      isPoster: 'duration' in facts,
+    }
   }
   const startedAtMs = performance.now()
   const source = await openSource(original, limits)
   const { header, metadata, timeFactor = 1 } = source
   if (output === 'header') return header
+  const { duration } = header
+  if (output === 'capture' && duration !== undefined)
+    return { ...header, hasPosition: undefined } as JobOutput
   if (output === 'capture') return { ...header, ...captureIn(original, metadata) }
   let plan = planPicture(header, output === 'facts' ? thumbhashVariant : output, limits, metadata.delay)
   if (timeFactor > 1) extendTime(timeFactor)
@@ -56,7 +63,13 @@ export async function render(
   if (output === 'facts') {
     const pixels = await image.toColourspace('srgb').ensureAlpha().raw().toBuffer()
     const thumbhash = Buffer.from(rgbaToThumbHash(width, height, pixels)).toString('base64')
-    return { width: header.width, height: header.height, type: header.type, thumbhash }
+    return {
+      width: header.width,
+      height: header.height,
+      type: header.type,
+      thumbhash,
+      ...(duration !== undefined && { duration }),
+    }
   }
   if (plan.format === 'jpeg') image.flatten({ background: 'white' })
   // The timing holds for GIF output too.
@@ -71,6 +84,7 @@ export async function render(
     { contentType: `image/${plan.format}`, data },
     { job: { original, output, limits }, source, plan, startedAtMs, pixels, withMetadata },
   )
+  if (duration !== undefined) return { ...picture, isPoster: true }
   const kept = plan.frames.length || 1
   const framesMax = Math.floor((0.8 * kept * storedVariantBytesMax) / picture.data.length)
   if (picture.data.length > storedVariantBytesMax && framesMax > 1)

@@ -8,7 +8,7 @@ import { type Box, type Geometry, planGeometry } from './plan-geometry.js'
 
 /** A smaller image is decoded quickly enough. */
 const sharedPixelsMin = 1_000_000
-const slowTypes: ReadonlySet<string> = new Set(['image/avif', 'image/jxl'])
+const slowTypes: ReadonlySet<string> = new Set(['image/avif', 'image/jxl', 'video/mp4', 'video/quicktime'])
 /** The widest variant that most pages use. */
 const likelyWidth = 1_920
 

@@ -6,32 +6,54 @@ import { colourAt, renderPicture } from '../fixtures/render-picture.js'
 
 /** A drawn face near the bottom right, where no crop would look without a detector. */
 const portrait = () =>
-  sharp(picture('face-at-top.jpg')).extract({ left: 350, top: 0, width: 500, height: 500 }).extend({ top: 700, left: 300, background: '#87a8cc' }).jpeg().toBuffer()
+  sharp(picture('face-at-top.jpg'))
+    .extract({ left: 350, top: 0, width: 500, height: 500 })
+    .extend({ top: 700, left: 300, background: '#87a8cc' })
+    .jpeg()
+    .toBuffer()
 
 /** The share of the pixels that have the colour of skin, and their mean height. */
 async function skinOf({ data }: Picture) {
   const pixels = await sharp(data).removeAlpha().raw().toBuffer()
-  const places = [...pixels.keys()].filter((at) => at % 3 === 0 && pixels.readUInt8(at) > pixels.readUInt8(at + 2) + 30)
-  return { share: (3 * places.length) / pixels.length, y: places.reduce((sum, at) => sum + at, 0) / places.length / pixels.length }
+  const places = [...pixels.keys()].filter(
+    (at) => at % 3 === 0 && pixels.readUInt8(at) > pixels.readUInt8(at + 2) + 30,
+  )
+  return {
+    share: (3 * places.length) / pixels.length,
+    y: places.reduce((sum, at) => sum + at, 0) / places.length / pixels.length,
+  }
 }
 
 test('each width of a crop has the whole face in the same place', async () => {
   const original = await portrait()
-  const cropOf = async (width: number) => skinOf(await renderPicture(original, { width, height: width / 2, fit: 'crop', edits: { faces: {} } }))
+  const cropOf = async (width: number) =>
+    skinOf(await renderPicture(original, { width, height: width / 2, fit: 'crop', edits: { faces: {} } }))
   const [small, large] = [await cropOf(100), await cropOf(600)]
   expect(small.share).toBeGreaterThan(0.2)
   expect(Math.abs(small.y - large.y)).toBeLessThan(0.01)
 })
 
 test('with padding, the face fills the picture', async () => {
-  const area = await renderPicture(await portrait(), { width: 100, height: 100, fit: 'crop', edits: { faces: { padding: 1.2 } } })
+  const area = await renderPicture(await portrait(), {
+    width: 100,
+    height: 100,
+    fit: 'crop',
+    edits: { faces: { padding: 1.2 } },
+  })
   expect((await skinOf(area)).share).toBeGreaterThan(0.5)
 })
 
 test('without a face, the crop keeps the top of an upright photo, unless the request names another part', async () => {
-  const original = await sharp({ create: { width: 100, height: 100, channels: 3, background: 'red' } }).extend({ bottom: 200, background: 'blue' }).png().toBuffer()
+  const original = await sharp({ create: { width: 100, height: 100, channels: 3, background: 'red' } })
+    .extend({ bottom: 200, background: 'blue' })
+    .png()
+    .toBuffer()
   const square = { width: 50, height: 50, fit: 'crop' } as const
-  expect(await colourAt(await renderPicture(original, { ...square, edits: { faces: {} } }))).toEqual([255, 0, 0, 255])
+  expect(await colourAt(await renderPicture(original, { ...square, edits: { faces: {} } }))).toEqual([
+    255, 0, 0, 255,
+  ])
   const focus = { x: 0.5, y: 1, zoom: 1 }
-  expect(await colourAt(await renderPicture(original, { ...square, edits: { faces: {}, focus } }))).toEqual([0, 0, 255, 255])
+  expect(await colourAt(await renderPicture(original, { ...square, edits: { faces: {}, focus } }))).toEqual([
+    0, 0, 255, 255,
+  ])
 })

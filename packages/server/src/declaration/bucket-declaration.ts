@@ -10,6 +10,10 @@ export interface BucketDeclaration {
   readonly accept?: readonly string[] | AcceptDeclaration | false | undefined
   /** Keeps the originals private, and publishes the listed variants or none. False gives variants the access of their originals. */
   readonly variants?: VariantsDeclaration | 'signed-only' | false | undefined
+  /** Up to 16 query strings such as `w=400`, which replace the presets of the server. False returns to those. */
+  readonly presets?: readonly string[] | false | undefined
+  /** How long caches may keep what is public, such as `1d`. False returns to the default. */
+  readonly maxAge?: string | false | undefined
   readonly webhook?: WebhookDeclaration | undefined
   /** Bytes, or a size such as `500gb`. False removes the quota. */
   readonly quota?: number | string | false | undefined
@@ -32,6 +36,8 @@ export interface VariantsDeclaration {
   readonly ratios?: readonly string[] | undefined
   /** Values of `crop`, such as `faces`. */
   readonly crops?: readonly string[] | undefined
+  /** Whether videos have these variants too. Default: false. */
+  readonly posters?: boolean | undefined
   /** Default: the whole bucket. */
   readonly folders?: readonly string[] | undefined
   /** The name of a watermark that public variants must have. False removes it. */

@@ -1,6 +1,6 @@
 // Checks a declaration of buckets, and translates it into the settings of the single commands. Pure.
 import type { DeclaredBucket, ShapeOf } from '@backpack/cluster-model'
-import { sizeArgument } from '@backpack/command-line'
+import { durationArgument, sizeArgument } from '@backpack/command-line'
 import {
   acceptSchema,
   acceptSettings,
@@ -71,6 +71,8 @@ const bucketSchema = z.strictObject(
     cors: anything,
     accept: anything,
     variants: anything,
+    presets: anything,
+    maxAge: anything,
     webhook: anything,
     quota: anything,
   } satisfies Record<keyof BucketDeclaration, unknown>,
@@ -83,7 +85,7 @@ const acceptSection = z.strictObject({
   maxPixels: textOf.pipe(acceptSchema.shape.maxPixels.unwrap()).optional(),
 } satisfies Record<keyof AcceptDeclaration, unknown>)
 
-const { variants: sizes, widths, qualities, ratios, crops, mark } = variantsSchema.shape
+const { variants: sizes, widths, qualities, ratios, crops, posters, mark } = variantsSchema.shape
 const variantsSection = z.strictObject(
   {
     sizes: z.preprocess((given) => [given].flat(), sizes).default([]),
@@ -91,6 +93,7 @@ const variantsSection = z.strictObject(
     qualities: qualities.default([]),
     ratios: ratios.default([]),
     crops: crops.default([]),
+    posters,
     folders: listOf(folder)
       .refine((list) => list.length > 0, 'is empty; leave it out for the whole bucket')
       .default([]),
@@ -98,6 +101,19 @@ const variantsSection = z.strictObject(
   } satisfies Record<keyof VariantsDeclaration, unknown>,
   'must be signed-only, false, or settings such as widths',
 )
+
+const presetsSchema = z.preprocess(
+  (given) => [given].flat(),
+  z
+    .array(
+      sizes.unwrap().element.refine((text) => text.includes('='), 'must be a query string such as w=400'),
+    )
+    .max(16, 'has more than 16 entries'),
+)
+const maxAgeSchema = z
+  .string('must be a duration such as 1d')
+  .pipe(durationArgument.refine((ms) => ms <= 365 * 86_400_000, 'must be at most 365d'))
+  .transform((ms) => Math.round(ms / 1_000))
 
 const filter = z.string().max(1_024).optional()
 const file = z.string('must be the path of a file').min(1).optional()
@@ -196,7 +212,13 @@ function parseBucket(checker: Checker, name: string, value: unknown): ParsedBuck
       ? false
       : checker.check(path, webhookSchema, typeof value === 'string' ? { url: value } : value)
   })
-  const settings = [cors, accept, quota].filter((each) => each !== undefined)
+  const presets = setting('presets', (value, path) => ({
+    presets: value === false ? undefined : checker.check(path, presetsSchema, value),
+  }))
+  const maxAge = setting('maxAge', (value, path) => ({
+    maxAgeSeconds: value === false ? undefined : checker.check(path, maxAgeSchema, value),
+  }))
+  const settings = [cors, accept, quota, presets, maxAge].filter((each) => each !== undefined)
   return { name, publicObjects, variants, variantArguments, settings, webhook }
 }
 

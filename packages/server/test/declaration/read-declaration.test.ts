@@ -64,7 +64,7 @@ test.each([
   ['Public: true', /did you mean public/],
   ['quota: 500', /needs a unit/],
   ['cors: example.com', /must be like https/],
-  ['accept: [jpeg, mp4]', /"mp4" is not one of/],
+  ['accept: [jpeg, pdf]', /"pdf" is not one of/],
   ['accept: { types: [png], max-size: 1mb }', /did you mean maxSize/],
   ['variants: true', /must be signed-only, false, or/],
   ['variants: { widths: [400], folders: [] }', /is empty/],
@@ -142,3 +142,14 @@ test.each([
   ['buckets:\n  photos:\n    accept: { types: jpeg, maxPixels: null }\n', 'maxPixels: must be a number'],
   [`buckets:\n  photos:\n    public: [${'a/, '.repeat(101)}]\n`, 'has more than 100 entries'],
 ])('the mistake in %j is named', (content, message) => expect(read(content)).rejects.toThrow(message))
+
+test('a bucket can declare presets, a cache lifetime, crops and posters', async () => {
+  const variants = '{ widths: 400, ratios: "1:1", crops: faces, posters: true }'
+  const [bucket] = await read(
+    `buckets: { photos: { presets: w=400&fm=avif, maxAge: 1d, variants: ${variants} } }`,
+  )
+  expect(bucket?.settings).toEqual([{ presets: ['w=400&fm=avif'] }, { maxAgeSeconds: 86_400 }])
+  expect(bucket?.variants?.publicVariants).toMatchObject({ crops: ['faces'], posters: true })
+  const { problems } = parseDeclaration({ buckets: { photos: { presets: ['thumb'], maxAge: 300 } } })
+  expect(problems.map(({ path }) => path?.[2])).toEqual(['presets', 'maxAge'])
+})

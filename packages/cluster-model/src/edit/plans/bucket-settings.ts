@@ -53,6 +53,14 @@ const rules: Readonly<Record<keyof PlainSettings, SettingRule>> = {
       return `In bucket ${name}, the originals are private, and ${variants}`
     },
   },
+  presets: {
+    describe: (name, { presets }) =>
+      `Uploads to bucket ${name} get ${presets === undefined ? "the server's presets" : `these presets: ${presets.join(', ') || 'none'}`}`,
+  },
+  maxAgeSeconds: {
+    describe: (name, { maxAgeSeconds }) =>
+      `Caches may keep what is public in bucket ${name} for ${maxAgeSeconds === undefined ? 'the default time' : `${maxAgeSeconds} s`}, even after a delete`,
+  },
   requiredMark: {
     describe: (name, { requiredMark }) =>
       requiredMark === undefined

@@ -55,6 +55,7 @@ const parameters = {
   rot: { read: numberIn(-360, 360) },
   'rot-type': { read: oneOf(['straighten', 'pivot']), aliases: ['rottype', 'rott'] },
   blur: { read: reducedNumber(0, 2_000) },
+  sharp: { read: reducedNumber(0, 100) },
   bg: { read: readColour },
   fill: { read: oneOf(['solid']), unsupported: ['blur', 'gen', 'generative', 'gradient'] },
   'fill-color': { read: readColour, aliases: ['fillcolor'] },
@@ -91,7 +92,7 @@ const entries = table.map(([name, parameter]) => ({
 /** The parameters of imgix that change the picture and are not implemented. Each can be followed by a suffix, as in `txt-size`. */
 const unsupportedNames = wordsOf(`
   background bg blend blendcolor border bri colorquant corner duotone face faceindex fill fp gam htn hue invert
-  license-plate lp mark mask maskbg min mono monochrome nr nrs object-removal orient pad palette px sat sepia shad sharp
+  license-plate lp mark mask maskbg min mono monochrome nr nrs object-removal orient pad palette px sat sepia shad
   transparency trim txt upscale usm usmrad vib`)
 /** Likewise, but URLs have these names for other purposes too, so they count only beside another image parameter. */
 const ambiguousNames = wordsOf('b con exp f fps high interval inv loop lossless m or page reverse skip')

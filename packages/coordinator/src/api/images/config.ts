@@ -100,7 +100,12 @@ const schema = z.strictObject(
       .array(positiveInteger(qualityMessage).max(100, qualityMessage), 'must be a list such as [75]')
       .optional(),
     aspectRatios: z.array(ratioSchema, 'must be a list such as ["1:1", "16:9"]').optional(),
-    crops: z.array(z.enum(listableCrops, `must be one of ${listableCrops.join(', ')}`), 'must be a list such as [faces]').optional(),
+    crops: z
+      .array(
+        z.enum(listableCrops, `must be one of ${listableCrops.join(', ')}`),
+        'must be a list such as [faces]',
+      )
+      .optional(),
     unlisted: z.enum(['refuse', 'round'], 'must be refuse or round').optional(),
     marks: z
       .record(nameSchema, markSchema, 'must be a map with entries such as "logo: { file: logo.png }"')

@@ -22,6 +22,24 @@ export function inspectOnDemand(core: Core, openImages: () => Promise<ImageConte
   })
 }
 
+/** For a server. Nothing is loaded until a bucket with presets of its own gets an upload. */
+export function watchBucketsOnDemand(core: Core, openImages: () => Promise<ImageContext>): void {
+  const watcherFor = async (name = '') => {
+    const [images, { watchBucket }] = await Promise.all([openImages(), import('./open-images.js')])
+    return watchBucket(core, images, name)
+  }
+  const skip = (err: unknown) => void core.log.warn({ err }, 'the presets of a bucket were not generated')
+  core.variants.watchUploads(
+    {
+      measures: true,
+      describe: (upload) => watcherFor(upload.name).then((watcher) => watcher.describe(upload), skip),
+      stored: (address, ...rest) =>
+        void watcherFor(address.name).then((watcher) => watcher.stored(address, ...rest), skip),
+    },
+    'bucketWatcher',
+  )
+}
+
 /** For a command, which has no image server. */
 export function inspectWithOwnWorkers(core: Core, closers: Closer[]): void {
   let images: Promise<ImageContext> | undefined

@@ -6,6 +6,7 @@ import { findBuiltFile } from '@backpack/system'
 import { readImageConfig, type ImageConfig } from './config.js'
 import { configError } from '../common/config-text.js'
 import { unusableMarks } from './marks.js'
+import { parseVariantText } from './parse-variant.js'
 import { asPregenerated, otherType } from './pregenerated.js'
 import { readOriginal } from './read-original.js'
 import { VariantMaker } from './variant-maker.js'
@@ -62,6 +63,15 @@ function findChildProgram(): string {
   )
 }
 
+/** With the presets of the bucket that has this stored name. Throws SIZE_INVALID. */
+export function watchBucket(core: Core, images: ImageContext, name: string): UploadWatcher {
+  const presets = (bucketOfName(core.snapshot(), name)?.presets ?? []).map(parseVariantText)
+  return watchUploads(core, {
+    ...images,
+    config: { ...images.config, presets, describe: presets.length > 0 || images.config.describe },
+  })
+}
+
 /** Measures an image before it is stored, and generates its presets afterwards. Neither step ever fails an upload. */
 export function watchUploads(core: Core, { config, pool, maker }: ImageContext): UploadWatcher {
   const { limits, presets, describe } = config
@@ -71,7 +81,8 @@ export function watchUploads(core: Core, { config, pool, maker }: ImageContext):
     measures: describe,
     async describe(upload) {
       const { body, sizeBytes, metadata } = upload
-      if (!describe || !mayBePicture(upload)) return undefined
+      // A video is measured only if its bucket has inspected it anyway.
+      if (!describe || (upload.image === undefined && !mayBePicture(upload))) return undefined
       try {
         const image =
           upload.image ??
@@ -93,7 +104,7 @@ export function watchUploads(core: Core, { config, pool, maker }: ImageContext):
         .findOriginal(address)
         .then((original) => {
           const required = bucketOfName(core.snapshot(), address.name)?.requiredMark
-          for (const preset of mayBePicture(original.photo) ? presets : [])
+          for (const preset of image !== undefined || mayBePicture(original.photo) ? presets : [])
             maker.makeLater(original, asPregenerated(config, preset, required), client)
         })
         .catch((err: unknown) => core.log.info({ err, name: address.name }, 'variants were not pregenerated'))

@@ -82,6 +82,7 @@ export function parseQuery(query: QueryPairs): ParsedQuery {
     padding: fit === 'fill' || fit === 'fillmax' ? visible(values['fill-color']) : undefined,
     background: visible(values.bg),
     blur: Math.round(values.blur ?? 0) || undefined,
+    sharpening: Math.round(values.sharp ?? 0) || undefined,
     markName: values.mark,
     isStill: values.frame === undefined ? undefined : true,
   }

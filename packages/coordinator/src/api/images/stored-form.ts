@@ -7,7 +7,7 @@ import { keyOf } from './variant-key.js'
 
 export type StoredPicture = Picture & Pick<StoredVariant, 'checksum'>
 
-const currentForm = /^([^;]+)(?:; frames=([^;]+))?; recipe=3$/
+const currentForm = /^([^;]+)(?:; frames=([^;]+))?(; poster)?; recipe=3$/
 
 /** The name of the EXIF block in each container. GIF has none. */
 const exifNames: ReadonlyMap<string, string> = new Map([
@@ -17,8 +17,9 @@ const exifNames: ReadonlyMap<string, string> = new Map([
   ['image/avif', 'Exif'],
 ])
 
-export function toStoredVariant({ contentType, data, frames }: Picture): StoredVariant {
-  return { contentType: `${contentType}${frames === undefined ? '' : `; frames=${frames}`}; recipe=3`, data }
+export function toStoredVariant({ contentType, data, frames, isPoster }: Picture): StoredVariant {
+  const marks = `${frames === undefined ? '' : `; frames=${frames}`}${isPoster === true ? '; poster' : ''}`
+  return { contentType: `${contentType}${marks}; recipe=3`, data }
 }
 
 /** Undefined if an earlier version has stored it. */
@@ -27,8 +28,10 @@ export function fromStoredVariant({
   data,
   checksum,
 }: StoredVariant): StoredPicture | undefined {
-  const [, contentType, frames] = currentForm.exec(stored) ?? []
-  return contentType === undefined ? undefined : { contentType, data, checksum, frames }
+  const [, contentType, frames, poster] = currentForm.exec(stored) ?? []
+  return contentType === undefined
+    ? undefined
+    : { contentType, data, checksum, frames, isPoster: poster !== undefined }
 }
 
 /**

@@ -5,6 +5,7 @@ import {
   type Picture,
   type Priority,
   type Variant,
+  videoTypes,
   type Waiter,
   withoutMark,
   type WorkerPool,
@@ -77,8 +78,8 @@ export class VariantMaker {
   #found(picture: StoredPicture | undefined): VariantPicture | undefined {
     if (picture === undefined) return undefined
     this.counts.found++
-    const { contentType, data, checksum, frames } = picture
-    return { contentType, data, checksum, frames, isNew: false }
+    const { contentType, data, checksum, frames, isPoster } = picture
+    return { contentType, data, checksum, frames, isPoster, isNew: false }
   }
 
   /** Undefined if the original has gone meanwhile. Throws NODES_AWAY and the errors of WorkerPool.run() and Worker.run(). */
@@ -198,7 +199,7 @@ export class VariantMaker {
     const limits = this.#limits
     const { name, version, sizeBytes, contentType } = original.photo
     if (sizeBytes > limits.originalBytesMax) {
-      throw contentType.startsWith('image/')
+      throw contentType.startsWith('image/') || videoTypes.includes(contentType)
         ? new ClusterError(
             'IMAGE_TOO_LARGE',
             `The original has ${sizeBytes} bytes, but the limit is ${limits.originalBytesMax}`,
@@ -217,8 +218,11 @@ export class VariantMaker {
         })
     })
     return making.catch((error: unknown) => {
-      // More memory would not help a video.
-      const isUnreadVideo = detailOf(error, 'isUnread') === true && contentType.startsWith('video/')
+      // More memory would not help such a video.
+      const isUnreadVideo =
+        detailOf(error, 'isUnread') === true &&
+        contentType.startsWith('video/') &&
+        !videoTypes.includes(contentType)
       throw isUnreadVideo ? notAnImage(contentType) : error
     })
   }

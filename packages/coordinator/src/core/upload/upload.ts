@@ -8,6 +8,7 @@ import { UploadMoved, type UploadOutcome } from '../receive/upload-counters.js'
 import { type EarlyBlob, EarlyUpload } from './early-upload.js'
 import { storeSomewhere } from './store-somewhere.js'
 import { placementOf, type PutReceipt, type UploadContext, type UploadRequest } from './upload-request.js'
+import { watcherOf } from './watcher-of.js'
 import type { UploadedBlob } from './write-replicas.js'
 
 /**
@@ -51,7 +52,7 @@ export class Upload {
     }
     // A part is no image, and a retagged or restored object keeps the measurements that it had.
     const isKnown = write.kind === 'retag' || (write.kind === 'conditional' && write.isRestored === true)
-    if (write.kind !== 'internal' && !isKnown) this.#watcher = context.images.watcher
+    if (write.kind !== 'internal' && !isKnown) this.#watcher = watcherOf(context, this.#request.name)
   }
 
   /**

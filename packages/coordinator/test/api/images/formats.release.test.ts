@@ -97,7 +97,7 @@ test('uploads are measured, and what cannot be read is refused by name', async (
     expect(await photos.put(name, picture(name))).toMatchObject({ image })
   const refused = {
     'raw file (image/x-adobe-dng) with no preview': picture('raw.dng'),
-    'a video (video/quicktime)': picture('film.mov'),
+    'a video other than MP4 or QuickTime (video/x-flv)': Buffer.from('FLV\x01'),
     'a PDF document': Buffer.from('%PDF-1.4'),
     'a Photoshop document': convert(picture('paint.bmp'), 'psd:-'),
     'This image/heic file is incomplete': picture('phone.heic').subarray(0, 2_000),

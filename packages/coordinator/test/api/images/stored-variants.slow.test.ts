@@ -1,3 +1,5 @@
+// @module-tag ffmpeg
+import { setBucketSettings } from '@backpack/cluster-model'
 import { jsonOf, send } from '@backpack/test-cluster/http-request'
 import { until } from '@backpack/test-cluster/until'
 import { dueTasks } from '@backpack/test-cluster/small-cluster'
@@ -10,7 +12,7 @@ import { picture } from '../../../../images/test/fixtures/altered-pictures.js'
 import { heicGrid } from '../../../../images/test/fixtures/heic-files.js'
 import { Coordinator } from '../../../src/coordinator.js'
 import type { ImageFacts } from '../../../src/core/image-options.js'
-import { jpegOf, shown, smallImages, takesAvif, takesWebp } from './small-images.js'
+import { acceptOnly, jpegOf, shown, smallImages, takesAvif, takesWebp } from './small-images.js'
 
 test('a variant is made once for all requests, found by any image server at any node, and removed with its original', async () => {
   const clusterSecret = 'the secret of this cluster'
@@ -141,6 +143,52 @@ test('AVIF is served once it is ready', async () => {
     async () => (await shown(get('/1:cat.jpg?w=100', takesAvif))) === 'avif 100x50',
     'AVIF is served',
   )
+})
+
+test('a stored AVIF is served at once, and no WebP is made', async () => {
+  const { photos, get, made } = await smallImages({}, { nodesPerShard: [1] })
+  await photos.put('cat.jpg', await jpegOf(400, 200))
+  await get('/photos/cat.jpg?w=100&fm=avif')
+  const response = await get('/photos/cat.jpg?w=100', takesAvif)
+  expect([await shown(response), response.headers['cache-control'], await made()]).toEqual([
+    'avif 100x50',
+    'max-age=300',
+    1,
+  ])
+})
+
+test('a bucket has its own presets and cache lifetime, also for the videos that it accepts', async () => {
+  const cluster = await smallImages({}, { nodesPerShard: [1] })
+  const { photos, get, made, tree } = cluster
+  await setBucketSettings(tree, {
+    name: 'photos',
+    settings: { presets: ['w=20&fm=jpg'], maxAgeSeconds: 86_400 },
+  })
+  await acceptOnly(cluster, 'video/quicktime')
+  expect((await photos.put('film', picture('film.mov'))).image).toMatchObject({
+    type: 'video/quicktime',
+    duration: 0.32,
+  })
+  expect((await photos.head('film'))?.headers).toMatchObject({ 'x-amz-meta-image-duration': '0.32' })
+  await until(async () => (await made()) === 1, 'the preset is made')
+  expect((await get('/photos/film?w=20&fm=jpg')).headers).toMatchObject({
+    'x-backpack-size': 'kept',
+    'cache-control': 'max-age=86400',
+  })
+})
+
+test('sharp raises the contrast at an edge', async () => {
+  const { photos, get } = await smallImages({}, { nodesPerShard: [1] })
+  await photos.put(
+    'a',
+    await sharp(await jpegOf(20, 20, '#666'))
+      .extend({ left: 20, background: '#999' })
+      .png()
+      .toBuffer(),
+  )
+  const brightestOf = async (amount: number) =>
+    (await sharp((await get(`/photos/a?w=40&sharp=${amount}`)).body).stats()).channels[0]!.max
+  expect(await brightestOf(50)).toBeGreaterThan((await brightestOf(0)) + 10)
 })
 
 test('with presets an upload is measured, and its variants are made in advance', async () => {

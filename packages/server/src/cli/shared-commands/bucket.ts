@@ -187,7 +187,14 @@ const variantsCommand: SharedCommand = {
     widths: { type: 'string', describe: 'Comma-separated widths that anybody may get, in any format' },
     qualities: { type: 'string', describe: 'Comma-separated values of q that are allowed with these widths' },
     ratios: { type: 'string', describe: 'Comma-separated values of ar that are allowed with these widths' },
-    crops: { type: 'string', describe: 'Comma-separated values of crop, such as faces, that are allowed with these ratios' },
+    crops: {
+      type: 'string',
+      describe: 'Comma-separated values of crop, such as faces, that are allowed with these ratios',
+    },
+    posters: {
+      type: 'boolean',
+      describe: 'Publish these variants of videos too, which show their first frame',
+    },
     prefix: {
       type: 'string',
       describe: 'Publish only variants of the keys that begin with this prefix; can be repeated',
@@ -206,7 +213,7 @@ const variantsCommand: SharedCommand = {
     ...askingEditOptions,
   },
   optionGroups: {
-    'Public variants': ['widths', 'qualities', 'ratios', 'crops', 'prefix', 'mark'],
+    'Public variants': ['widths', 'qualities', 'ratios', 'crops', 'posters', 'prefix', 'mark'],
     'Other modes': ['signed-only', 'off'],
   },
   examples: [

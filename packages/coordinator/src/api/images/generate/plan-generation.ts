@@ -38,9 +38,11 @@ export async function planGeneration(
   } = context
   const bucket = core.bucket(request.bucket)
   const model = bucket.model()
-  const variants = [...new Set(request.variants.length > 0 ? request.variants : config.presetTexts)]
+  const variants = [
+    ...new Set(request.variants.length > 0 ? request.variants : (model.presets ?? config.presetTexts)),
+  ]
   if (variants.length === 0)
-    throw new ClusterError('SIZE_INVALID', 'The server has no presets: name the variants, such as w=400')
+    throw new ClusterError('SIZE_INVALID', 'There are no presets: name the variants, such as w=400')
   // An invalid variant is refused before the listing.
   chooseVariants(config, variants, model.requiredMark)
   const { listed, isCounted, byShard, names } = await survey(bucket, request.prefix, context.signal)

@@ -79,7 +79,8 @@ export function listedSubstitute(
 }
 
 function hasListedEdits({ crops = [] }: AllowList, { edits }: Variant): boolean {
-  const editsOf = (crop: string) => parseQuery(Object.entries({ w: '1', h: '1', fit: 'crop', crop })).variant?.edits
+  const editsOf = (crop: string) =>
+    parseQuery(Object.entries({ w: '1', h: '1', fit: 'crop', crop })).variant?.edits
   return edits === undefined || crops.some((crop) => JSON.stringify(editsOf(crop)) === JSON.stringify(edits))
 }
 

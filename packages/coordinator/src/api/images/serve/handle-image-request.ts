@@ -32,7 +32,7 @@ import {
 } from './image-responses.js'
 import type { Core, Original } from '../../../core/index.js'
 import { requestedHeaders } from './requested-headers.js'
-import { isAnonymousChoice, permittedVariant, withoutDecoderMessage } from './public-variants.js'
+import { checkPoster, isAnonymousChoice, permittedVariant, withoutDecoderMessage } from './public-variants.js'
 import { ignoredHeader, parseQueryFor, parseRequest } from './requested-variant.js'
 import { svgFallbackHeaders } from './svg-fallback.js'
 
@@ -134,6 +134,7 @@ async function readAs(
     if (
       present.right !== claimed.right ||
       present.isPublicOnly !== claimed.isPublicOnly ||
+      present.publicVariants?.posters !== claimed.publicVariants?.posters ||
       markOfBucket() !== bucketMark
     )
       throw new ClusterError(
@@ -159,6 +160,8 @@ async function readAs(
   })
   for (let tries = 0; tries < triesMax; tries++) {
     const original = await core.variants.findOriginal(reading, firstKey)
+    // This spares the work. The bytes decide when the response is made.
+    if (original.photo.contentType.startsWith('video/')) checkPoster(reading)
     const responseContext = {
       request,
       original,
@@ -167,6 +170,7 @@ async function readAs(
       requested: asked?.headers,
       downloadName: asked?.downloadName,
       hasWatermark: choice?.usual.mark !== undefined,
+      maxAgeSeconds: core.snapshot().buckets.get(target.bucket)?.maxAgeSeconds,
     }
     const isStillThere = async () =>
       (await core.variants.findOriginal(reading)).photo.etag === original.photo.etag
@@ -275,7 +279,7 @@ async function serveVariant(
     request: { client, hasEnded },
   } = responseContext
   const { negotiates } = usual
-  const stored = best && (await maker.find(original, best))
+  const stored = best && (await findAvif(maker, original, best))
   if (stored !== undefined) return variantResponse(responseContext, stored, { negotiates, isInterim: false })
   const demand = {
     client,
@@ -288,6 +292,20 @@ async function serveVariant(
     negotiates,
     isInterim: best !== undefined && maker.makeLater(original, best, client),
   })
+}
+
+/** The stored result of `fm=avif` is as good, unless it was reduced to the longest side of that format. */
+async function findAvif(
+  maker: VariantMaker,
+  original: Original,
+  best: Variant,
+): Promise<VariantPicture | undefined> {
+  const found =
+    (await maker.find(original, best)) ?? (await maker.find(original, { ...best, negotiates: false }))
+  const at = found?.contentType === 'image/avif' ? found.data.indexOf('ispe') : -1
+  return at >= 0 && [8, 12].some((offset) => found?.data.readUInt32BE(at + offset) === modernSideMax)
+    ? undefined
+    : found
 }
 
 /** Like VariantMaker.get(), but a picture that is too long for the requested WebP is reduced. */

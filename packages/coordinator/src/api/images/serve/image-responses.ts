@@ -20,6 +20,7 @@ import type { ResponseHeaders, ApiResponse, ApiRequest } from '../../common/mess
 import { mayHaveExif } from '../stored-form.js'
 import type { VariantPicture } from '../variant-maker.js'
 import type { Reading } from './check-reader.js'
+import { checkPoster } from './public-variants.js'
 import { cacheControlOfLink } from '../../auth/link-caching.js'
 import { attachmentNamed, attachmentOfOriginal } from '../../common/download-name.js'
 import {
@@ -45,6 +46,8 @@ export interface ResponseContext {
   readonly downloadName: string | undefined
   /** Whether the variant has a watermark. */
   readonly hasWatermark: boolean
+  /** The cache lifetime of the bucket, which replaces that of the shard. */
+  readonly maxAgeSeconds: number | undefined
 }
 
 export type ImageResponse = ApiResponse & Pick<TrafficSubject, 'variant'>
@@ -55,6 +58,7 @@ export function variantResponse(
   { negotiates, isInterim }: { readonly negotiates: boolean; readonly isInterim: boolean },
 ): ImageResponse {
   const { contentType, data, isNew, checksum = crc32(data) } = picture
+  if (picture.isPoster === true) checkPoster(responseContext.reading)
   const { photo } = responseContext.original
   const etag = `"${photo.version}-${formatChecksum(checksum)}"`
   const headers = Object.assign(commonHeaders(responseContext, etag), responseContext.requested)
@@ -137,7 +141,7 @@ function isUnchanged(conditions: ReadConditions, validators: Validators): boolea
 
 /** A variant may be cached as long as its original. */
 function commonHeaders(
-  { original: { photo, shard }, reading: { isPersonal, linkEnd }, version }: ResponseContext,
+  { original: { photo, shard }, reading: { isPersonal, linkEnd }, version, maxAgeSeconds }: ResponseContext,
   etag: Photo['etag'],
 ): ResponseHeaders {
   const { expiresAtMs, headers: { 'cache-control': own, expires: ownExpires } = {} } = photo
@@ -150,7 +154,7 @@ function commonHeaders(
   if (isPersonal) return Object.assign(headers, { etag, 'cache-control': cacheControlOfLink(photo, linkEnd) })
   if (ownExpires !== undefined) headers['expires'] = ownExpires
   if (expiresAtMs !== undefined) headers['x-backpack-expires-at'] = new Date(expiresAtMs).toUTCString()
-  const lifetime = { version, maxAgeSeconds: shard.maxAgeSeconds }
+  const lifetime = { version, maxAgeSeconds: maxAgeSeconds ?? shard.maxAgeSeconds }
   addCacheHeaders({ getHeader: () => undefined }, headers, {
     status: 200,
     lifetime,

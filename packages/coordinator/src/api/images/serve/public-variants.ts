@@ -47,12 +47,22 @@ function isPublicVariant({ sizes }: ImageConfig, allowed: PublicVariants, varian
 }
 
 function refuseNotPublic({ variants, widths, qualities, ratios, crops = [] }: PublicVariants): never {
-  const lists = Object.entries({ w: widths, q: qualities, ar: ratios, crop: crops }).flatMap(([name, values]) =>
-    values.length === 0 ? [] : `${name}=${values.join('|')}`,
+  const lists = Object.entries({ w: widths, q: qualities, ar: ratios, crop: crops }).flatMap(
+    ([name, values]) => (values.length === 0 ? [] : `${name}=${values.join('|')}`),
   )
   const named = variants.map((text) => (text.includes('=') ? text : `size=${text}`))
   const allowed = [...named, ...(widths.length === 0 ? [] : [lists.join(' with ')])].join(', ')
   throw new ClusterError('SIZE_REFUSED', `Without a valid signature, you can request only ${allowed}`)
+}
+
+/** A bucket must opt in, because its owner may not know that it has videos. Throws IMAGE_UNSUPPORTED. */
+export function checkPoster({ right, publicVariants }: Reading): void {
+  if (right !== 'public variants' || publicVariants?.posters === true) return
+  throw new ClusterError(
+    'IMAGE_UNSUPPORTED',
+    'This is a video, and the bucket does not publish posters: sign the URL, or add --posters to "bucket variants"',
+    { quotesNothing: true },
+  )
 }
 
 /** The message of a decoder can quote the original, so a reader who may not see that gets none. */

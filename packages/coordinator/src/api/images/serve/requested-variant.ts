@@ -45,7 +45,10 @@ export function allowedVariant(config: ImageConfig, target: string, variant: Var
   return listedSubstitute(list, variant, { unlisted, refuse: () => refuseUnlisted(config, variant) })
 }
 
-function refuseUnlisted({ sizes, widths = [], qualities, ratios, crops }: ImageConfig, variant: Variant): never {
+function refuseUnlisted(
+  { sizes, widths = [], qualities, ratios, crops }: ImageConfig,
+  variant: Variant,
+): never {
   if (variant.isFacts === true)
     throw new ClusterError(
       'SIZE_REFUSED',

@@ -233,7 +233,9 @@ function addCaching(headers: ResponseHeaders, { signature, core, target }: Call,
   const own = headers['Cache-Control']
   let control: string | undefined
   if (signature === undefined) {
-    const maxAgeSeconds = core.snapshot().shards.get(photo.shardId)?.maxAgeSeconds
+    const { buckets, shards } = core.snapshot()
+    const maxAgeSeconds =
+      buckets.get(target.bucket)?.maxAgeSeconds ?? shards.get(photo.shardId)?.maxAgeSeconds
     const lifetime = { version: target.query.get('v'), maxAgeSeconds }
     control = cacheControlOf(200, photo.etag, lifetime, { own, ownExpires: headers['Expires'], expiresAtMs })
   } else if (!signature.claim.isLink) {

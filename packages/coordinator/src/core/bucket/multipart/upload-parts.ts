@@ -1,6 +1,7 @@
 // Receives the parts of an upload, and makes a photo of them without copying any data.
 import { formatChecksum, ClusterError, codeOf, combineChecksums } from '@backpack/protocol'
 import { hash, randomBytes } from 'node:crypto'
+import { watcherOf } from '../../upload/watcher-of.js'
 import { admitImage, checkAnnounced } from '../objects/admit-image.js'
 import { bucketOf } from '../../consistency/current-bucket.js'
 import { folderOfUpload, type BucketWriteScope, storedNameOf } from '../objects/bucket-scope.js'
@@ -217,7 +218,7 @@ export async function completeUpload(
     headers: { ...withoutReserved(begunOptions.headers), ...pointerHeader(pointer) },
     expiresAtMs,
   }
-  const { watcher } = scope.context.images
+  const watcher = watcherOf(scope.context, storedName)
   const described = await watcher?.describe({
     name: storedName,
     body,

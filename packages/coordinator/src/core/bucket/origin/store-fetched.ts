@@ -37,8 +37,8 @@ export function metadataOfItem(
     expiry: undefined,
     attributes: item.attributes,
   }
-  const measures = scope.context.images.watcher?.measures === true
   const bucket = bucketOf(scope)
+  const measures = scope.context.images.watcher?.measures === true || Boolean(bucket.presets?.length)
   const storable = storableMetadata(given, Date.now(), { measures, hasAcls: bucket.objectAcls !== undefined })
   const { origin } = bucket
   const isPublic = origin !== undefined && arrivesPublic(origin, item)

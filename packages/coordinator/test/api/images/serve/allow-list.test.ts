@@ -56,9 +56,14 @@ test('every size is rounded to a listed variant', async () => {
 test('a listed crop is allowed with the listed ratios, and is kept by rounding', () => {
   const withCrops = { ...list, crops: ['faces'] }
   const crops = ['crop=faces', 'crop=top', 'crop=faces,top', 'crop=faces&blur=9', 'crop=focalpoint&fp-x=0.3']
-  expect(crops.filter((crop) => isListed(withCrops, parseVariantText(`w=400&ar=1:1&fit=min&${crop}`)))).toEqual(['crop=faces'])
+  expect(
+    crops.filter((crop) => isListed(withCrops, parseVariantText(`w=400&ar=1:1&fit=min&${crop}`))),
+  ).toEqual(['crop=faces'])
   expect(isListed(list, parseVariantText('w=400&ar=1:1&fit=min&crop=faces'))).toBe(false)
   const requested = parseVariantText('w=300&h=310&fit=min&crop=faces')
-  const { forRatio } = listedSubstitute(withCrops, requested, { unlisted: 'round', refuse: () => expect.unreachable() })
+  const { forRatio } = listedSubstitute(withCrops, requested, {
+    unlisted: 'round',
+    refuse: () => expect.unreachable(),
+  })
   expect(keyOf(forRatio!(1.6))).toBe(keyOf(parseVariantText('w=400&h=400&fit=min&crop=faces')))
 })

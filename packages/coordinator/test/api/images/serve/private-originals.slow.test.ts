@@ -1,5 +1,6 @@
 // What a stranger gets from a bucket with public variants, on every listener, and what exiftool finds in it.
 // @module-tag imagemagick
+// @module-tag ffmpeg
 import { type BufferedResponse, send } from '@backpack/test-cluster/http-request'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { Secret } from '@backpack/protocol'
@@ -185,9 +186,12 @@ test('a stranger gets only the listed variants, and no position, from any listen
   expect(await withPosition(bodies)).toEqual([])
 
   // A key holder still gets the fallback, which no shared cache may store.
-  const presigned = await prepare('GET', '/photos/film.mov', { user, expiresIn: 600 })
-  const film = await get(`${presigned.target}&w=40`)
-  expect([film.body, film.headers['cache-control']]).toEqual([originals.get('film.mov'), 'private, no-store'])
+  const presigned = await prepare('GET', '/photos/broken.svg', { user, expiresIn: 600 })
+  const fallback = await get(`${presigned.target}&w=40`)
+  expect([fallback.body, fallback.headers['cache-control']]).toEqual([
+    originals.get('broken.svg'),
+    'private, no-store',
+  ])
   expect(await shown(get('/photos/film.mov?w=40'))).toBe('415 IMAGE_UNSUPPORTED')
   expect((await get('/photos/cat.jpg?w=40')).headers['cache-control']).not.toContain('private')
 
@@ -235,7 +239,7 @@ test('a signed link opens exactly one variant', async () => {
       ...changed.map((query) => link.replace('w=30', query)),
       link.replace('cat.jpg', 'gps.jpg'),
       ...(await Promise.all(['wdith=30', 'size=huge'].map(async (query) => sign('/photos/gps.jpg', query)))),
-      await sign('/photos/film.mov', 'w=30'),
+      await sign('/photos/broken.svg', 'w=30'),
     ]
     for (const [listener, port] of Object.entries(ports)) {
       if (listener === 'combined' || listener === 'images')
@@ -284,6 +288,33 @@ test('a signed link opens exactly one variant', async () => {
     expect(await shown(get(`${link}&size=thumb`))).toBe('jpeg 20x20')
   for (const words of ['', ' 400', ' w=4&hh=3', ' --widths 0', ' --qualities 75 thumb', ' thumb --off'])
     expect((await attempt(`bucket variants photos${words}`)).code, words).toBe(2)
+})
+
+test('a poster is public only if the bucket says so, even if it is cached and its video claims to be a JPEG', async () => {
+  const { run, s3, get } = await startServer('fm=json --widths 40 --ratios 1:1 --crops top')
+  await s3('PUT', '/photos/film.jpg', {
+    user,
+    body: fixture('film.mov'),
+    headers: { 'content-type': 'image/jpeg' },
+  })
+  const queries = ['w=40', 'fm=json']
+  for (const query of queries) {
+    expect((await s3('GET', `/photos/film.jpg?${query}`)).status).toBe(200)
+    expect(String((await get(`/photos/film.jpg?${query}`)).body)).toContain('--posters')
+  }
+  const square = '/photos/cat.jpg?w=40&ar=1:1&fit=crop&crop='
+  expect([await shown(get(`${square}top`)), await shown(get(`${square}left`))]).toEqual([
+    'jpeg 40x40',
+    '403 SIZE_REFUSED',
+  ])
+  expect(await run('bucket variants photos fm=json --widths 40 --posters')).toContain('video posters')
+  await expect.poll(async () => (await get('/photos/film.jpg?w=40')).status).toBe(200)
+  const bodies = await Promise.all(
+    queries.map(
+      async (query, at) => [`poster-${at}`, (await get(`/photos/film.mov?${query}`)).body] as const,
+    ),
+  )
+  expect(await withPosition(new Map(bodies))).toEqual([])
 })
 
 test('the dimensions of a private original need an entry of their own, or a signature', async () => {
