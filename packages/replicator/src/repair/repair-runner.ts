@@ -4,6 +4,7 @@ import {
   claimIncomplete,
   type ClusterTree,
   type ClusterWatch,
+  readLatestCopyRecord,
   type RepairResult,
   type ReplicationQueue,
   type ServerNode,
@@ -326,6 +327,7 @@ export class RepairRunner {
     const { superseded, problem, unreachable } = await compareShards(shard, {
       nodes,
       snapshot: watch.snapshot,
+      record: await readLatestCopyRecord(tree),
       spans,
       beforeMs,
       dryRun,

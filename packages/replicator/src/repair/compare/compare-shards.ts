@@ -1,8 +1,14 @@
 // Compares a shard with the other shards of its buckets. Where a name has a newer needle in one shard, an older photo in another gets
 // a tombstone. Until then, only the newer needle keeps that photo from being served.
-import type { ClusterSnapshot, ServerNode, Shard } from '@backpack/cluster-model'
+import {
+  type ClusterSnapshot,
+  type CopyRecord,
+  type ServerNode,
+  type Shard,
+  shardCopiesOf,
+} from '@backpack/cluster-model'
 import { codeOf, messageOf, namespaceInName, pathOfName, versionBefore } from '@backpack/protocol'
-import { foundIfLost, lossPages, type NodeClient } from '@backpack/store-client'
+import { foundIfLost, type HeadResult, lossPages, type NodeClient } from '@backpack/store-client'
 import { ThreadSlices } from '@backpack/system'
 import pMap from 'p-map'
 import { queryTombstoneTime } from '../../tombstone-time.js'
@@ -24,6 +30,8 @@ type NamedVersion = Pick<ListedNeedle, 'name' | 'version'>
 export interface ShardComparisonOptions extends DigestQuery {
   readonly nodes: Pick<NodeClient, 'getJson' | 'getStream' | 'lookUp' | 'delete'>
   readonly snapshot: Pick<ClusterSnapshot, 'buckets'>
+  /** The record of current copies. */
+  readonly record: Pick<CopyRecord, 'stores'>
   /** The versions of this shard that are looked up in the others. */
   readonly spans: readonly Span[]
   /** The versions of the other shards from this time on are looked up in this one. Infinity leaves them to those shards' repairs. */
@@ -49,10 +57,7 @@ export function sharesBuckets({ buckets }: Pick<ClusterSnapshot, 'buckets'>, sha
 }
 
 /** `shard.nodes` must include those that are leaving. Never rejects because of a node. Throws the signal's reason. */
-export function compareShards(
-  shard: Pick<Shard, 'id' | 'nodes'>,
-  options: ShardComparisonOptions,
-): Promise<ShardComparison> {
+export function compareShards(shard: Shard, options: ShardComparisonOptions): Promise<ShardComparison> {
   return new Comparison(options).run(shard)
 }
 
@@ -63,14 +68,15 @@ class Comparison {
   /** By node id: the time before which it may have dropped tombstones. */
   readonly #droppedBeforeMs = new Map<string, number>()
   #superseded = 0
+  #unsettled: string | undefined
 
   constructor(options: ShardComparisonOptions) {
     this.#options = options
   }
 
-  async run(own: Pick<Shard, 'id' | 'nodes'>): Promise<ShardComparison> {
+  async run(own: Shard): Promise<ShardComparison> {
     const { snapshot, spans, missedFromMs, withRetained, beforeMs } = this.#options
-    const byShard = new Map<string, readonly ServerNode[]>()
+    const byShard = new Map<string, Shard>()
     const byNamespace = new Map<string, readonly ServerNode[]>()
     let unknown: string | undefined
     for (const { name, namespace, shards, writableAtMs } of snapshot.buckets.values()) {
@@ -78,24 +84,22 @@ class Comparison {
       if (shards.length < writableAtMs.size)
         unknown = `a shard of bucket ${name} is not in the cluster configuration`
       const others = shards.filter(({ id }) => id !== own.id)
-      for (const { id, nodes, leaving = [] } of others) byShard.set(id, [...nodes, ...leaving])
-      byNamespace.set(
-        namespace,
-        others.flatMap(({ id }) => byShard.get(id) ?? []),
-      )
+      for (const other of others) byShard.set(other.id, other)
+      byNamespace.set(namespace, others.flatMap(allNodesOf))
     }
     if (byShard.size === 0) return { superseded: 0, problem: unknown, unreachable: [] }
-    const unreachable = await this.#probe([...own.nodes, ...[...byShard.values()].flat()])
+    const unreachable = await this.#probe([...own.nodes, ...[...byShard.values()].flatMap(allNodesOf)])
     if (withRetained || Number.isFinite(missedFromMs)) {
-      for (const nodes of byShard.values()) {
+      for (const other of byShard.values()) {
+        const nodes = allNodesOf(other)
         const fromMs = withRetained ? Math.min(this.#retainedFromMs(nodes), missedFromMs) : missedFromMs
         const targetsOf = (namespace: string) => (byNamespace.has(namespace) ? own.nodes : [])
-        await this.#applyNewer(nodes, [[fromMs, beforeMs]], targetsOf)
+        await this.#applyNewer(other, nodes, [[fromMs, beforeMs]], targetsOf)
       }
     }
-    await this.#applyNewer(own.nodes, spans, (namespace) => byNamespace.get(namespace) ?? [])
+    await this.#applyNewer(own, own.nodes, spans, (namespace) => byNamespace.get(namespace) ?? [])
     const [failure] = this.#failures.values()
-    return { superseded: this.#superseded, problem: failure ?? unknown, unreachable }
+    return { superseded: this.#superseded, problem: failure ?? unknown ?? this.#unsettled, unreachable }
   }
 
   /** Returns the nodes that do not respond. */
@@ -119,6 +123,7 @@ class Comparison {
 
   /** The sources are the nodes of one shard. They may differ, so each one adds what the ones before it did not have. */
   async #applyNewer(
+    shard: Shard,
     sources: readonly ServerNode[],
     spans: readonly Span[],
     targetsOf: (namespace: string) => readonly ServerNode[],
@@ -127,7 +132,7 @@ class Comparison {
     const apply = async (needle: NamedVersion) => {
       const targets = targetsOf(namespaceInName(needle.name) ?? '')
       await Promise.all(
-        targets.map((target) => this.#tryNode(target, () => this.#dropIfOlder(target, needle))),
+        targets.map((target) => this.#tryNode(target, () => this.#dropIfOlder(target, needle, shard))),
       )
     }
     for (const source of sources) {
@@ -141,12 +146,30 @@ class Comparison {
     }
   }
 
-  async #dropIfOlder(node: ServerNode, { name, version }: NamedVersion): Promise<void> {
+  async #dropIfOlder(node: ServerNode, { name, version }: NamedVersion, source: Shard): Promise<void> {
     const { nodes, signal, dryRun } = this.#options
     const there = await nodes.lookUp(node, name).catch(foundIfLost)
     if (there.outcome !== 'found' || there.blob.version >= version) return
+    if (!dryRun && !(await this.#isEstablished({ name, version }, source))) return
     if (!dryRun) await nodes.delete(node, pathOfName(name), versionBefore(version), signal)
     this.#superseded++
+  }
+
+  /** A failed write may be only on an outdated node. If it removed the photo that it replaces, readers would find neither. */
+  async #isEstablished({ name, version }: NamedVersion, shard: Shard): Promise<boolean> {
+    const { nodes, record } = this.#options
+    const witnesses = shardCopiesOf(record, shard)?.current ?? shard.nodes
+    const results: HeadResult[] = []
+    for (const node of witnesses)
+      await this.#tryNode(
+        node,
+        async () => void results.push(await nodes.lookUp(node, name).catch(foundIfLost)),
+      )
+    const holders = results.filter((each) => each.outcome === 'found' && each.blob.version >= version)
+    const isDeleted = results.some((each) => each.outcome === 'deleted' && (each.version ?? '') >= version)
+    if (isDeleted || holders.length === witnesses.length) return true
+    this.#unsettled = `the copies of shard ${shard.id} differ`
+    return false
   }
 
   async #tryNode({ id }: ServerNode, work: () => Promise<void>): Promise<void> {
@@ -159,6 +182,10 @@ class Comparison {
       this.#failures.set(id, messageOf(error))
     }
   }
+}
+
+function allNodesOf({ nodes, leaving = [] }: Shard): ServerNode[] {
+  return [...nodes, ...leaving]
 }
 
 /** Skips the needles in `listed`, and adds the others. A store reads only the index logs that have versions of those hours. */

@@ -16,6 +16,7 @@ test('a new disk in another shard does not cause lookups of the names from befor
   const options = {
     nodes: openClient(),
     snapshot: { buckets: new Map([['photos', bucket as never]]) },
+    record: { stores: {} },
     spans: [],
     missedFromMs: Number.POSITIVE_INFINITY,
     withRetained: true,
@@ -23,7 +24,39 @@ test('a new disk in another shard does not cause lookups of the names from befor
     dryRun: true,
     signal: new AbortController().signal,
   }
-  expect(await compareShards(shard, options)).toMatchObject({ superseded: 2, problem: undefined })
+  expect(await compareShards(shard as never, options)).toMatchObject({ superseded: 2, problem: undefined })
   await sibling!.store.tombstones.raise(Date.now() - 100 * hourMs)
-  expect(await compareShards(shard, options)).toMatchObject({ superseded: 1, problem: undefined })
+  expect(await compareShards(shard as never, options)).toMatchObject({ superseded: 1, problem: undefined })
+})
+
+test('a version that only an outdated node has does not remove the photo in another shard', async () => {
+  const [own, outdated, current] = await startNodes(3)
+  const name = '-/b/photos/cat.jpg'
+  const version = hoursAgo(1)
+  await own!.store.put(name, Buffer.from('acknowledged'), { version: hoursAgo(2) })
+  await outdated!.store.put(name, Buffer.from('failed'), { version })
+  const shard = { id: 'a', nodes: [own!] }
+  const shards = [shard, { id: 'b', nodes: [outdated!, current!] }]
+  const bucket = { name: 'photos', namespace: 'photos', shards, writableAtMs: new Map() }
+  const stores = {
+    [outdated!.id]: { shard: 'b', state: 'outdated' },
+    [current!.id]: { shard: 'b', state: 'current' },
+  }
+  const options = {
+    nodes: openClient(),
+    snapshot: { buckets: new Map([['photos', bucket as never]]) },
+    record: { stores: stores as never },
+    spans: [],
+    missedFromMs: 0,
+    withRetained: false,
+    beforeMs: Date.now(),
+    dryRun: false,
+    signal: new AbortController().signal,
+  }
+  expect(await compareShards(shard as never, options)).toMatchObject({
+    superseded: 0,
+    problem: 'the copies of shard b differ',
+  })
+  await current!.store.put(name, Buffer.from('failed'), { version })
+  expect(await compareShards(shard as never, options)).toMatchObject({ superseded: 1, problem: undefined })
 })

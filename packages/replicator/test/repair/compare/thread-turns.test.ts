@@ -66,6 +66,7 @@ test('names that another shard lacks are looked up in many turns', async () => {
     ...query,
     nodes: nodes as never,
     snapshot: { buckets: new Map([['photos', bucket as never]]) },
+    record: { stores: {} },
     spans: [[0, 1]],
     missedFromMs: Number.POSITIVE_INFINITY,
     withRetained: false,
