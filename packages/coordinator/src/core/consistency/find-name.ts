@@ -35,7 +35,7 @@ export interface LiveNeedle extends Needle {
 export interface NameLookup extends ShardResponses<HeadResult> {
   /** Undefined if no node that responded knows the name. */
   readonly newest: Needle | undefined
-  /** Whether `newest` is in a shard that missed changes, so that an unreachable shard may have a newer needle. */
+  /** Whether an unreachable shard may have a newer needle: an outdated node shows one, or the shard of `newest` has missed changes. */
   readonly mayBeSuperseded: boolean
 }
 
@@ -113,7 +113,8 @@ async function findOnce(
   const mayBeOld =
     newest !== undefined &&
     unreachable.length > 0 &&
-    (await mayBeSuperseded(context, newest.shard, unreachable))
+    (found.distrusted?.some(({ result }) => versionIn(result) > newest.version) === true ||
+      (await mayBeSuperseded(context, newest.shard, unreachable)))
   const isAllRead = isComplete && responses.every(({ result }) => result !== unread)
   return { responses, unreachable, isComplete: isAllRead, cause, newest, mayBeSuperseded: mayBeOld }
 }
@@ -183,12 +184,8 @@ async function queryNodes(
     await nextTurn()
     return { responses: absences, unreachable: [], isComplete: true, cause: undefined }
   }
-  const { responses, unreachable, isComplete, cause } = await sendQueries(
-    context,
-    { ...lookup, shards },
-    options,
-  )
-  return { responses: responses.concat(absences), unreachable, isComplete, cause }
+  const found = await sendQueries(context, { ...lookup, shards }, options)
+  return absences.length === 0 ? found : { ...found, responses: found.responses.concat(absences) }
 }
 
 async function sendQueries(

@@ -18,6 +18,8 @@ export interface NodeResponse<Result> {
 
 export interface ShardResponses<Result> {
   readonly responses: readonly NodeResponse<Result>[]
+  /** What the outdated nodes of unreachable shards have responded. No client may see it. */
+  readonly distrusted?: readonly NodeResponse<Result>[] | undefined
   /** Shards for which no node that should be complete has responded. See findUnreachable(). */
   readonly unreachable: readonly Shard[]
   /** Whether every single node has responded. */
@@ -73,6 +75,7 @@ export async function collectResponses<Result>(
   // Callers act on the code of a refusal, such as that of a name index that is not ready.
   return {
     responses: trusted,
+    distrusted: responses.filter((each) => !trusted.includes(each)),
     unreachable,
     isComplete: false,
     cause: codeOf(cause) === 'NODE_REFUSED' ? cause : (reason ?? cause),

@@ -155,6 +155,20 @@ test('a write that yields to a failed one in another shard does not leave the na
   expect((await ask('GET a')).status).toBe(503)
 })
 
+test('an object is not served while an outdated node of another shard has a newer one', async () => {
+  const held = await heldCluster({ 1: ['11'], 2: ['21', '22'] })
+  const [first, second] = [await held.open(), await held.open({ draw: 0.999_999 })]
+  await first.ask('PUT a', {}, 'old')
+  await second.ask('PUT b', {}, 'b')
+  held.unreachable.add('21')
+  expect(await second.status('PUT b', {}, 'missed')).toBe(200)
+  const version = BigInt(Date.now() + 10) << 16n
+  await held.stores.get('21')!.store.put('-/b/photos/a', Buffer.from('moved'), { version })
+  held.unreachable.clear()
+  held.unreachable.add('22')
+  expect(await first.status('GET a')).toBe(503)
+})
+
 test('only a write that misses a node reads the intents, and it does not wait for them', async () => {
   const held = await heldCluster({ 1: ['11', '12'] })
   const { status, link } = await held.open()
