@@ -8,8 +8,9 @@
 //   C1   stores v7 on B, and cannot reach A
 //
 // In the order v2, v4, v7, the condition of C1 was false. So C2 reads the intent, and sends its write again as v8.
-import type { ServerNode, Shard } from '@backpack/cluster-model'
+import type { CopyRecord, ServerNode, Shard } from '@backpack/cluster-model'
 import { codeOf } from '@backpack/protocol'
+import { isDeepStrictEqual } from 'node:util'
 import { isConditional } from '../clock/version-clock.js'
 import type { ConsistencyScope } from './consistency-context.js'
 import { bucketOf, withShards } from './current-bucket.js'
@@ -23,7 +24,8 @@ import { writeConflict } from './write-conflict.js'
 interface SentWrite {
   readonly shard: Shard
   readonly version: string
-  readonly isOnAllNodes: boolean
+  /** The nodes that have stored it. */
+  readonly holders: readonly ServerNode[]
   /** The nodes that have it, or something newer. */
   readonly nodes: readonly ServerNode[]
   /** The highest version of the nodes that rejected it because they have something newer. */
@@ -34,6 +36,8 @@ export class UnconditionalWrite {
   readonly #scope: ConsistencyScope
   readonly #name: string
   readonly #before: NameLookup | undefined
+  readonly #recordBefore: CopyRecord
+  readonly #startedAtMs = performance.now()
   #elsewhere: NameLookup | undefined
 
   /** Takes the stored name, and the lookup with which the write began. */
@@ -41,6 +45,7 @@ export class UnconditionalWrite {
     this.#scope = scope
     this.#name = name
     this.#before = before
+    this.#recordBefore = scope.context.currentCopies.record
   }
 
   /**
@@ -53,16 +58,17 @@ export class UnconditionalWrite {
 
   /** Undefined if the write may be acknowledged. Otherwise it must be sent again, with a version above the returned one. Throws COORDINATOR_BUSY and NODES_AWAY. */
   async versionToExceed(sent: SentWrite): Promise<string | undefined> {
-    const { shard, version, newer } = sent
+    const { shard, version, newer, holders } = sent
+    const isOnAllNodes = shard.nodes.every(({ id }) => holders.some((each) => each.id === id))
     if (newer !== undefined && !this.#hasQueriedAllOf(shard)) return newer
-    const leaseUse = sent.isOnAllNodes ? 'keep' : undefined
+    const leaseUse = isOnAllNodes ? 'keep' : undefined
     // After an error, the missing copies must still be queued. removeOlderCopies() repeats the lookup, and reports it.
     const elsewhere = await findElsewhere(this.#scope, this.#name, shard.id, leaseUse).catch(ignoreCoded)
-    this.#elsewhere = sent.isOnAllNodes ? elsewhere : undefined
+    this.#elsewhere = isOnAllNodes ? elsewhere : undefined
     const rival = elsewhere?.newest?.version ?? ''
     if (rival > version && isConditional(rival)) return rival
     // The usual case, which needs no ZooKeeper: every node now rejects a conditional write that has not seen this one.
-    if (sent.isOnAllNodes && rival <= version && (elsewhere?.unreachable.length ?? 0) === 0) return undefined
+    if (isOnAllNodes && rival <= version && (elsewhere?.unreachable.length ?? 0) === 0) return undefined
     // Until then, a conditional write could rely on a node that lacks this one.
     if (sent.nodes.length < shard.nodes.length)
       await this.#scope.context.currentCopies.recordHolders(shard, sent.nodes)
@@ -72,8 +78,24 @@ export class UnconditionalWrite {
     // A conditional write removes the intent of the conditional write that it has seen, and that one may have overlooked this write.
     const mayHaveOverlooked = ({ expected }: WriteIntent) => expected < version || isConditional(expected)
     const toExceed = later === undefined ? newer : later.findLast(mayHaveOverlooked)?.version
-    if (toExceed === undefined && !later?.length && !sent.isOnAllNodes) await this.#requireNoRival(sent)
-    return toExceed
+    if (toExceed !== undefined || isOnAllNodes || (later?.length ?? 0) > 0) return toExceed
+    if (later === undefined || (await this.#mayIntentBeGone(sent))) await this.#requireNoRival(sent)
+    return undefined
+  }
+
+  /**
+   * A conditional write that has missed the holders is acknowledged only after it has recorded them as outdated. One that has failed keeps
+   * its intent until the cleanup has seen that twice.
+   */
+  async #mayIntentBeGone({ shard, holders }: SentWrite): Promise<boolean> {
+    const { currentCopies, limits } = this.#scope.context
+    const record = await currentCopies.latest().catch(ignoreCoded)
+    if (record === undefined || performance.now() - this.#startedAtMs > limits.intentsCheckedEveryMs)
+      return true
+    const hasStayedCurrent = (node: ServerNode) =>
+      isDeepStrictEqual(record.stores[node.id], this.#recordBefore.stores[node.id]) &&
+      currentCopies.areEnough(shard, [node])
+    return !holders.some(hasStayedCurrent)
   }
 
   /**

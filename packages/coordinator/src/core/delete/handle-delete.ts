@@ -110,8 +110,14 @@ export async function writeTombstones(
     )
     if (newer.length > 0 && plan !== undefined)
       throw writeConflict({ mayBeStored: newer.length < queried.length })
-    const isOnAllNodes = newer.length + unreachable.length === 0
-    const sent = { shard, version, isOnAllNodes, nodes: reached, newer: newer.sort().at(-1) }
+    const holders = reached.filter((node) => results[queried.indexOf(node)]?.outcome !== 'older')
+    const sent = {
+      shard: { ...shard, nodes: present },
+      version,
+      holders,
+      nodes: reached,
+      newer: newer.sort().at(-1),
+    }
     const toExceed =
       review === undefined || newer.length === reached.length
         ? sent.newer

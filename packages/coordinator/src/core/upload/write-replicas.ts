@@ -155,14 +155,14 @@ export async function writeReplicas(context: WriteContext, options: UploadOption
       .at(-1)
     if (newer !== undefined && plan !== undefined) throw writeConflict({ mayBeStored: versions.length > 0 })
     const stored = outcomes.filter((each) => each.outcome === 'stored')
-    const isOnAllNodes = stored.length === shard.nodes.length
+    const holders = stored.map(({ node }) => node)
     // A node that has something newer even now was given it since the last try.
     const nodes = outcomes.flatMap(({ node, outcome }) => (outcome === 'failed' ? [] : [node]))
     const isOutranked = fixedVersion !== undefined && newer !== undefined
     const toExceed =
       review === undefined || stored.length === 0
         ? newer
-        : await review.versionToExceed({ shard, version, isOnAllNodes, nodes, newer })
+        : await review.versionToExceed({ shard, version, holders, nodes, newer })
     if (toExceed !== undefined && !isOutranked && tries < triesMax) {
       version = await context.versions.next(toExceed)
       continue

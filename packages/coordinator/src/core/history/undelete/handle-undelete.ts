@@ -81,11 +81,10 @@ export async function restoreVersion(
     const nodes = holders.filter((_, at) => results[at]?.outcome === 'stored')
     const stored = results.find((result) => result?.outcome === 'stored')
     if (stored?.outcome !== 'stored') continue
-    const isOnAllNodes = nodes.length === shard.nodes.length
     toExceed = await review?.versionToExceed({
       shard,
       version: newVersion,
-      isOnAllNodes,
+      holders: nodes,
       nodes,
       newer: undefined,
     })
