@@ -153,7 +153,7 @@ export class ZooKeeperRequests {
         Math.max(0, deadlineMs - performance.now()),
         attempt({ client, wasLost, isPastDeadline }),
       )
-      if (response === undefined) {
+      if (response === undefined || (response.outcome === 'lost' && isPastDeadline())) {
         if (this.#link.state === 'closed') throw treeErrors.closed()
         const message = `ZooKeeper did not respond within ${operationMs} ms; a change may or may not have been applied`
         throw new ClusterError('TREE_AWAY', message, { path })
@@ -161,7 +161,7 @@ export class ZooKeeperRequests {
       if (response.outcome === 'done') return response.value as Value
       if (response.outcome !== 'lost') throw errorOf(response, path)
       wasLost = true
-      if (!isPastDeadline()) await sleep(retryMs)
+      await sleep(retryMs)
     }
   }
 }
