@@ -1,5 +1,5 @@
 // An unconditional write is delayed after it got its version, and races with other writes to its name.
-import { treePaths } from '@backpack/cluster-model'
+import { changeCopyRecord, treePaths } from '@backpack/cluster-model'
 import { until } from '@backpack/test-cluster/until'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { partXml } from '../../api/s3/begin-upload.js'
@@ -157,16 +157,19 @@ test('a write that yields to a failed one in another shard does not leave the na
 
 test('an object is not served while an outdated node of another shard has a newer one', async () => {
   const held = await heldCluster({ 1: ['11'], 2: ['21', '22'] })
-  const [first, second] = [await held.open(), await held.open({ draw: 0.999_999 })]
-  await first.ask('PUT a', {}, 'old')
-  await second.ask('PUT b', {}, 'b')
-  held.unreachable.add('21')
-  expect(await second.status('PUT b', {}, 'missed')).toBe(200)
-  const version = BigInt(Date.now() + 10) << 16n
-  await held.stores.get('21')!.store.put('-/b/photos/a', Buffer.from('moved'), { version })
-  held.unreachable.clear()
+  const version = BigInt(Date.now()) << 16n
+  await held.stores.get('11')!.store.put('-/b/photos/a', Buffer.from('old'), { version: version - 2n })
+  await changeCopyRecord(held.tree, () => ({
+    21: { shard: '2', state: 'outdated', revision: 1 },
+    22: { shard: '2', state: 'current', revision: 1 },
+  }))
+  // Only the queue of one server can vouch for an outdated node.
+  Object.assign(held.cluster.queue, { isDelivered: undefined })
   held.unreachable.add('22')
-  expect(await first.status('GET a')).toBe(503)
+  const { status } = await held.open()
+  expect(await status('GET a')).toBe(200)
+  await held.stores.get('21')!.store.put('-/b/photos/a', Buffer.from('moved'), { version })
+  expect(await status('GET a')).toBe(503)
 })
 
 test('only a write that misses a node reads the intents, and it does not wait for them', async () => {
