@@ -18,13 +18,25 @@ const fixedChartLocale = {
   transform: { filter: { id: /uPlot/ }, handler: (code) => code.replace('nav.language', "'en'") },
 }
 
+/**
+ * uPlot attaches helpers that the console never calls, which keeps the bundler from dropping them.
+ * @type {import('rolldown').Plugin}
+ */
+const withoutUnusedPaths = {
+  name: 'without-unused-paths',
+  transform: {
+    filter: { id: /uPlot/ },
+    handler: (code) => code.replace(/^\t(?:uPlot\.(?:join|tzDate)|\(paths\.(?:stepped|spline)) +=.*/gm, ''),
+  },
+}
+
 /** Returns the files whose code it contains. @param {string} target */
 export async function buildConsole(target) {
   const { output } = await build({
     input: join(source, 'main.tsx'),
     platform: 'browser',
     tsconfig: join(source, 'tsconfig.json'),
-    plugins: [fixedChartLocale],
+    plugins: [fixedChartLocale, withoutUnusedPaths],
     write: false,
     output: { format: 'iife', minify: true, comments: false },
   })
@@ -35,6 +47,7 @@ export async function buildConsole(target) {
     .map((name) => readFileSync(resolve(name), 'utf8'))
     .join('')
     .replaceAll(/\/\*.*?\*\/|\r?\n */gs, ' ')
+    .replaceAll(/ *([{};]) */g, '$1')
   const page = readFileSync(join(source, 'console.html'), 'utf8')
     .replace('<style></style>', () => `<style>${style}</style>`)
     .replace('<script></script>', () => `<script>${code}</script>`)

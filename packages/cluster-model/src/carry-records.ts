@@ -104,7 +104,9 @@ async function isObsolete(tree: ClusterTree, path: string): Promise<boolean> {
     const record = await readIfValid(tree, path, massDeletionCodec)
     if (record === undefined || (record.found ?? record.threshold) !== undefined || record.isIgnored === true)
       return false
-    return Date.now() - (record.settledUntilMs ?? 0) > dismissalNeededMs
+    return (
+      Date.now() - Math.max(record.settledUntilMs ?? 0, record.moves?.at(-1)?.atMs ?? 0) > dismissalNeededMs
+    )
   }
   return (
     path === treePaths.privateUploads &&

@@ -73,11 +73,11 @@ export function parseArguments<Schema extends z.ZodType>(schema: Schema, given: 
   const argv = unmarkDashes(given)
   const parsed = schema.safeParse(argv)
   if (parsed.success) return parsed.data
-  const problems = parsed.error.issues.map(({ path, message }) => {
+  const problems = parsed.error.issues.map(({ code, path, message }) => {
     const [first] = path
     if (first === undefined) return message
     const value: unknown = (argv as Record<PropertyKey, unknown>)[first]
-    const repeated = path.length === 1 && Array.isArray(value)
+    const repeated = path.length === 1 && Array.isArray(value) && code !== 'too_small' && code !== 'too_big'
     return `${kebabCase(String(first))}: ${repeated ? 'is given more than once' : message}`
   })
   throw usageError([...new Set(problems)].join('\n'))

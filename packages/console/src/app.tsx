@@ -3,13 +3,13 @@ import type { VNode } from 'preact'
 import { useEffect } from 'preact/hooks'
 import { BucketList } from './buckets/bucket-list.js'
 import { BucketSettings } from './buckets/bucket-settings.js'
-import { Dialogs } from './components/dialog.js'
+import { ask, Dialogs } from './components/dialog.js'
 import { Field, Form, textIn } from './components/form.js'
 import { Button, Empty, Failure, Heading, Link, TopBar } from './components/layout.js'
 import { Notices } from './components/notices.js'
 import { AlarmBanners } from './health/alarm-banners.js'
 import { HealthView } from './health/health-view.js'
-import { useChanges } from './hooks.js'
+import { hasUnfinishedWork, useChanges, useEvent } from './hooks.js'
 import { KeyList } from './keys/key-list.js'
 import { Folder } from './photos/folder.js'
 import { UploadPanel } from './photos/upload-panel.js'
@@ -24,6 +24,7 @@ const refreshEveryMs = 15_000
 export function App(): VNode {
   useChanges(window, 'hashchange')
   useChanges(sessionState)
+  useEvent(window, 'focus', () => void refreshSession())
   useEffect(() => {
     explainSignOut()
     void refreshSession()
@@ -66,11 +67,17 @@ function Menu({ view }: Route): VNode {
       </nav>
       <div class="account">
         <span class="soft">{key ?? (hasKeys ? '' : 'Open server')}</span>
-        {key !== undefined && <Button label="Sign out" onClick={() => signOut()} />}
+        {key !== undefined && <Button label="Sign out" onClick={askToSignOut} />}
         {key === undefined && hasKeys && <Link to={{ view: 'sign-in' }} label="Sign in" kind="button" />}
       </div>
     </>
   )
+}
+
+function askToSignOut(): void {
+  if (!hasUnfinishedWork()) return signOut()
+  const effect = <p>Work is still in progress. It stops where it is, and cannot be undone from here.</p>
+  ask('Sign out?', { action: 'Sign out', kind: 'destructive', onSubmit: async () => signOut() }, effect)
 }
 
 function View({ route }: { route: Route }): VNode {

@@ -69,6 +69,17 @@ export function formatName(name: string): string {
   return (name.trim() === '' ? name.replaceAll(' ', '␣') : name).replace(/[\r\n]/g, '↵')
 }
 
+/** How the commands and the fields take a prefix: a folder ends with a slash, and anything else with a star. */
+export function formatPrefix(prefix: string): string {
+  return prefix.endsWith('/') ? prefix : `${prefix}*`
+}
+
+/** Such as `a, b and 3 more`. */
+export function formatNames(names: readonly string[], shownMax = 12): string {
+  const more = names.length > shownMax ? ` and ${formatNumber(names.length - shownMax)} more` : ''
+  return names.slice(0, shownMax).map(formatName).join(', ') + more
+}
+
 export function messageOf(error: unknown): string {
   const message = error instanceof Error ? error.message : String(error)
   return message.endsWith('.') ? message : `${message}.`

@@ -71,6 +71,10 @@ export function isTyping({ target }: Event): boolean {
 
 const unfinished = new Set<object>()
 
+export function hasUnfinishedWork(): boolean {
+  return unfinished.size > 0
+}
+
 /** The browser asks before it closes the page while any work is running. */
 export function warnOfLeaving(work: object, isRunning: boolean): void {
   if (isRunning) unfinished.add(work)

@@ -41,7 +41,7 @@ export {
 } from './settings/describe-access.js'
 export { describeKeys, type Grant, type KeyLimits } from './settings/describe-keys.js'
 export { examineSecret } from './settings/examine-secret.js'
-export { prefixesArgument } from './settings/public-prefixes.js'
+export { prefixesArgument, prefixOfFolder } from './settings/public-prefixes.js'
 export {
   marksNamedIn,
   variantsSchema,

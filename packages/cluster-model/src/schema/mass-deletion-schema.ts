@@ -18,6 +18,8 @@ export const massDeletionSchema = z.object({
     .optional(),
   /** Changes at the end of each rewind, so that the bucket is judged again at once. */
   rewoundAtMs: timeMs.optional(),
+  /** The latest moves of the console, the oldest first. Each has replaced the start `from` of some names by `to`. */
+  moves: z.array(z.object({ from: z.string(), to: z.string(), atMs: timeMs })).optional(),
   /** Set while the alarm lasts. */
   found: z
     .object({

@@ -69,8 +69,7 @@ export function BucketList(): VNode {
 function askForBucket(): void {
   async function onSubmit(form: FormData): Promise<void> {
     const bucket = textIn(form, 'name')
-    await send('PUT', `/${percentEncode(bucket)}`)
-    await refreshSession()
+    await send('PUT', `/${percentEncode(bucket)}`).finally(refreshSession)
     navigate({ bucket })
   }
   const hint = '3 to 63 lower-case letters, digits, dots and hyphens'

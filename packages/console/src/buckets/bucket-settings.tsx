@@ -1,14 +1,15 @@
 // One form for each `backpack-cluster bucket` command. Fields in `when-some` show only beside the choice that uses them.
-import type { ComponentChildren, VNode } from 'preact'
+import { type ComponentChildren, Fragment, type VNode } from 'preact'
 import { ask } from '../components/dialog.js'
 import { Choices, Field, Form, listIn, optionsOf, textIn } from '../components/form.js'
 import { Button, Empty, Heading, Link } from '../components/layout.js'
 import { notify } from '../components/notices.js'
+import { formatNames, messageOf } from '../format.js'
 import { BucketKeys } from '../keys/bucket-keys.js'
 import { SetupCodeField } from '../keys/setup-code-field.js'
 import { navigate } from '../route.js'
-import { postJson, send } from '../server/requests.js'
-import type { BucketView, Report } from '../server/responses.js'
+import { getJson, postJson, send } from '../server/requests.js'
+import type { BucketRules, BucketView, Report } from '../server/responses.js'
 import { currentSession, refreshSession } from '../session.js'
 import { Exposure } from './bucket-list.js'
 import { PublicAccess } from './public-access.js'
@@ -18,6 +19,8 @@ interface Setting {
   readonly command: string
   readonly title: string
   readonly fields: ComponentChildren
+  /** When this changes, the fields begin again. */
+  readonly stored: unknown
   /** Returns the arguments of the command. */
   readonly read: (form: FormData) => object
 }
@@ -53,15 +56,15 @@ export function BucketSettings({ bucket }: { bucket: BucketView }): VNode {
 function Forms({ bucket }: { bucket: BucketView }): VNode {
   const { mayManageKeys, hasKeys } = currentSession()
   function formOf(describe: (bucket: BucketView) => Setting): VNode {
-    const { command, title, fields, read } = describe(bucket)
+    const { command, title, fields, stored, read } = describe(bucket)
     const query = { bucket: bucket.name, name: command }
     const save = (form: FormData) =>
-      postJson<Report>('setting', read(form), { query }).finally(() => void refreshSession())
+      postJson<Report>('setting', read(form), { query }).finally(refreshSession)
     return (
       <section class="card" aria-label={title}>
         <h2>{title}</h2>
         <Form action="Save" onSubmit={save}>
-          {fields}
+          <Fragment key={JSON.stringify([stored])}>{fields}</Fragment>
           {!hasKeys && command !== 'cors' && <SetupCodeField />}
         </Form>
       </section>
@@ -85,7 +88,15 @@ function Forms({ bucket }: { bucket: BucketView }): VNode {
       {mayManageKeys && Boolean(bucket.shards?.unused.length) && formOf(moreShards)}
       <section class="card row">
         <span class="grow soft">Only an empty bucket can be deleted.</span>
-        <Button kind="critical" label="Delete bucket" onClick={() => askToDelete(bucket.name)} />
+        <Button
+          kind="critical"
+          label="Delete bucket"
+          onClick={() =>
+            void askToDelete(bucket.name).catch((error: unknown) =>
+              notify(messageOf(error), { isError: true }),
+            )
+          }
+        />
       </section>
     </>
   )
@@ -111,7 +122,7 @@ function acceptedFiles({ acceptedImages }: BucketView): Setting {
     const [maxSize, maxPixels] = ['maxSize', 'maxPixels'].map((name) => textIn(form, name) || undefined)
     return { anything: false, types: form.getAll('types'), maxSize, maxPixels }
   }
-  return { command: 'accept', title: 'Accepted files', fields, read }
+  return { command: 'accept', title: 'Accepted files', fields, stored: acceptedImages, read }
 }
 
 function quota({ quotaBytes }: BucketView): Setting {
@@ -123,6 +134,7 @@ function quota({ quotaBytes }: BucketView): Setting {
   return {
     command: 'quota',
     title: 'Quota',
+    stored: quotaBytes,
     fields,
     read: (form) => ({ size: textIn(form, 'size') || undefined }),
   }
@@ -131,8 +143,10 @@ function quota({ quotaBytes }: BucketView): Setting {
 /** In the largest unit that is exact. */
 function sizeText(bytes: number | undefined): string {
   if (!bytes) return ''
-  const power = [4, 3, 2].find((each) => bytes % 1024 ** each === 0)
-  return power === undefined ? String(bytes) : `${bytes / 1024 ** power}${['mb', 'gb', 'tb'][power - 2]}`
+  const power = [4, 3, 2, 1].find((each) => bytes % 1024 ** each === 0)
+  return power === undefined
+    ? String(bytes)
+    : `${bytes / 1024 ** power}${['kb', 'mb', 'gb', 'tb'][power - 1]}`
 }
 
 function crossOrigin({ origins }: BucketView): Setting {
@@ -140,13 +154,19 @@ function crossOrigin({ origins }: BucketView): Setting {
     'One per line, such as https://example.com. Saving replaces all CORS rules with one that allows every method.'
   const fields = <Field label="Allowed origins" name="origins" lines={origins} hint={hint} />
   const read = (form: FormData) => ({ origins: listIn(form, 'origins') })
-  return { command: 'cors', title: 'Cross-origin requests', fields, read }
+  return { command: 'cors', title: 'Cross-origin requests', fields, stored: origins, read }
 }
 
 function etagForm({ etags }: BucketView): Setting {
   const forms = { md5: 'Their MD5, which rclone and s3cmd compare', opaque: 'An opaque ETag' }
   const fields = <Choices label="New objects get" name="form" chosen={etags} options={forms} />
-  return { command: 'etags', title: 'ETags', fields, read: (form) => ({ form: textIn(form, 'form') }) }
+  return {
+    command: 'etags',
+    title: 'ETags',
+    fields,
+    stored: etags,
+    read: (form) => ({ form: textIn(form, 'form') }),
+  }
 }
 
 function moreShards({ shards: { used, unused } = { used: [], unused: [] } }: BucketView): Setting {
@@ -154,16 +174,29 @@ function moreShards({ shards: { used, unused } = { used: [], unused: [] } }: Buc
     <p class="soft">The bucket uses {used.join(', ')}. A shard cannot be removed again.</p>,
     <Choices label="Add" name="shards" chosen={[]} options={optionsOf(unused, 'Shard ')} />,
   ]
-  return { command: 'grow', title: 'Shards', fields, read: (form) => ({ shards: form.getAll('shards') }) }
+  return {
+    command: 'grow',
+    title: 'Shards',
+    fields,
+    stored: used,
+    read: (form) => ({ shards: form.getAll('shards') }),
+  }
 }
 
-function askToDelete(name: string): void {
+async function askToDelete(name: string): Promise<void> {
+  const { endingKeys = [] } = await getJson<BucketRules>('rules', { query: { bucket: name } })
   async function onSubmit(): Promise<void> {
-    await send('DELETE', `/${name}`)
+    await send('DELETE', `/${name}`).finally(() => void refreshSession())
     notify(`Deleted bucket ${name}`)
     navigate({})
-    await refreshSession()
   }
-  const effect = <p>Its settings are lost, and its deleted objects can no longer be restored here.</p>
+  const effect = [
+    <p>Its settings are lost, and its deleted objects can no longer be restored here.</p>,
+    endingKeys.length > 0 && (
+      <p class="message warning">
+        These keys have no other bucket, and end with it: {formatNames(endingKeys)}.
+      </p>
+    ),
+  ]
   ask(`Delete bucket ${name}?`, { action: 'Delete', kind: 'destructive', onSubmit }, effect)
 }

@@ -1,10 +1,10 @@
 // What strangers can read now, and one choice among all kinds of public access.
-import type { VNode } from 'preact'
-import { useState } from 'preact/hooks'
-import { Dialog, openDialog } from '../components/dialog.js'
-import { Choices, Field, Form, listIn, ReportLines, textIn } from '../components/form.js'
+import { Fragment, type VNode } from 'preact'
+import { useLayoutEffect, useState } from 'preact/hooks'
+import { declined, postAsking } from '../components/dialog.js'
+import { Choices, Field, Form, listIn, textIn } from '../components/form.js'
+import { formatNames, formatPrefix } from '../format.js'
 import { SetupCodeField } from '../keys/setup-code-field.js'
-import { postJson } from '../server/requests.js'
 import type { BucketView, Report } from '../server/responses.js'
 import { currentSession, refreshSession } from '../session.js'
 import { MarkPicker } from './mark-picker.js'
@@ -19,40 +19,60 @@ const modes = {
   kept: 'Objects that are public now, and new ones with the ACL public-read',
 }
 
+const folderHint = 'One per line, such as public/. For names that only begin alike, end with a star: thumb_*'
+
 type Mode = keyof typeof modes
 
 export function PublicAccess({ bucket }: { bucket: BucketView }): VNode {
   const [mode, setMode] = useState(modeOf(bucket))
+  // Another client may change the access. The fields then begin again with what is stored.
+  const stored = JSON.stringify([
+    modeOf(bucket),
+    bucket.publicObjects,
+    bucket.publicVariants,
+    bucket.requiredMark,
+  ])
+  useLayoutEffect(() => setMode(modeOf(bucket)), [stored])
   const offered = offeredModes(bucket)
   const options = Object.fromEntries(offered.map((each) => [each, modes[each]]))
-  const folders = bucket.publicObjects.filter((each) => each !== '*')
+  const folders = bucket.publicObjects.flatMap((each) =>
+    /.\*$/s.test(each) ? formatPrefix(each.slice(0, -1)) : [],
+  )
+  const singleKeys = bucket.publicObjects.filter((each) => !each.endsWith('*'))
   return (
     <section class="card" aria-label="Public access">
       <h2>Public access</h2>
       <div class="stack">
         <p>{bucket.publicText}.</p>
         {offered.includes(modeOf(bucket)) && (
-          <Form action="Save" onSubmit={(form) => save(bucket, requestOf(bucket, mode, form))}>
-            <div onChange={({ target }) => setMode((target as HTMLInputElement).value as Mode)}>
-              <Choices label="Without a key, anyone can read" name="mode" chosen={mode} options={options} />
-            </div>
-            {mode === 'folders' && (
-              <Field
-                label="Public folders"
-                name="objects"
-                lines={folders}
-                hint="One per line, such as public/*"
-              />
-            )}
-            {mode === 'variants' && <VariantFields bucket={bucket} />}
-            {mode === 'kept' && (
-              <Field
-                label="Keep only these folders public"
-                name="prefix"
-                lines={[]}
-                hint="One per line, such as public/. Empty means all. Earlier uploads stay public even if they asked to be private."
-              />
-            )}
+          <Form action="Save" onSubmit={(form) => save(bucket, mode, form)}>
+            <Fragment key={stored}>
+              <div onChange={({ target }) => setMode((target as HTMLInputElement).value as Mode)}>
+                <Choices
+                  label="Without a key, anyone can read"
+                  name="mode"
+                  chosen={modeOf(bucket)}
+                  options={options}
+                />
+              </div>
+              {mode === 'folders' && (
+                <Field label="Public folders" name="objects" lines={folders} hint={folderHint} />
+              )}
+              {mode === 'folders' && singleKeys.length > 0 && (
+                <p class="message warning">
+                  These are single keys, not folders, and saving makes them private: {formatNames(singleKeys)}
+                </p>
+              )}
+              {mode === 'variants' && <VariantFields bucket={bucket} />}
+              {mode === 'kept' && (
+                <Field
+                  label="Keep only these folders public"
+                  name="prefix"
+                  lines={[]}
+                  hint="One per line, such as public/. Empty means all. Earlier uploads stay public even if they asked to be private."
+                />
+              )}
+            </Fragment>
             {!currentSession().hasKeys && <SetupCodeField />}
           </Form>
         )}
@@ -98,7 +118,7 @@ function VariantFields({ bucket }: { bucket: BucketView }): VNode {
       <Field
         label="Only in these folders"
         name="prefix"
-        lines={prefixes}
+        lines={prefixes.map(formatPrefix)}
         hint="One per line, such as public/. Empty means all."
       />
       <MarkPicker bucket={bucket.name} required={bucket.requiredMark ?? ''} />
@@ -120,43 +140,13 @@ function requestOf({ requiredMark = '' }: BucketView, mode: Mode, form: FormData
   return ['variants', { ...Object.fromEntries(lists), variants, prefix, mark, off: false, signedOnly: false }]
 }
 
-async function save(bucket: BucketView, [name, args]: [string, object]): Promise<Report> {
-  const accepted: string[] = []
-  try {
-    for (;;) {
-      const report = await postJson<Report>(
-        'setting',
-        { ...args, accepted },
-        { query: { bucket: bucket.name, name } },
-      )
-      if (report.questions === undefined) return report
-      if (!(await askToAccept(report.questions))) return { done: [], warnings: ['Nothing was changed'] }
-      accepted.push(...report.questions)
-    }
-  } finally {
-    void refreshSession()
-  }
-}
-
-function askToAccept(warnings: readonly string[]): Promise<boolean> {
-  return new Promise((resolve) =>
-    openDialog((close) => {
-      function answer(isAccepted: boolean): void {
-        close()
-        resolve(isAccepted)
-      }
-      return (
-        <Dialog title="Change public access?" onClose={() => answer(false)}>
-          <Form
-            action="Change"
-            kind="destructive"
-            onCancel={() => answer(false)}
-            onSubmit={async () => answer(true)}
-          >
-            <ReportLines report={{ done: [], warnings }} />
-          </Form>
-        </Dialog>
-      )
-    }),
+async function save(bucket: BucketView, mode: Mode, form: FormData): Promise<Report> {
+  if (mode === 'folders' && listIn(form, 'objects').length === 0)
+    throw new Error('Public folders: enter at least one')
+  const [name, args] = requestOf(bucket, mode, form)
+  const question = { title: 'Change public access?', action: 'Change' }
+  return (
+    (await postAsking(question, 'setting', args, { bucket: bucket.name, name }).finally(refreshSession)) ??
+    declined
   )
 }

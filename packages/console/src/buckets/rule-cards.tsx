@@ -53,7 +53,7 @@ function Webhook({ command, target }: NonNullable<BucketRules['webhook']>): VNod
       )}
       <p class="soft">
         {target ? 'The secret and the path of the URL are not shown. Change it' : 'There is none. Add one'}{' '}
-        with <code>{command} URL</code>.
+        with <code>{command}</code>.
       </p>
     </section>
   )
@@ -69,8 +69,9 @@ function effectOf(rule: RuleView): string {
     expireAtMs,
     abortAfterDays,
   } = rule
+  const ofPrefix = prefix && `whose key begins with “${prefix}”`
   const conditions = [
-    prefix && `whose key begins with “${prefix}”`,
+    ofPrefix,
     ...tags.map(({ key, value }) => `with the tag ${key}=${value}`),
     sizeAboveBytes !== undefined && `larger than ${formatBytes(sizeAboveBytes)}`,
     sizeBelowBytes !== undefined && `smaller than ${formatBytes(sizeBelowBytes)}`,
@@ -79,7 +80,8 @@ function effectOf(rule: RuleView): string {
   const effects = [
     expireAfterDays !== undefined && `After ${countOf(expireAfterDays, 'day')}, it deletes ${objects}.`,
     expireAtMs !== undefined && `From ${formatDay(expireAtMs)} on, it deletes ${objects}.`,
-    abortAfterDays !== undefined && `Unfinished uploads end within ${countOf(abortAfterDays, 'day')}.`,
+    abortAfterDays !== undefined &&
+      `Unfinished uploads ${ofPrefix ? `${ofPrefix} ` : ''}end within ${countOf(abortAfterDays, 'day')}.`,
   ].filter(Boolean)
   return (
     effects.join(' ') || 'It has no effect, because a bucket has no noncurrent versions or delete markers.'

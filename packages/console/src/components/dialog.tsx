@@ -3,7 +3,10 @@ import type { ComponentChildren, VNode } from 'preact'
 import { useId, useLayoutEffect, useRef } from 'preact/hooks'
 import { messageOf } from '../format.js'
 import { Shared, useChanges } from '../hooks.js'
-import { Form, type FormProps } from './form.js'
+import { postJson } from '../server/requests.js'
+import type { Report } from '../server/responses.js'
+import { Form, type FormProps, ReportLines } from './form.js'
+import { keepFocus } from './layout.js'
 import { notify } from './notices.js'
 
 interface DialogProps {
@@ -26,8 +29,11 @@ export function Dialog({ title, onClose, tools, kind, onKeyDown, children }: Dia
   useLayoutEffect(() => {
     const element = dialog.current
     element?.showModal()
-    // This returns the focus to where it was.
-    return () => element?.close()
+    return () => {
+      // This returns the focus to where it was.
+      element?.close()
+      keepFocus()
+    }
   }, [])
   // A page cannot refuse a repeated Escape, but it can open the dialog again.
   const reopen = () => void (!onClose && dialog.current?.showModal())
@@ -41,7 +47,10 @@ export function Dialog({ title, onClose, tools, kind, onKeyDown, children }: Dia
       onKeyDown={onKeyDown}
     >
       <div class="heading">
-        <h2 id={id}>{title}</h2>
+        {/* The viewer begins at its title, so that an Enter that was meant for the search presses no button. */}
+        <h2 id={id} tabIndex={kind && 0}>
+          {title}
+        </h2>
         {tools}
       </div>
       {children}
@@ -78,6 +87,41 @@ export function ask(title: string, form: FormProps, fields: ComponentChildren): 
     )
   })
 }
+
+/** Sends an edit, and puts the server's questions to the user. Resolves with undefined if the user declines. */
+export async function postAsking<Result extends Report>(
+  { title, action }: { title: string; action: string },
+  route: string,
+  value: object,
+  query: Record<string, string> = {},
+): Promise<Result | undefined> {
+  const accepted: string[] = []
+  while (true) {
+    const report = await postJson<Result>(route, { ...value, accepted }, { query })
+    const { questions: warnings } = report
+    if (warnings === undefined) return report
+    const { promise, resolve } = Promise.withResolvers<boolean>()
+    openDialog((close) => {
+      const answer = (isAccepted: boolean) => [close(), resolve(isAccepted)]
+      return (
+        <Dialog title={title} onClose={() => answer(false)}>
+          <Form
+            action={action}
+            kind="destructive"
+            onCancel={() => answer(false)}
+            onSubmit={async () => void answer(true)}
+          >
+            <ReportLines report={{ done: [], warnings }} />
+          </Form>
+        </Dialog>
+      )
+    })
+    if (!(await promise)) return undefined
+    accepted.push(...warnings)
+  }
+}
+
+export const declined: Report = { done: [], warnings: ['Nothing was changed'] }
 
 export function Dialogs(): VNode {
   useChanges(dialogs)

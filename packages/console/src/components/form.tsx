@@ -3,7 +3,7 @@ import type { ComponentChildren, InputHTMLAttributes, VNode } from 'preact'
 import { useId, useState } from 'preact/hooks'
 import { messageOf } from '../format.js'
 import type { Report } from '../server/responses.js'
-import { Button, Failure } from './layout.js'
+import { Button, Failure, WithCommands } from './layout.js'
 
 export interface FormProps {
   /** The label of the button. */
@@ -20,9 +20,10 @@ export function Form({ action, kind = 'primary', onSubmit, onCancel, children }:
     event.preventDefault()
     if (state.isBusy) return
     setState({ isBusy: true })
-    onSubmit(new FormData(event.currentTarget as HTMLFormElement)).then(
+    const form = event.currentTarget as HTMLFormElement
+    onSubmit(new FormData(form)).then(
       (report) => setState({ report }),
-      (error: unknown) => setState({ error: messageOf(error) }),
+      (error: unknown) => setState({ error: withLabels(form, messageOf(error)) }),
     )
   }
   return (
@@ -40,12 +41,25 @@ export function Form({ action, kind = 'primary', onSubmit, onCancel, children }:
   )
 }
 
+/** The server begins each problem with the name of its argument, such as `max-size: `. A field of that name lends its label. */
+function withLabels(form: HTMLFormElement, message: string): string {
+  return message.replace(/^[a-z-]+(?=: )/gm, (argument) => {
+    const name = argument.replace(/-(.)/g, (_match, letter: string) => letter.toUpperCase())
+    const field = form.querySelector(`[name="${name}"]`)?.closest('.field, fieldset')
+    return field?.firstChild?.textContent ?? argument
+  })
+}
+
 export function ReportLines({ report: { done, warnings } }: { report: Report }): VNode {
   return (
     <>
       {done.length > 0 && <p class="message good">{done.join('. ')}.</p>}
       {warnings.map((warning) => (
-        <p class="message warning">{warning}.</p>
+        <p class="message warning">
+          <span>
+            <WithCommands text={`${warning}.`} />
+          </span>
+        </p>
       ))}
     </>
   )
@@ -107,6 +121,13 @@ export function optionsOf(values: readonly string[], prefix = ''): Record<string
 
 export function textIn(form: FormData, name: string): string {
   return (form.get(name) as string | null)?.trim() ?? ''
+}
+
+/** Like the commands, it takes `a`, `a/` and `a/*`. A space around a name would make a second folder that looks like the first. */
+export function folderOf(typed: string): string {
+  const names = typed.split('/').map((name) => name.trim())
+  if (names.at(-1) === '*') names.pop()
+  return names.flatMap((name) => name && `${name}/`).join('')
 }
 
 export function listIn(form: FormData, name: string, separator: string | RegExp = '\n'): string[] {

@@ -85,7 +85,13 @@ export function TopBar({ children }: Parent): VNode {
 
 /** The keyboard and screen readers continue there in a new view, and when the focused element is gone. */
 export function focusHeading(): void {
-  document.querySelector('h1')?.focus({ preventScroll: true })
+  const headings = document.querySelectorAll<HTMLElement>('h1, .viewer[open] > .heading > h2')
+  headings[headings.length - 1]?.focus({ preventScroll: true })
+}
+
+/** Call it when an element goes that may have the focus. */
+export function keepFocus(): void {
+  setTimeout(() => document.activeElement === document.body && focusHeading())
 }
 
 /** `title` names the tab, and `content` replaces it on the page. */

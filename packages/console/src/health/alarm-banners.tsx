@@ -2,16 +2,16 @@
 // The first page also shows the warnings, and the pages of a bucket show its mass deletion.
 import type { VNode } from 'preact'
 import { Link } from '../components/layout.js'
-import { withLocalTimes } from '../format.js'
+import { countOf, withLocalTimes } from '../format.js'
 import { useLoad } from '../hooks.js'
 import { getJson } from '../server/requests.js'
-import type { Health } from '../server/responses.js'
+import type { Alarm, Health } from '../server/responses.js'
 import type { Route } from '../route.js'
 import { RewindButton } from '../rewind/rewind-button.js'
 
 const everyMs = 15_000
 const timeoutMs = 5_000
-const warningsMax = 3
+const warningsMax = 5
 
 export function AlarmBanners({ view, bucket }: Route): VNode {
   const { value } = useLoad((signal) => getJson<Health>('health', { signal, timeoutMs }), everyMs)
@@ -20,8 +20,10 @@ export function AlarmBanners({ view, bucket }: Route): VNode {
   const warnings = (value?.alarms ?? []).filter((alarm) =>
     isFirstPage ? alarm.severity === 'warning' : alarm.rewindToMs !== undefined && alarm.bucket === bucket,
   )
-  // Only a mass deletion cannot wait, because the trash expires.
-  warnings.sort((one, other) => Number(other.rewindToMs !== undefined) - Number(one.rewindToMs !== undefined))
+  // A mass deletion cannot wait, because the trash expires. A warning for a bucket is the next that users notice.
+  const urgencyOf = (alarm: Alarm) =>
+    Number(alarm.rewindToMs !== undefined) + Number(alarm.bucket !== undefined)
+  warnings.sort((one, other) => urgencyOf(other) - urgencyOf(one))
   const hidden = warnings.length - warningsMax
   return (
     <>
@@ -35,10 +37,7 @@ export function AlarmBanners({ view, bucket }: Route): VNode {
       )}
       {warnings.slice(0, warningsMax).map((alarm, at) => (
         <p key={at} class="message warning" role="status">
-          <span class="grow">
-            {withLocalTimes(alarm.message) +
-              (at === warningsMax - 1 && hidden > 0 ? ` (and ${hidden} more)` : '')}
-          </span>
+          <span class="grow">{withLocalTimes(alarm.message)}</span>
           {isFirstPage ? (
             <Link to={{ view: 'health' }} label="Show remedy" />
           ) : (
@@ -46,6 +45,11 @@ export function AlarmBanners({ view, bucket }: Route): VNode {
           )}
         </p>
       ))}
+      {hidden > 0 && (
+        <p class="message warning">
+          <Link to={{ view: 'health' }} label={`Show ${countOf(hidden, 'more warning')}`} />
+        </p>
+      )}
     </>
   )
 }

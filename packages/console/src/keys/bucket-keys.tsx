@@ -1,19 +1,22 @@
 import type { VNode } from 'preact'
+import { declined, postAsking } from '../components/dialog.js'
 import { Choices, Form } from '../components/form.js'
 import { Failure } from '../components/layout.js'
 import { useLoad } from '../hooks.js'
-import { getJson, postJson } from '../server/requests.js'
+import { getJson } from '../server/requests.js'
 import type { BucketView, Key, Report } from '../server/responses.js'
 import { refreshSession } from '../session.js'
 
+const everyMs = 15_000
 const levels = { write: 'Read and write', read: 'Read only', none: 'None' }
 
 /** The setting that gives existing keys access to a bucket. */
 export function BucketKeys({ bucket: { name } }: { bucket: BucketView }): VNode {
-  const keys = useLoad((signal) => getJson<Key[]>('keys', { signal }))
-  function grant(form: FormData): Promise<Report> {
-    const sent = postJson<Report>('grant', Object.fromEntries(form), { query: { bucket: name } })
-    return sent.finally(keys.reload).finally(() => void refreshSession())
+  const keys = useLoad((signal) => getJson<Key[]>('keys', { signal }), everyMs)
+  async function grant(form: FormData): Promise<Report> {
+    const question = { title: 'Change the access of this key?', action: 'Change' }
+    const sent = postAsking(question, 'grant', Object.fromEntries(form), { bucket: name })
+    return (await sent.finally(keys.reload).finally(refreshSession)) ?? declined
   }
   function accessOf({ buckets }: Key): string {
     const write = buckets.find((each) => each.name === name)?.write

@@ -1,14 +1,14 @@
 import type { VNode } from 'preact'
 import { useEffect, useState } from 'preact/hooks'
 import { CopyField } from '../components/copy-field.js'
-import { ask, Dialog, openDialog } from '../components/dialog.js'
+import { ask, Dialog, openDialog, postAsking } from '../components/dialog.js'
 import { Choices, Field, optionsOf, ReportLines, textIn } from '../components/form.js'
 import { Badge, Button, Empty, Failure, focusHeading, Heading } from '../components/layout.js'
 import { notify } from '../components/notices.js'
 import { formatName, formatTime } from '../format.js'
 import { useEvent, useLoad } from '../hooks.js'
-import { getJson, postJson, setCredentials, signedInKey } from '../server/requests.js'
-import type { CreatedKey, Key, Report } from '../server/responses.js'
+import { getJson, setCredentials, signedInKey } from '../server/requests.js'
+import type { BucketView, CreatedKey, Key } from '../server/responses.js'
 import { currentSession, refreshSession, requireUnchangedHost } from '../session.js'
 import { SetupCodeField } from './setup-code-field.js'
 
@@ -70,26 +70,30 @@ export function KeyList(): VNode {
 
 function askForKey(onCreated: () => void): void {
   const { buckets, hasKeys } = currentSession()
-  const usable = buckets.filter(({ mayList }) => mayList).map(({ name }) => name)
+  const usable = namesOf(buckets, 'mayList')
   async function onSubmit(form: FormData): Promise<void> {
     // The page would sign out, and reload before it has shown the secret.
     requireUnchangedHost()
     const role = hasKeys ? textIn(form, 'role') : 'admin'
     const access = { buckets: form.getAll('buckets'), readOnly: role === 'read', admin: role === 'admin' }
     const limits = {
-      // Spaces can be part of a prefix.
-      prefix: (form.get('prefix') as string | null) || undefined,
+      prefix: textIn(form, 'prefix') || undefined,
       noDelete: role === 'add',
       metrics: role === 'metrics',
       expiresInDays: textIn(form, 'days') === '' ? undefined : Number(textIn(form, 'days')),
     }
     if (!access.admin && !limits.metrics && access.buckets.length === 0)
       throw new Error('Select at least one bucket')
-    const key = await postJson<CreatedKey>('keys', {
+    const key = await postAsking<CreatedKey>({ title: 'Create this key?', action: 'Continue' }, 'keys', {
       accessKey: textIn(form, 'accessKey'),
       ...access,
       ...limits,
+    }).catch((error: unknown) => {
+      // The key may exist although its secret has not arrived.
+      onCreated()
+      throw error
     })
+    if (key === undefined) return
     if (!hasKeys) setCredentials({ accessKey: key.accessKey, secretKey: key.secretKey })
     // After the form has closed, so that the focus returns to the button that opened it.
     setTimeout(() =>
@@ -103,7 +107,7 @@ function askForKey(onCreated: () => void): void {
   const fields = (
     <>
       <Field label="Name" name="accessKey" hint="It is also the S3 access key." required />
-      {hasKeys && <Permissions buckets={usable} />}
+      {hasKeys && <Permissions />}
       {!hasKeys && <SetupCodeField />}
       {!hasKeys && <p class="message info">{first}</p>}
       {!hasKeys && usable.length > 0 && (
@@ -114,22 +118,35 @@ function askForKey(onCreated: () => void): void {
   ask('Create key', { action: 'Create', onSubmit }, fields)
 }
 
+function namesOf(buckets: readonly BucketView[], right: 'mayList' | 'mayWrite'): string[] {
+  return buckets.flatMap((bucket) => (bucket[right] ? bucket.name : []))
+}
+
 /** Shows only the fields that the chosen role can have. */
-function Permissions({ buckets }: { buckets: readonly string[] }): VNode {
+function Permissions(): VNode {
   const [role, setRole] = useState('write')
+  const buckets = namesOf(currentSession().buckets, 'mayList')
+  // An admin key without buckets cannot take the place of this one.
+  const chosen = role === 'admin' ? namesOf(currentSession().buckets, 'mayWrite') : []
   return (
     <>
       <div onChange={({ target }) => setRole((target as HTMLInputElement).value)}>
         <Choices label="Permissions" name="role" chosen="write" options={roles} />
       </div>
       {role !== 'metrics' && buckets.length > 0 && (
-        <Choices label="Buckets" name="buckets" chosen={[]} options={optionsOf(buckets)} />
+        <Choices
+          key={role === 'admin'}
+          label="Buckets"
+          name="buckets"
+          chosen={chosen}
+          options={optionsOf(buckets)}
+        />
       )}
       {role !== 'metrics' && role !== 'admin' && (
         <Field
           label="Prefix"
           name="prefix"
-          hint="Optional, such as users/1/. The key works only for objects that begin with it."
+          hint="Optional. The key works only in this folder, such as users/1/, or for a prefix such as thumb_*"
         />
       )}
       {role !== 'admin' && (
@@ -148,9 +165,10 @@ function Permissions({ buckets }: { buckets: readonly string[] }): VNode {
 
 function askToRevoke(accessKey: string, onRevoked: () => void): void {
   async function onSubmit(): Promise<void> {
-    const { done, warnings } = await postJson<Report>('revoke', { accessKey })
-    notify([...done, ...warnings].join('. '), { isError: warnings.length > 0 })
-    onRevoked()
+    const question = { title: 'Give up this access?', action: 'Continue' }
+    const report = await postAsking(question, 'revoke', { accessKey }).finally(onRevoked)
+    if (report)
+      notify([...report.done, ...report.warnings].join('. '), { isError: report.warnings.length > 0 })
   }
   const effect = <p>Requests and presigned links that use it fail from now on. This cannot be undone.</p>
   ask(`Revoke key ${accessKey}?`, { action: 'Revoke', kind: 'destructive', onSubmit }, effect)

@@ -19,6 +19,7 @@ interface Props {
   readonly objectKey: string
   readonly headers: Headers
   readonly onClose: () => void
+  readonly onDelete: (key: string) => void
   readonly onRestored: () => void
 }
 
@@ -27,7 +28,7 @@ const nodeKinds = { stored: 'good', outdated: 'warning', missing: 'warning', unr
 const storedHeader =
   /^(?:x-amz-meta-(?!image-(?:width|height|type|thumbhash)$)|cache-control$|content-(?:disposition|encoding|language)$)/
 
-export function Details({ bucket, objectKey, headers, onClose, onRestored }: Props): VNode {
+export function Details({ bucket, objectKey, headers, onClose, onDelete, onRestored }: Props): VNode {
   /** Null if it is not wanted, or there is none. */
   function useDetail<Value>(route: string, isWanted: boolean): Loaded<Value | null> {
     const query = { bucket: bucket.name, key: objectKey }
@@ -43,7 +44,10 @@ export function Details({ bucket, objectKey, headers, onClose, onRestored }: Pro
   const target = { bucket: bucket.name, folder: '', entries: [{ key: objectKey, object }] }
   const otherAccess = isPublic(headers) ? 'private' : 'public'
   function remove(): void {
-    askToDelete(target, () => void (currentRoute().object === objectKey && onClose()))
+    askToDelete(target, () => {
+      onDelete(objectKey)
+      if (currentRoute().object === objectKey) onClose()
+    })
   }
   return (
     <div class="stack">

@@ -2,7 +2,7 @@
 import type { VNode } from 'preact'
 import { useRef } from 'preact/hooks'
 import { ask } from '../components/dialog.js'
-import { Field } from '../components/form.js'
+import { Field, folderOf } from '../components/form.js'
 import { Button, Link } from '../components/layout.js'
 import { navigate } from '../route.js'
 import { isSystemName, uploads } from './uploads.js'
@@ -20,7 +20,7 @@ export function FolderActions({ bucket, folder }: { bucket: string; folder: stri
   }
   function askForFolder(): void {
     const onSubmit = async (form: FormData) =>
-      navigate({ bucket, folder: (folder + (form.get('name') as string)).replace(/\/?$/, '/') })
+      navigate({ bucket, folder: folder + folderOf(form.get('name') as string) })
     const hint = 'A folder exists as long as it has an object.'
     ask('New folder', { action: 'Open', onSubmit }, <Field label="Name" name="name" hint={hint} required />)
   }

@@ -124,6 +124,9 @@ function Contents({ bucket, route }: Props): VNode {
     else navigate({ ...route, object: undefined }, { replace: true })
     hasShownGrid.current = false
   }
+  function deselect(key: string): void {
+    if (!selected.isAll && selected.has({ key })) selected.toggle({ key })
+  }
   return (
     <>
       <div class="row toolbar">
@@ -154,7 +157,8 @@ function Contents({ bucket, route }: Props): VNode {
       )}
       {isEmpty && search !== '' && (
         <Empty icon="photo" title={`No name ${query.isTooLarge ? 'begins with' : 'contains'} “${search}”`}>
-          That is only this folder. Press Enter to look for the whole key, also in the trash.
+          That is only this folder. Press Enter to look for the whole key
+          {mayWrite && maySearch && ', also in the trash'}.
         </Empty>
       )}
       {isEmpty && search === '' && (
@@ -174,7 +178,13 @@ function Contents({ bucket, route }: Props): VNode {
       {listing.error === undefined && listing.hasLater && <p class="soft centred">Loading …</p>}
       {mayWrite && !isLatest && <DropTarget bucket={name} folder={folder} />}
       {object !== undefined && (
-        <Viewer bucket={bucket} objectKey={object} entries={listing.entries} onClose={closeDetails} />
+        <Viewer
+          bucket={bucket}
+          objectKey={object}
+          entries={listing.entries}
+          onClose={closeDetails}
+          onDelete={deselect}
+        />
       )}
     </>
   )
@@ -188,11 +198,10 @@ function Actions({
 }: Props & { listing: Listing; selected: Selected }): VNode {
   useChanges(selected)
   const { folder = '', search = '' } = route
-  const entries = selected.isAll ? [{ key: folder + search }] : [...selected.entries.values()]
-  const target = { bucket: bucket.name, folder, entries }
+  const target = { bucket: bucket.name, folder, ...selected.within(folder + search) }
   const clear = () => selected.clear()
   // The objects that are only in the origin would be missed. Those of a deleted folder would even stay public.
-  const isPartial = bucket.isMoving && entries.some((entry) => !('object' in entry))
+  const isPartial = bucket.isMoving && target.entries.some(({ object }) => !object)
   const start = (action: typeof askToDelete) => () =>
     isPartial ? notify(partialRefusal, { isError: true }) : action(target, clear)
   const remove = bucket.mayWrite ? start(askToDelete) : undefined
@@ -204,7 +213,9 @@ function Actions({
   return (
     <SelectionBar selected={selected} listing={selectable} onDelete={remove}>
       <Button label="Download" onClick={start(downloadAll)} />
-      {mayMove && selected.entries.size === 1 && <Button label="Rename" onClick={start(askToRename)} />}
+      {mayMove && !selected.isAll && selected.entries.size === 1 && (
+        <Button label="Rename" onClick={start(askToRename)} />
+      )}
       {mayMove && <Button label="Move" onClick={start(askToMove)} />}
       {remove &&
         bucket.hasObjectAcls &&

@@ -17,6 +17,8 @@ const listRowHeight = 52
 const extraRows = 2
 /** How many entries before the end of what is loaded the next page is requested. */
 const reserve = 150
+/** How far into a folder the grid follows an object that a search or a link has opened. */
+const soughtMax = 100_000
 
 interface Props {
   readonly listing: Listing
@@ -99,9 +101,14 @@ export function Grid({ listing, route, selected }: Props): VNode {
 
   useEffect(() => {
     if (listing.error !== undefined) return
-    if (listing.hasLater && end + reserve > offset + entries.length) void listing.loadLater()
-    else if (listing.hasEarlier && start - reserve < offset) void listing.loadEarlier()
-  }, [entries, start, end])
+    const { object } = route
+    const at = entries.findIndex(({ key }) => key === object)
+    const isSought =
+      object !== undefined && at < 0 && offset < soughtMax && (entries.at(-1)?.key ?? '') < object
+    if (listing.hasLater && (isSought || end + reserve > offset + entries.length)) void listing.loadLater()
+    // An earlier page would push out the one that was sought.
+    else if (listing.hasEarlier && start - reserve < offset && at < reserve) void listing.loadEarlier()
+  }, [entries, start, end, route.object])
 
   function onKeyDown(event: KeyboardEvent): void {
     const item = (event.target as HTMLElement).closest<HTMLElement>('[data-position]')
@@ -138,7 +145,7 @@ export function Grid({ listing, route, selected }: Props): VNode {
     else reached.current = position + step
     measure()
     if (!event.shiftKey) return
-    if (!selected.has(entry)) selected.toggle(entry, entries)
+    if (!selected.has(entry)) selected.toggle(entry)
     selected.extend(target, entries)
   }
 

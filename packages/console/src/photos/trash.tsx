@@ -51,16 +51,20 @@ export function Trash({ bucket, route }: { bucket: string; route: Route }): VNod
   const reload = () => void listing.reload('from the start')
   useEvent(objectChanges, 'change', reload)
   function restore(): void {
-    const entries = selected.isAll ? [{ key: prefix }] : [...selected.entries.values()]
-    const timesMs = entries.map(({ deleted }: Entry) => deleted?.replacedAtMs ?? 0)
-    restoreAll({ bucket, folder, entries }, { fromMs: Math.min(...timesMs) })
+    const target = { bucket, folder, ...selected.within(prefix) }
+    restoreAll(target, {
+      fromMs: Math.min(...target.entries.map(({ deleted }) => deleted?.replacedAtMs ?? 0)),
+    })
     selected.clear()
   }
   return (
     <>
       <div class="row toolbar">
         <Search route={route} narrows />
-        <Button label="Rewind this folder" onClick={() => void askToRewind(bucket, folder)} />
+        <Button
+          label={search === '' ? 'Rewind this folder' : 'Rewind these objects'}
+          onClick={() => void askToRewind(bucket, prefix)}
+        />
       </div>
       <p class="soft toolbar">
         {isPartial && 'At least '}

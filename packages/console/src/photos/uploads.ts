@@ -1,9 +1,10 @@
 // The queue of uploads. It outlives the view in which they were added.
+import { sha256 } from '@noble/hashes/sha2.js'
 import { notify, shownMs } from '../components/notices.js'
 import { countOf, formatNumber, messageOf } from '../format.js'
 import { retryAfterMs, warnOfLeaving } from '../hooks.js'
-import { headObject, isPublic } from '../server/objects.js'
-import { pause, RequestError, send, type Sent } from '../server/requests.js'
+import { checkKeyLength, headObject, isPublic } from '../server/objects.js'
+import { linkTo, longTimeoutMs, pause, RequestError, send, type Sent } from '../server/requests.js'
 import { pathOf } from '../server/signing.js'
 import { announceChange } from '../server/object-changes.js'
 
@@ -23,13 +24,15 @@ export interface Upload extends NewUpload {
   /** Whether that object is public. Its replacement keeps the ACL. */
   isFoundPublic?: boolean
   mayReplace?: boolean
+  /** Whether a request may have stored it, although it has failed. */
+  wasSent?: boolean
 }
 
 export const uploadsMax = 10_000
 export const unreadableText = 'The browser cannot read it. Check that it exists and that you may read it.'
 /** A browser opens six connections, and thumbnails need some. */
 const concurrency = 3
-const keyBytesMax = 1_024
+const linkSeconds = 60
 const announceEveryMs = 3_000
 
 /** Hidden files such as `.env`, which must not be published, and what macOS, Windows and NAS systems leave in folders. */
@@ -63,7 +66,7 @@ class Uploads extends EventTarget {
     const kept = this.isBusy ? this.all : this.all.filter((each) => !isObsolete(each))
     const limit = `The console uploads at most ${formatNumber(uploadsMax)} files at a time.`
     if (kept.length + added.length > uploadsMax)
-      return notify(`${limit} For more, use backpack-cluster import.`, { isError: true })
+      return notify(`${limit} For more, use backpack import.`, { isError: true })
     this.skipped = skipped + (this.isBusy ? this.skipped : 0)
     this.all = [...kept, ...added.map((each): Upload => ({ ...each, state: 'waiting', sentBytes: 0 }))]
     this.#advance()
@@ -113,8 +116,7 @@ class Uploads extends EventTarget {
     try {
       if (file === undefined) throw new Error(upload.error)
       // The response to HEAD would not give the reason.
-      if (new Blob([key]).size > keyBytesMax)
-        throw new Error(`A key may have at most ${formatNumber(keyBytesMax)} bytes`)
+      checkKeyLength(key)
       // A request with an unreadable body fails as if the server were unreachable.
       await file
         .slice(0, 1)
@@ -123,7 +125,10 @@ class Uploads extends EventTarget {
       upload.state = await withRetries(() => put(upload, { body: file, signal, onProgress }), signal)
     } catch (error) {
       upload.state = 'failed'
-      upload.error = messageOf(error)
+      const isUncertain = upload.wasSent === true && error instanceof RequestError && error.isLost
+      upload.error = isUncertain
+        ? 'The response was lost, so it is unknown whether it was stored.'
+        : messageOf(error)
     }
     this.#advance()
     if (this.isBusy && Date.now() - this.#announcedAtMs < announceEveryMs) return
@@ -133,19 +138,43 @@ class Uploads extends EventTarget {
 }
 
 /** The write is conditional, so it never replaces an upload that arrives at the same time. */
-async function put(upload: Upload, sent: Sent & { signal: AbortSignal }): Promise<'done' | 'exists'> {
+async function put(
+  upload: Upload,
+  sent: Sent & { body: File; signal: AbortSignal },
+): Promise<'done' | 'exists'> {
   const { bucket, key, found, isFoundPublic, mayReplace } = upload
   // This spares the body if the name is taken.
   const present = await headObject(bucket, key, sent.signal)
   const etag = present?.get('etag')
+  const mayBeOwn =
+    upload.wasSent === true && etag !== found && present?.get('content-length') === String(sent.body.size)
+  if (mayBeOwn && (await hasContent(pathOf(bucket, key), sent.body))) return 'done'
   if (etag !== undefined && (mayReplace !== true || etag !== found || isPublic(present) !== isFoundPublic)) {
     Object.assign(upload, { found: etag, isFoundPublic: isPublic(present), mayReplace: false })
     return 'exists'
   }
   const condition = etag === undefined ? { 'x-backpack-if-none-match': '*' } : { 'x-backpack-if-match': etag }
   const headers = { ...condition, ...(isPublic(present) && { 'x-amz-acl': 'public-read' }) }
+  upload.wasSent = true
   await send('PUT', pathOf(bucket, key), { ...sent, headers })
   return 'done'
+}
+
+/** Not every ETag is a hash, so this reads the object. */
+async function hasContent(path: string, file: File): Promise<boolean> {
+  const signal = AbortSignal.timeout(longTimeoutMs)
+  async function hashOf(stream: ReadableStream<Uint8Array> | null): Promise<string> {
+    const hash = sha256.create()
+    await stream?.pipeTo(new WritableStream({ write: (chunk) => void hash.update(chunk) }), { signal })
+    return hash.digest().join()
+  }
+  try {
+    const response = await fetch(linkTo(path, {}, linkSeconds), { signal, cache: 'no-store' })
+    if (response.ok) return (await hashOf(response.body)) === (await hashOf(file.stream()))
+  } catch {
+    // The caller tries again.
+  }
+  throw new RequestError(0, '', 'The server is unreachable')
 }
 
 /** Repeats after a lost connection, an error of the server, and a conflict with another write. */

@@ -2,7 +2,7 @@
 import type { VNode } from 'preact'
 import { useMemo, useRef, useState } from 'preact/hooks'
 import { Dialog } from '../components/dialog.js'
-import { Button, Empty, Failure } from '../components/layout.js'
+import { Button, Empty, Failure, focusHeading } from '../components/layout.js'
 import { formatName } from '../format.js'
 import { isTyping, useEvent, useLoad } from '../hooks.js'
 import { currentRoute, navigate } from '../route.js'
@@ -19,6 +19,7 @@ interface Props {
   readonly bucket: BucketView
   readonly objectKey: string
   readonly onClose: () => void
+  readonly onDelete: (key: string) => void
 }
 
 const pictureWidth = 1600
@@ -74,6 +75,13 @@ function Body({
   useEvent(objectChanges, 'change', () => void (bucket.hasObjectAcls && reload()))
   const path = pathOf(bucket.name, objectKey)
   const swipe = useSwipe(onSwipe)
+  // The viewer would cover a notice.
+  const [isRestored, setRestored] = useState(false)
+  function onRestored(): void {
+    setRestored(true)
+    focusHeading()
+    reload()
+  }
   if (error !== undefined) return <Failure message={error} onRetry={reload} />
   if (headers === undefined && !isLoading)
     return (
@@ -90,19 +98,26 @@ function Body({
       <Picture key={etag} path={path} headers={headers} width={pictureWidth} alt={objectKey} />
     ))
   return (
-    <div class="details">
-      <div class="frame" {...swipe}>
-        {media}
-      </div>
-      {headers && !isBare && (
-        <Details
-          key={`${etag} ${headers.get('last-modified')}`}
-          {...props}
-          headers={headers}
-          onRestored={reload}
-        />
+    <>
+      {isRestored && (
+        <p class="message good" role="status">
+          The earlier version was restored.
+        </p>
       )}
-    </div>
+      <div class="details">
+        <div class="frame" {...swipe}>
+          {media}
+        </div>
+        {headers && !isBare && (
+          <Details
+            key={`${etag} ${headers.get('last-modified')}`}
+            {...props}
+            headers={headers}
+            onRestored={onRestored}
+          />
+        )}
+      </div>
+    </>
   )
 }
 

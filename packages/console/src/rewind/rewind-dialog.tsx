@@ -2,7 +2,7 @@
 import { ask } from '../components/dialog.js'
 import { Field, textIn } from '../components/form.js'
 import { notify } from '../components/notices.js'
-import { countOf, formatBytes, formatName, formatNumber } from '../format.js'
+import { countOf, formatBytes, formatName, formatNumber, formatPrefix } from '../format.js'
 import { offerToPublish } from '../selection/access.js'
 import { postSearch } from '../server/requests.js'
 import type { RewindProposal, RewindView } from '../server/responses.js'
@@ -13,11 +13,11 @@ export async function askToRewind(bucket: string, prefix: string): Promise<void>
   const proposedMs = proposal?.toMs
   // The field has whole seconds, and no time zone. While it is unchanged, it stands for the exact time.
   const proposed = proposedMs === undefined ? undefined : localTimeOf(proposedMs)
-  const title = `Rewind ${formatName(prefix || bucket)}`
+  const title = `Rewind ${formatName(prefix === '' ? bucket : formatPrefix(prefix))}`
   const send = (route: string, toMs: number) => postSearch<RewindView>(route, bucket, { prefix, toMs })
 
   async function showPlan(form: FormData): Promise<void> {
-    const chosen = new Date(textIn(form, 'time'))
+    const chosen = new Date(textIn(form, 'toMs'))
     const time =
       proposedMs !== undefined && localTimeOf(chosen.getTime()) === proposed ? new Date(proposedMs) : chosen
     const plan = await send('rewind-plan', time.getTime())
@@ -26,14 +26,27 @@ export async function askToRewind(bucket: string, prefix: string): Promise<void>
       throw new Error(
         `There is nothing to bring back from ${when}. ${describeLost(plan)} ${describeNewer(plan)}`.trim(),
       )
-    ask(
-      title,
-      { action: 'Rewind', onSubmit: () => rewind(plan.toMs) },
+    const named = plan.sample.filter(({ outcome }) => outcome === 'restored' || outcome === 'reverted')
+    const unnamed = plan.restored + plan.reverted - named.length
+    ask(title, { action: 'Rewind', onSubmit: () => rewind(plan.toMs) }, [
       <p>
         To {when}: {describeChanges(plan)}, {formatNumber(plan.unchanged)} unchanged. This needs{' '}
         {formatBytes(plan.neededBytes)}. {describeLost(plan)} {describeNewer(plan)}
       </p>,
-    )
+      <ul class="names" aria-label="Objects that change" tabIndex={0}>
+        {named.map(({ name, outcome }) => (
+          <li>
+            <bdi>{formatName(name)}</bdi>: {outcome}
+          </li>
+        ))}
+        {unnamed > 0 && <li>and {formatNumber(unnamed)} more</li>}
+      </ul>,
+      plan.reverted > 0 && (
+        <p class="soft">
+          A reverted object loses its present content, which stays among its earlier versions.
+        </p>
+      ),
+    ])
   }
 
   async function rewind(toMs: number): Promise<void> {
@@ -51,7 +64,7 @@ export async function askToRewind(bucket: string, prefix: string): Promise<void>
     { action: 'Show the plan', onSubmit: showPlan },
     <Field
       label="Time"
-      name="time"
+      name="toMs"
       type="datetime-local"
       step={1}
       defaultValue={proposed}

@@ -1,4 +1,5 @@
-// Finds the view for a key, a prefix or a URL. Every request is for one key or one page, so the size of the bucket does not matter.
+// Finds the views for a key, a prefix or a URL. Every request is for one key or one page, so the size of the bucket does not matter.
+import { formatNames } from '../format.js'
 import type { Route } from '../route.js'
 import { headObject, listPage } from '../server/objects.js'
 import { postSearch } from '../server/requests.js'
@@ -6,59 +7,119 @@ import type { TrashPage } from '../server/responses.js'
 import { currentSession } from '../session.js'
 import { type Place, placesOf } from './places.js'
 
-/** What begins with the key of a place. */
-interface Nearby {
+export interface Match {
   readonly route: Route
-  readonly keys: readonly string[]
+  /** It is offered, but not opened: another photo may have the same file name. */
+  readonly isGuess: boolean
 }
 
+export interface Located {
+  /** At most one for each bucket, and that of the open bucket first. */
+  readonly matches: readonly Match[]
+  /** Sentences that say where the search has not looked. */
+  readonly gaps: readonly string[]
+}
+
+/** Each place costs up to three requests. */
+const placesMax = 1_000
+/** The server runs four searches of the trash at a time. */
+const bucketsAtOnce = 3
+
 /**
- * An object comes before a folder, and that before any other prefix. Returns undefined if there is nothing. With `isExact`, only a whole
- * name counts.
+ * An object comes before a folder, and that before any other prefix. A key is looked for in the other buckets only if the open one
+ * has no match. With `isExact`, only a whole name counts.
  */
 export async function locate(
   text: string,
   from: Route,
   { isExact, signal }: { isExact: boolean; signal: AbortSignal },
-): Promise<Route | undefined> {
-  const buckets = currentSession().buckets.flatMap(({ name, mayList }) => (mayList ? name : []))
-  const places = placesOf(text, { ...from, buckets }).filter(({ key }) => key !== '' || !isExact)
-  const trashes: Nearby[] = []
-  for (const place of places) {
-    signal.throwIfAborted()
+): Promise<Located> {
+  const readable = currentSession().buckets.filter(({ mayList }) => mayList)
+  const where = { buckets: readable.map(({ name }) => name), host: location.host }
+  const idOf = ({ bucket, key }: Place) => `${bucket}/${key}`
+  const near = placesOf(text, { ...from, ...where })
+  const nearIds = new Set(near.map(idOf))
+  const far = placesOf(text, where).filter((place) => !nearIds.has(idOf(place)))
+  const [failed, withoutTrash] = [new Set<string>(), new Set<string>()]
+  const trashes = new Map<Place, string[]>()
+
+  async function findObject(place: Place): Promise<Route | undefined> {
     const { bucket, key } = place
     const isObject = key !== '' && !key.endsWith('/')
     if (isObject && (await exists(place, signal))) return { bucket, folder: folderOf(key), object: key }
-    const trash = await trashAt(place, signal)
-    if (isObject && trash.keys.includes(key)) return narrowed(trash.route, key)
-    trashes.push(trash)
+    if (!readable.some(({ name, mayWrite, maySearch }) => name === bucket && mayWrite && maySearch))
+      return void withoutTrash.add(bucket)
+    const { entries } = await postSearch<TrashPage>('trash', bucket, { prefix: key }, signal)
+    trashes.set(
+      place,
+      entries.map(({ name }) => name),
+    )
+    return isObject && trashes.get(place)?.includes(key)
+      ? narrowed({ view: 'trash', bucket }, key)
+      : undefined
   }
-  let byPrefix: Route | undefined
-  for (const [at, { bucket, key }] of places.entries()) {
-    signal.throwIfAborted()
+
+  async function findFolder(place: Place): Promise<Route | undefined> {
+    const { bucket, key, dropped = 0 } = place
     const { entries } = await listPage(bucket, key, undefined)
-    const both = [{ route: { bucket }, keys: entries.map((entry) => entry.key) }, trashes[at] as Nearby]
+    const both: [Route, string[]][] = [
+      [{ bucket }, entries.map((entry) => entry.key)],
+      [{ view: 'trash', bucket }, trashes.get(place) ?? []],
+    ]
+    if (from.view === 'trash') both.reverse()
     const folder = key.replace(/([^/])$/, '$1/')
-    for (const { route, keys } of from.view === 'trash' ? both.toReversed() : both) {
-      if (keys.some((each) => each.startsWith(folder))) return { ...route, folder }
-      if (keys.length > 0 && !isExact) byPrefix ??= narrowed(route, key)
-    }
-    if (key === '') return { bucket }
+    const [whole] = both.find(([, keys]) => keys.some((each) => each.startsWith(folder))) ?? []
+    if (whole !== undefined || key === '') return { bucket, ...whole, folder }
+    const [begun] = both.find(([, keys]) => keys.length > 0) ?? []
+    return isExact || dropped > 0 ? undefined : begun && narrowed(begun, key)
   }
-  return byPrefix
+
+  /** For each bucket, the first of its places that has a route. */
+  async function search(places: readonly Place[], find: typeof findObject): Promise<Match[]> {
+    const waiting = [...Map.groupBy(places, ({ bucket }) => bucket)]
+    const found: (Match & { rank: number })[] = []
+    async function work(): Promise<void> {
+      for (let next = waiting.shift(); next !== undefined; next = waiting.shift())
+        for (const place of next[1]) {
+          signal.throwIfAborted()
+          const route = await find(place).catch(() => void failed.add(place.bucket))
+          if (failed.has(place.bucket)) break
+          if (route === undefined) continue
+          const isGuess = (place.dropped ?? 0) > 1 && !/\/./.test(place.key)
+          found.push({ route, isGuess, rank: place.bucket === from.bucket ? -1 : places.indexOf(place) })
+          break
+        }
+    }
+    await Promise.all(Array.from({ length: bucketsAtOnce }, work))
+    return found.sort((one, other) => one.rank - other.rank)
+  }
+
+  const matches: Match[] = []
+  for (const [all, find] of [
+    [near, findObject],
+    [near, findFolder],
+    [far, findObject],
+    [far, findFolder],
+  ] as const) {
+    if (matches.some(({ isGuess }) => !isGuess)) break
+    const places = all.filter(({ key }) => key !== '' || !isExact).slice(0, placesMax)
+    const found = await search(places, find)
+    // A name that is meant to narrow the folder must not leave the bucket.
+    matches.push(...found.map((match) => (isExact && all === far ? { ...match, isGuess: true } : match)))
+  }
+  const certain = matches.filter(({ isGuess }) => !isGuess)
+  const gaps = [
+    failed.size > 0 && `It failed in ${formatNames([...failed])}.`,
+    Math.max(near.length, far.length) > placesMax &&
+      'There are too many places to try. Enter the bucket and the key.',
+    withoutTrash.size > 0 && `Your key cannot search the trash of ${formatNames([...withoutTrash])}.`,
+  ]
+  return { matches: certain.length > 0 ? certain : matches, gaps: gaps.filter((gap) => gap !== false) }
 }
 
 /** A browser would remove the segments `.` and `..` from the path, and so ask for another object. */
 async function exists({ bucket, key }: Place, signal: AbortSignal): Promise<boolean> {
   return !/(^|\/)\.\.?(\/|$)/.test(key) && (await headObject(bucket, key, signal)) !== undefined
-}
-
-async function trashAt({ bucket, key }: Place, signal: AbortSignal): Promise<Nearby> {
-  const maySee = currentSession().buckets.some(
-    (each) => each.name === bucket && each.mayWrite && each.maySearch,
-  )
-  const page = maySee ? await postSearch<TrashPage>('trash', bucket, { prefix: key }, signal) : undefined
-  return { route: { view: 'trash', bucket }, keys: page?.entries.map(({ name }) => name) ?? [] }
 }
 
 function narrowed(route: Route, key: string): Route {

@@ -1,10 +1,12 @@
 // What a text in the search field may stand for. A URL does not tell whether its host or its path names the bucket, so there are
-// several readings, and the first one that exists wins. Pure.
+// several readings. Pure.
 
 export interface Place {
   readonly bucket: string
   /** A key, or the start of keys. */
   readonly key: string
+  /** How many leading segments of a URL's path were left out without being the bucket's name. */
+  readonly dropped?: number
 }
 
 export interface Surroundings {
@@ -13,14 +15,19 @@ export interface Surroundings {
   /** Undefined on the list of buckets. */
   readonly bucket?: string | undefined
   readonly folder?: string | undefined
+  /** The host of the console, where a path begins with its bucket. */
+  readonly host?: string
 }
 
-/** Each place costs a few requests. */
-export const placesMax = 40
+/** A site may put so many segments of its own before the key. */
+const droppedMax = 12
 const keyBytesMax = 1_024
 
 /** The likeliest first. */
-export function placesOf(text: string, { buckets, bucket, folder = '' }: Surroundings): Place[] {
+export function placesOf(
+  text: string,
+  { buckets, bucket, folder = '', host: ownHost }: Surroundings,
+): Place[] {
   const inEach = (names: readonly string[], key: string) => names.map((name) => ({ bucket: name, key }))
   const here = bucket === undefined ? buckets : [bucket]
   // A proxy or an image CDN may put segments of its own before the bucket.
@@ -31,12 +38,21 @@ export function placesOf(text: string, { buckets, bucket, folder = '' }: Surroun
         at < depthMax && buckets.includes(name) ? { bucket: name, key: all.slice(at + 1).join('/') } : [],
       )
   function byUrl(host: string, path: string): Place[] {
+    const spellings = spellingsOf(path)
+    const direct = host === ownHost ? spellings.flatMap((key) => byPath(key, 1)) : []
+    if (direct.length > 0) return direct
     const hosted = buckets.filter((name) => `${host.toLowerCase()}.`.startsWith(`${name}.`))
-    return spellingsOf(path).flatMap((key) => [
+    const named = spellings.flatMap((key) => [
       ...inEach(hosted, key),
       ...byPath(key, Number.POSITIVE_INFINITY),
-      ...(hosted.length > 0 || key === '' ? [] : inEach([...here, ...buckets], key)),
     ])
+    const tails = Array.from({ length: droppedMax + 1 }, (_, dropped) =>
+      spellings
+        .map((key) => key.split('/').slice(dropped).join('/'))
+        .flatMap((key) => (key === '' ? [] : inEach([...here, ...buckets], key)))
+        .map((place) => ({ ...place, dropped })),
+    )
+    return [...named, ...tails.flat()]
   }
   const byKey = (key: string) => [
     ...(bucket === undefined ? byPath(key, 1) : []),
@@ -62,8 +78,8 @@ export function placesOf(text: string, { buckets, bucket, folder = '' }: Surroun
           ]
   const isKey = ({ key }: Place) =>
     !/\p{Cs}/u.test(key) && new TextEncoder().encode(key).length <= keyBytesMax
-  const unique = new Map(found.filter(isKey).map((place) => [`${place.bucket}/${place.key}`, place]))
-  return [...unique.values()].slice(0, placesMax)
+  const readings = Map.groupBy(found, (place) => `${place.bucket}/${place.key}`)
+  return [...readings.values()].map(([first]) => first as Place).filter(isKey)
 }
 
 /** Events and some tools write a space as `+`. macOS writes accents as separate characters. */

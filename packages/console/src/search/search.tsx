@@ -1,9 +1,9 @@
 // The search field. A name narrows the view while it is typed. A key, a prefix or a URL opens its place when it is pasted or entered.
 import type { VNode } from 'preact'
 import { useLayoutEffect, useRef, useState } from 'preact/hooks'
-import { messageOf } from '../format.js'
-import { currentRoute, navigate, type Route } from '../route.js'
-import { locate } from './locate.js'
+import { formatName, messageOf } from '../format.js'
+import { currentRoute, hrefOf, navigate, type Route } from '../route.js'
+import { locate, type Match } from './locate.js'
 
 const searchAfterMs = 200
 
@@ -11,7 +11,7 @@ const searchAfterMs = 200
 export function Search({ route, narrows = false }: { route: Route; narrows?: boolean }): VNode {
   const { search = '' } = route
   const [text, setText] = useState(search)
-  const [note, setNote] = useState<{ kind: string; text: string }>()
+  const [note, setNote] = useState<{ kind: string; text: string; matches?: readonly Match[] }>()
   const sent = useRef(search)
   const running = useRef<AbortController | undefined>(undefined)
   // No name has a slash. This also keeps the signature of a URL out of the browser's history.
@@ -27,21 +27,35 @@ export function Search({ route, narrows = false }: { route: Route; narrows?: boo
   }, [text])
   useLayoutEffect(() => () => running.current?.abort(), [])
 
-  async function open(given: string): Promise<void> {
+  function show(found: Route): void {
+    setNote(undefined)
+    // Closing the details goes back to this view, which must then be whole again.
+    send('')
+    setText((sent.current = found.search ?? ''))
+    navigate({ order: route.order, layout: route.layout, ...found })
+  }
+  async function open(given: string, { isPasted = false } = {}): Promise<void> {
     running.current?.abort()
     const { signal } = (running.current = new AbortController())
     const isExact = isName(given)
-    setNote({ kind: 'soft', text: 'Searching …' })
+    // A pasted name may be meant only to narrow the view.
+    const isQuiet = isExact && isPasted
+    if (!isQuiet) setNote({ kind: 'soft', text: 'Searching …' })
     try {
-      const found = await locate(given, route, { isExact, signal })
+      const { matches, gaps } = await locate(given, route, { isExact, signal })
       if (signal.aborted) return
-      const missing = 'No object or folder has this key, prefix or URL.'
-      setNote(found || isExact ? undefined : { kind: 'message warning', text: missing })
-      if (found === undefined) return
-      // Closing the details goes back to this view, which must then be whole again.
-      send('')
-      setText((sent.current = found.search ?? ''))
-      navigate({ order: route.order, layout: route.layout, ...found })
+      const [first, second] = matches
+      if (first && !first.isGuess && !second) return show(first.route)
+      if (isQuiet && !first) return
+      const outcome = !first
+        ? gaps.length > 0
+          ? 'Nothing was found.'
+          : `No object or folder has this ${isExact ? 'whole key' : 'key, prefix or URL'}.`
+        : first.isGuess
+          ? 'The name alone matches in another place:'
+          : 'There are several matches:'
+      const sentences = gaps.length === 0 ? [outcome] : ['The search was incomplete.', ...gaps, outcome]
+      setNote({ kind: first ? 'card' : 'message warning', text: sentences.join(' '), matches })
     } catch (error) {
       if (!signal.aborted) setNote({ kind: 'message critical', text: messageOf(error) })
     }
@@ -52,7 +66,7 @@ export function Search({ route, narrows = false }: { route: Route; narrows?: boo
     setText(value)
     setNote(value === '' || isName(value) ? undefined : { kind: 'soft', text: 'Press Enter to open it.' })
     const isPasted = !event.isComposing && (event.data ?? '').length > 1
-    if (isPasted && value.includes('/')) void open(value)
+    if (isPasted) void open(value, { isPasted })
   }
   return (
     <>
@@ -70,10 +84,25 @@ export function Search({ route, narrows = false }: { route: Route; narrows?: boo
         }
       />
       {note && (
-        <p class={`note ${note.kind}`} role="status">
+        <div class={`note ${note.kind}`} role="status">
           {note.text}
-        </p>
+          {Boolean(note.matches?.length) && (
+            <ul aria-label="Matches">
+              {note.matches?.map(({ route: found }) => (
+                <li>
+                  <a href={hrefOf(found)} onClick={(event) => [event.preventDefault(), show(found)]}>
+                    {describe(found)}
+                  </a>
+                </li>
+              ))}
+            </ul>
+          )}
+        </div>
       )}
     </>
   )
+}
+
+function describe({ view, bucket, folder = '', search = '', object = folder + search }: Route): string {
+  return formatName(`${bucket}/${object}`) + (view === 'trash' ? ' (in the trash)' : '')
 }

@@ -25,7 +25,10 @@ const reasons = {
 export async function sendAcls(bucket: string, objects: readonly AclObject[], task: Task): Promise<void> {
   const body = { objects, isPublic: task.verb === 'publish' }
   const sent = { query: { bucket }, timeoutMs: longTimeoutMs }
-  const { count, unchanged, problems } = await postJson<AclBatch>('acl', body, sent)
+  const { count, unchanged, problems } = await task.track(
+    objects.length,
+    postJson<AclBatch>('acl', body, sent),
+  )
   task.unchanged += unchanged
   task.advance(count, problems)
 }

@@ -12,6 +12,7 @@ export function describeMovedAccess(
   { publicObjects, publicVariants }: Pick<BucketView, 'publicObjects' | 'publicVariants'>,
   selected: readonly Keys[],
   { from, to }: { readonly from: string; readonly to: string },
+  except: readonly Keys[] = [],
 ): string[] {
   const { variants = [], widths = [], prefixes = [] } = publicVariants ?? {}
   const hasVariants = variants.length + widths.length > 0
@@ -29,7 +30,8 @@ export function describeMovedAccess(
     opens.push(...after.filter((each) => !isWithin(each, before)))
     closes.push(...before.filter((each) => !isWithin(each, after)))
   }
-  const sentence = (start: string, [first, ...others]: Keys[]) => {
+  const sentence = (start: string, all: Keys[]) => {
+    const [first, ...others] = all.filter((each) => !isWithin(each, except.map(moved)))
     if (first === undefined) return []
     const more = others.length === 0 ? '' : ` and ${others.length} more`
     const name = JSON.stringify(first.key + (first.isPrefix ? '*' : ''))

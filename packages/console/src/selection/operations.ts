@@ -13,40 +13,61 @@ export interface Target {
   readonly folder: string
   /** Entries without an `object` stand for everything that begins with their key. */
   readonly entries: readonly Entry[]
+  /** What the entries stand for, but is not selected. */
+  readonly except?: readonly Entry[]
+}
+
+interface Period {
+  readonly fromMs: number
+  readonly untilMs?: number
 }
 
 /** Small enough for progress and cancellation within seconds. */
 const batchObjectsMax = 200
 const batchBytesMax = 256 * 1024 ** 2
 const formSeconds = 60
+const clockMarginMs = 100
 
-export function selectionOf({ folder, entries }: Target): Selection {
-  const names = (isObject: boolean) =>
-    entries.flatMap(({ key, object }) => (Boolean(object) === isObject ? key.slice(folder.length) : []))
-  return { folder, keys: names(true), prefixes: names(false) }
+export function selectionOf({ folder, entries, except = [] }: Target): Selection {
+  function split(all: readonly Entry[]): Pick<Selection, 'keys' | 'prefixes'> {
+    const names = (isObject: boolean) =>
+      all.flatMap(({ key, object }) => (Boolean(object) === isObject ? key.slice(folder.length) : []))
+    return { keys: names(true), prefixes: names(false) }
+  }
+  return { folder, ...split(entries), except: split(except) }
 }
 
 export function deleteAll(target: Target): void {
-  const query = { bucket: target.bucket }
+  const send = (keys: string[]) =>
+    postJson<DeletedBatch>('delete', { keys }, { query: { bucket: target.bucket } })
   startTask('delete', async (task) => {
     let fromMs: number | undefined
     for await (const batch of batchesOf(target, task, Number.POSITIVE_INFINITY)) {
-      const { count, problems, ...period } = await postJson<DeletedBatch>(
-        'delete',
-        { keys: batch },
-        { query },
-      )
-      const whole = { fromMs: (fromMs ??= period.fromMs), untilMs: period.untilMs }
-      task.advance(count, problems)
-      if (task.done > 0) task.undo = () => restoreAll(target, whole)
+      const sentAtMs = Date.now() - clockMarginMs
+      // Without a response, the period is that since the request. An empty batch tells the server's time.
+      async function sinceSent(): Promise<Period> {
+        const { untilMs } = await send([])
+        return { fromMs: fromMs ?? untilMs - (Date.now() - sentAtMs), untilMs }
+      }
+      const cover = () => (task.undo = () => restoreAll(target, sinceSent))
+      const result = await task.track(batch.length, send(batch.map(({ key }) => key)), cover)
+      const whole = { fromMs: (fromMs ??= result.fromMs), untilMs: result.untilMs }
+      task.unchanged += result.unchanged
+      task.advance(result.count, result.problems)
+      if (task.done > 0) task.undo = () => restoreAll(target, async () => whole)
     }
   })
 }
 
-/** Restores what was deleted within the period. Without an end, it restores whatever is deleted now. */
-export function restoreAll(target: Target, period: { fromMs: number; untilMs?: number }): void {
-  const body = { selection: selectionOf(target), ...period }
+/** Restores what was deleted within the period. Without an end, it restores whatever is deleted now. A function makes it an undo. */
+export function restoreAll(target: Target, period: Period | (() => Promise<Period>)): void {
   startTask('restore', async (task) => {
+    // An undo that fails is offered again.
+    if (typeof period === 'function') task.undo = () => restoreAll(target, period)
+    const body = {
+      selection: selectionOf(target),
+      ...(typeof period === 'function' ? await period() : period),
+    }
     const left = new Map<string, LeftPrivate>()
     let unnamed = 0
     for (let isComplete = false; !isComplete && !task.isCancelled;) {
@@ -60,6 +81,7 @@ export function restoreAll(target: Target, period: { fromMs: number; untilMs?: n
       // Without progress, what remains can no longer be restored.
       isComplete = result.isComplete || result.count === 0
     }
+    task.undo = undefined
     offerToPublish(target.bucket, [...left.values()], left.size + unnamed)
   })
 }
@@ -67,7 +89,7 @@ export function restoreAll(target: Target, period: { fromMs: number; untilMs?: n
 export function setAllAcls(target: Target, isPublic: boolean): void {
   startTask(isPublic ? 'publish' : 'withdraw', async (task) => {
     for await (const batch of batchesOf(target, task, batchBytesMax)) {
-      const objects = batch.map((key) => ({ key }))
+      const objects = batch.map(({ key }) => ({ key }))
       await sendAcls(target.bucket, objects, task)
     }
   })
@@ -81,8 +103,15 @@ export function moveAll(target: Target, from: string, to: string): void {
     const written = new Set<string>()
     for await (const batch of batchesOf(target, task, batchBytesMax)) {
       // When a/a/ moves up, a/a/a/x becomes a/a/x, which the listing may still reach.
-      const moves = batch.flatMap((key) => (written.has(key) ? [] : { key, to: to + key.slice(from.length) }))
-      const moved = await sendMoves(bucket, moves, task)
+      const fresh = batch.filter(({ key }) => !written.has(key))
+      const newKeyOf = (key: string) => to + key.slice(from.length)
+      const moves = fresh.map(({ key }) => ({ key, to: newKeyOf(key) }))
+      const moved = await sendMoves(bucket, moves, task, () => {
+        reversals.unshift(
+          fresh.map(({ key, object }) => ({ key: newKeyOf(key), to: key, ifMovedEtag: object?.etag })),
+        )
+        task.undo = () => moveBack(bucket, reversals)
+      })
       for (const { key } of moved) written.add(key)
       reversals.unshift([...moved])
       if (task.done > 0) task.undo = () => moveBack(bucket, reversals)
@@ -93,13 +122,28 @@ export function moveAll(target: Target, from: string, to: string): void {
 function moveBack(bucket: string, batches: readonly (readonly Move[])[]): void {
   startTask('move', async (task) => {
     task.total = batches.reduce((sum, { length }) => sum + length, 0)
-    for (const moves of batches) if (!task.isCancelled) await sendMoves(bucket, moves, task)
+    for (const [at, moves] of batches.entries()) {
+      // An undo that fails is offered again.
+      task.undo = () => moveBack(bucket, batches.slice(at))
+      if (task.isCancelled) return
+      await sendMoves(bucket, moves, task)
+    }
+    task.undo = undefined
   })
 }
 
-async function sendMoves(bucket: string, moves: readonly Move[], task: Task): Promise<readonly Move[]> {
+async function sendMoves(
+  bucket: string,
+  moves: readonly Move[],
+  task: Task,
+  onUncertain?: () => void,
+): Promise<readonly Move[]> {
   const sent = { query: { bucket }, timeoutMs: longTimeoutMs }
-  const { reversals, problems } = await postJson<MovedBatch>('move', { moves }, sent)
+  const { reversals, problems } = await task.track(
+    moves.length,
+    postJson<MovedBatch>('move', { moves }, sent),
+    onUncertain,
+  )
   task.advance(reversals.length, problems)
   return reversals
 }
@@ -116,24 +160,26 @@ export function downloadAll(target: Target): void {
   form.remove()
 }
 
-/** Counts the objects, and then yields their keys until the task is cancelled. */
-async function* batchesOf(target: Target, task: Task, bytesMax: number): AsyncGenerator<string[]> {
+/** Counts the objects, and then yields them until the task is cancelled. */
+async function* batchesOf(target: Target, task: Task, bytesMax: number): AsyncGenerator<Entry[]> {
   let total = 0
   for await (const _ of objectsOf(target, task)) total++
   task.total = total
   task.advance(0)
-  let batch = [] as string[]
+  let batch = [] as Entry[]
   let bytes = 0
-  for await (const { key, object } of objectsOf(target, task)) {
-    bytes += object?.sizeBytes ?? 0
-    if (batch.push(key) < batchObjectsMax && bytes < bytesMax) continue
+  for await (const entry of objectsOf(target, task)) {
+    bytes += entry.object?.sizeBytes ?? 0
+    if (batch.push(entry) < batchObjectsMax && bytes < bytesMax) continue
     yield batch
     ;[batch, bytes] = [[], 0]
   }
   if (batch.length > 0 && !task.isCancelled) yield batch
 }
 
-async function* objectsOf({ bucket, entries }: Target, task: Task): AsyncGenerator<Entry> {
+async function* objectsOf({ bucket, entries, except = [] }: Target, task: Task): AsyncGenerator<Entry> {
+  const isExcepted = ({ key }: Entry) =>
+    except.some((each) => (each.object ? key === each.key : key.startsWith(each.key)))
   for (const entry of entries) {
     let token: string | undefined
     do {
@@ -142,7 +188,7 @@ async function* objectsOf({ bucket, entries }: Target, task: Task): AsyncGenerat
         : await listPage(bucket, entry.key, token, { isDeep: true })
       for (const object of page.entries) {
         if (task.isCancelled) return
-        yield object
+        if (!isExcepted(object)) yield object
       }
       token = 'next' in page ? page.next : undefined
     } while (token !== undefined)

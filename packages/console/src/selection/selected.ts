@@ -6,6 +6,7 @@ export const selectedMax = 10_000
 
 /** Dispatches `change`. */
 export class Selected extends EventTarget {
+  /** With `isAll`, these are the ones that are not selected. */
   readonly entries = new Map<string, Entry>()
   /** Everything in the listing, including what is not loaded. */
   isAll = false
@@ -17,30 +18,35 @@ export class Selected extends EventTarget {
   }
 
   has({ key }: Entry): boolean {
-    return this.isAll || this.entries.has(key)
+    return this.isAll !== this.entries.has(key)
   }
 
-  /** `loaded` are the entries in memory, in their order. */
-  toggle(entry: Entry, loaded: readonly Entry[]): void {
-    if (this.isAll) this.#add(loaded)
+  /** `prefix` is that of the listing. */
+  within(prefix: string): { entries: Entry[]; except: Entry[] } {
+    const listed = [...this.entries.values()]
+    return this.isAll ? { entries: [{ key: prefix }], except: listed } : { entries: listed, except: [] }
+  }
+
+  toggle(entry: Entry): void {
     if (!this.entries.delete(entry.key)) this.#add([entry])
     this.#changed(entry.key)
   }
 
-  /** Adds all from the last toggled entry to this one. */
+  /** Adds all from the last toggled entry to this one. `loaded` are the entries in memory, in their order. */
   extend(entry: Entry, loaded: readonly Entry[]): void {
-    if (this.isAll) return
     const ends = [this.#anchor, entry.key].map((key) => loaded.findIndex((each) => each.key === key))
     const isLoaded = !ends.includes(-1)
-    this.#add(isLoaded ? loaded.slice(Math.min(...ends), Math.max(...ends) + 1) : [entry])
+    const range = isLoaded ? loaded.slice(Math.min(...ends), Math.max(...ends) + 1) : [entry]
+    if (this.isAll) for (const { key } of range) this.entries.delete(key)
+    else this.#add(range)
     this.#changed(isLoaded ? this.#anchor : entry.key)
   }
 
   /** `isWhole`: `loaded` has every entry of the listing. */
   selectAll(loaded: readonly Entry[], isWhole: boolean): void {
     this.entries.clear()
+    this.isAll = !isWhole
     if (isWhole) this.#add(loaded)
-    else this.isAll = true
     this.#changed(undefined)
   }
 
@@ -49,7 +55,6 @@ export class Selected extends EventTarget {
   }
 
   #add(entries: readonly Entry[]): void {
-    this.isAll = false
     for (const entry of entries) if (this.entries.size < selectedMax) this.entries.set(entry.key, entry)
   }
 

@@ -1,6 +1,7 @@
 // Appears when something is selected, and has the keys that work on a selection.
 import type { VNode } from 'preact'
-import { Button, focusHeading, type Parent } from '../components/layout.js'
+import { useLayoutEffect } from 'preact/hooks'
+import { Button, keepFocus, type Parent } from '../components/layout.js'
 import { formatNumber } from '../format.js'
 import { isTyping, useChanges, useEvent } from '../hooks.js'
 import type { Entry } from '../server/page.js'
@@ -29,15 +30,14 @@ export function SelectionBar({ selected, listing, onDelete, children }: Parent<P
     if (key === 'Escape') selected.clear()
     if (key === 'Delete' && !selected.isEmpty) onDelete?.()
   })
+  useLayoutEffect(() => (selected.isEmpty ? undefined : keepFocus), [selected.isEmpty])
   if (selected.isEmpty) return null
-  function clear(): void {
-    focusHeading()
-    selected.clear()
-  }
+  const { size } = selected.entries
+  const count = selected.isAll ? (size === 0 ? 'All' : `All but ${formatNumber(size)}`) : formatNumber(size)
   return (
     <section class="card row selection" aria-label="Selection">
-      <Button kind="plain" icon="close" label="Clear the selection" onClick={clear} />
-      <strong role="status">{selected.isAll ? 'All' : formatNumber(selected.entries.size)} selected</strong>
+      <Button kind="plain" icon="close" label="Clear the selection" onClick={() => selected.clear()} />
+      <strong role="status">{count} selected</strong>
       <Button label="Select all" title="Ctrl+A" onClick={selectAll} />
       <div class="row grow actions">{children}</div>
     </section>

@@ -1,7 +1,9 @@
 // Asks before a selection is deleted, moved, renamed, published or withdrawn.
 import { ask } from '../components/dialog.js'
-import { Field, ReportLines } from '../components/form.js'
-import { countOf, formatName } from '../format.js'
+import { Field, folderOf, ReportLines } from '../components/form.js'
+import { countOf, formatName, formatNames } from '../format.js'
+import { checkKeyLength, listPage } from '../server/objects.js'
+import type { Entry } from '../server/page.js'
 import { getJson } from '../server/requests.js'
 import type { Session } from '../server/responses.js'
 import { accessTexts, setOneAcl } from './access.js'
@@ -39,14 +41,24 @@ export function askToMake(access: 'public' | 'private', target: Target, onStart?
 }
 
 export function askToMove(target: Target, onStart: () => void): void {
-  const { folder, entries } = target
+  const { bucket, folder, entries, except = [] } = target
   async function onSubmit(form: FormData): Promise<void> {
-    const typed = (form.get('folder') as string).replace(/^\/+/, '')
-    const to = typed === '' ? '' : typed.replace(/\/?$/, '/')
+    const typed = form.get('folder') as string
+    // The open folder keeps its spelling.
+    const to = typed.startsWith(folder) ? folder + folderOf(typed.slice(folder.length)) : folderOf(typed)
     if (to === folder) throw new Error('They are in this folder already')
-    if (entries.some(({ key, object }) => !object && to.startsWith(key)))
-      throw new Error('A folder cannot move into itself')
-    await startMove(target, { from: folder, to }, onStart)
+    checkKeyLength(to)
+    const inner = to.slice(0, to.indexOf('/', folder.length) + 1)
+    const isInside =
+      entries.some(({ key, object }) => !object && to.startsWith(key)) &&
+      !except.some(({ key }) => key === inner)
+    if (isInside && (await listPage(bucket, inner, undefined)).entries.length > 0)
+      throw new Error(
+        `A folder cannot move into itself. Deselect ${formatName(inner.slice(folder.length, -1))} first`,
+      )
+    // The listing of everything may reach the new folder.
+    const moving = isInside ? { ...target, except: [...except, { key: inner }] } : target
+    await startMove(moving, { from: folder, to }, onStart)
   }
   const hint =
     'Such as 2026/may. Empty for the top of the bucket. An object whose new name exists stays where it is.'
@@ -63,7 +75,10 @@ export function askToRename(target: Target, onStart: () => void): void {
   const slash = object ? '' : '/'
   const present = key.slice(folder.length, key.length - slash.length)
   async function onSubmit(form: FormData): Promise<void> {
-    const name = form.get('name') as string
+    const typed = form.get('name') as string
+    const name = typed === present ? typed : typed.trim()
+    if (name === '') throw new Error('Enter a name')
+    checkKeyLength(folder + name + slash)
     if (name.includes('/')) throw new Error('A name has no slash. Use Move to change the folder')
     if (name === present) onStart()
     else await startMove(target, { from: key, to: folder + name + slash }, onStart)
@@ -83,8 +98,11 @@ async function startMove(
   accepted: readonly string[] = [],
 ): Promise<void> {
   const bucket = (await getJson<Session>('session')).buckets.find(({ name }) => name === target.bucket)
-  const selected = target.entries.map(({ key, object }) => ({ key, isPrefix: !object }))
-  const warnings = bucket ? describeMovedAccess(bucket, selected, move) : []
+  const keysOf = (entries: readonly Entry[] = []) =>
+    entries.map(({ key, object }) => ({ key, isPrefix: !object }))
+  const warnings = bucket
+    ? describeMovedAccess(bucket, keysOf(target.entries), move, keysOf(target.except))
+    : []
   if (warnings.every((each) => accepted.includes(each))) {
     moveAll(target, move.from, move.to)
     return onStart()
@@ -96,11 +114,17 @@ async function startMove(
   ])
 }
 
-function describe({ bucket, entries }: Target): string {
+function describe({ bucket, folder, entries, except = [] }: Target): string {
+  const others = formatNames(
+    except.map(({ key }) => key.slice(folder.length)),
+    3,
+  )
   const [first] = entries
   if (entries.length === 1 && first) {
     const start = first.key === '' || first.key.endsWith('/') ? 'in' : 'that begins with'
-    return first.object ? formatName(first.key) : `Everything ${start} ${bucket}/${first.key}`
+    return first.object
+      ? formatName(first.key)
+      : `Everything ${start} ${bucket}/${first.key}${others && `, except ${others}`}`
   }
   const folders = entries.filter(({ object }) => !object).length
   const objects = countOf(entries.length - folders, 'object')

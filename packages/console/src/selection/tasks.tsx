@@ -5,17 +5,18 @@ import { notify } from '../components/notices.js'
 import { countOf, formatName, formatNumber, messageOf } from '../format.js'
 import { Shared, useChanges, warnOfLeaving } from '../hooks.js'
 import { announceChange } from '../server/object-changes.js'
+import { RequestError } from '../server/requests.js'
 import type { Problem } from '../server/responses.js'
 
 const problemsKeptMax = 1_000
 const tasks = new Shared<readonly Task[]>([])
 
 const verbs = {
-  delete: ['Deleting', 'Deleted'],
-  move: ['Moving', 'Moved'],
-  restore: ['Restoring', 'Restored'],
-  publish: ['Publishing', 'Published'],
-  withdraw: ['Withdrawing', 'Withdrew'],
+  delete: ['Deleting', 'Deleted', 'deleted'],
+  move: ['Moving', 'Moved', 'moved'],
+  restore: ['Restoring', 'Restored', 'restored'],
+  publish: ['Publishing', 'Published', 'made public'],
+  withdraw: ['Withdrawing', 'Withdrew', 'made private'],
 } as const
 
 export class Task {
@@ -33,6 +34,19 @@ export class Task {
 
   constructor(verb: Task['verb']) {
     this.verb = verb
+  }
+
+  /** For a request that changes `count` objects. `onUncertain` is called if it fails, and may have changed them. */
+  track<Result>(count: number, request: Promise<Result>, onUncertain?: () => void): Promise<Result> {
+    return request.catch((error: unknown) => {
+      if (!(error instanceof RequestError && (error.isLost || error.status >= 500))) throw error
+      onUncertain?.()
+      const objects = countOf(count, this.done > 0 ? 'more object' : 'object')
+      const cause = error.isLost ? 'The response was lost, so it' : `${messageOf(error)} It`
+      throw new Error(
+        `${cause} is unknown whether ${objects} ${count === 1 ? 'was' : 'were'} ${verbs[this.verb][2]}`,
+      )
+    })
   }
 
   advance(done: number, problems: readonly Problem[] = []): void {
@@ -57,8 +71,8 @@ export function startTask(verb: Task['verb'], work: (task: Task) => Promise<void
       warnOfLeaving(task, false)
       const sentences = [
         isCancelled && 'Cancelled.',
-        `${verbs[verb][1]} ${countOf(done, 'object')}.`,
-        unchanged > 0 && `Already ${verb === 'publish' ? 'public' : 'private'}: ${formatNumber(unchanged)}.`,
+        (done > 0 || error === '') && `${verbs[verb][1]} ${countOf(done, 'object')}.`,
+        unchanged > 0 && `Already ${verbs[verb][2].replace('made ', '')}: ${formatNumber(unchanged)}.`,
         problemCount > 0 && `Could not ${verb} ${formatNumber(problemCount)}.`,
         error,
       ]

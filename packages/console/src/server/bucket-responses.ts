@@ -40,6 +40,8 @@ export interface RuleView {
 
 export interface BucketRules {
   readonly lifecycle: readonly RuleView[]
+  /** Only for administrators: the keys that have no other bucket. */
+  readonly endingKeys?: readonly string[]
   /** Only for administrators. `command` sets the target. */
   readonly webhook?: { readonly command: string; readonly target?: WebhookTarget }
 }

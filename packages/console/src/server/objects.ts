@@ -6,6 +6,7 @@ import { pathOf } from './signing.js'
 
 const pageSize = 500
 const imageLinkSeconds = 900
+const keyBytesMax = 1_024
 
 export type Headers = ReadonlyMap<string, string>
 
@@ -53,6 +54,10 @@ export async function listLatest(bucket: string): Promise<Page> {
     ({ key, writtenAtMs, ...object }) => ({ key, object: { ...object, modifiedAtMs: writtenAtMs } }),
   )
   return { entries: entries.filter((entry) => !isFolderMarker(entry)), next: undefined }
+}
+
+export function checkKeyLength(key: string): void {
+  if (new Blob([key]).size > keyBytesMax) throw new Error('A key may have at most 1,024 bytes')
 }
 
 /** Some clients mark a folder with an empty object. */

@@ -1,4 +1,5 @@
 // Sends signed requests. The secret key never leaves the browser, and is kept only until its tab is closed.
+import { bytesToHex, randomBytes } from '@noble/hashes/utils.js'
 import { type Credentials, presignedTarget, type Query, signedHeaders, targetOf } from './signing.js'
 
 export class RequestError extends Error {
@@ -10,6 +11,11 @@ export class RequestError extends Error {
     super(message)
     this.status = status
     this.code = code
+  }
+
+  /** There was no response, or only that of a proxy. */
+  get isLost(): boolean {
+    return this.status === 0 || (this.status >= 500 && this.code === '')
   }
 }
 
@@ -33,6 +39,11 @@ export const longTimeoutMs = 16 * 60_000
 /** The server ends a search or a rewind much sooner if it makes no progress. */
 const searchTimeoutMs = 24 * 3_600_000
 const turnMsMax = 60_000
+/** The pauses before the console asks for the outcome of a change whose response was lost. */
+const recallAfterMs = [0, 1_000, 4_000]
+/** Any other POST is a change. */
+const readingRoutes = /^(?:trash|versions|preview|latest|rewind-time|.*-plan)$/
+const unknownOutcome = 'The response was lost, so it is unknown what the request has changed'
 
 let credentials = JSON.parse(sessionStorage.getItem(storageKey) ?? 'null') as Credentials | null
 /** Signatures use the server's time, so that they work whatever the browser's clock says. */
@@ -69,8 +80,11 @@ export async function send(method: string, path: string, sent: Sent = {}): Promi
     clockOffsetMs = Date.parse(response.getResponseHeader('date') ?? '') - Date.now() || 0
     response = await exchange(method, path, sent)
   }
-  if (response.status < 200 || response.status > 299) throw errorOf(response)
-  return response
+  if (response.status >= 200 && response.status <= 299) return response
+  const error = errorOf(response)
+  throw error.isLost && ['PUT', 'DELETE'].includes(method)
+    ? new RequestError(error.status, '', unknownOutcome)
+    : error
 }
 
 /** `route` is below the path of the page, which a proxy may have changed. */
@@ -78,12 +92,30 @@ export async function getJson<Result>(route: string, sent: Sent = {}): Promise<R
   return JSON.parse((await send('GET', `${location.pathname}/${route}`, sent)).responseText) as Result
 }
 
+/** If the response to a change is lost, this asks the server for it. Rejects with the code OutcomeUnknown if that fails too. */
 export async function postJson<Result>(route: string, value: object, sent: Sent = {}): Promise<Result> {
-  const response = await send('POST', `${location.pathname}/${route}`, {
-    ...sent,
-    body: JSON.stringify(value),
-  })
-  return JSON.parse(response.responseText) as Result
+  async function post(headers: Record<string, string>): Promise<Result> {
+    const response = await send('POST', `${location.pathname}/${route}`, {
+      ...sent,
+      headers,
+      body: JSON.stringify(value),
+    })
+    return JSON.parse(response.responseText) as Result
+  }
+  if (readingRoutes.test(route)) return post({})
+  const change = { 'x-backpack-change': bytesToHex(randomBytes(16)) }
+  for (const [attempt, afterMs] of [undefined, ...recallAfterMs].entries()) {
+    if (afterMs !== undefined) await pause(afterMs)
+    try {
+      return await post(attempt === 0 ? change : { ...change, 'x-backpack-recall': 'true' })
+    } catch (error) {
+      if (!(error instanceof RequestError)) throw error
+      if (error.isLost) continue
+      if (attempt === 0 || (error.status < 500 && error.code !== 'OutcomeUnknown')) throw error
+      break
+    }
+  }
+  throw new RequestError(0, 'OutcomeUnknown', unknownOutcome)
 }
 
 /** For the routes that search the history of a bucket. It has one search at a time, so this waits for its turn. */

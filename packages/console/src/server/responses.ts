@@ -326,6 +326,7 @@ export interface Selection {
   readonly folder: string
   readonly keys: readonly string[]
   readonly prefixes: readonly string[]
+  readonly except?: Pick<Selection, 'keys' | 'prefixes'> | undefined
 }
 
 /** Why an object was left as it is. */
@@ -334,9 +335,7 @@ export interface Problem {
   readonly message: string
 }
 
-export interface DeletedBatch {
-  readonly count: number
-  readonly problems: readonly Problem[]
+export interface DeletedBatch extends AclBatch {
   /** The period of the deletions, by the clock of versions. */
   readonly fromMs: number
   readonly untilMs: number
@@ -347,6 +346,8 @@ export interface Move {
   readonly to: string
   /** If given, only this version is moved. */
   readonly etag?: string | undefined
+  /** To reverse a move that may not have happened: the ETag of S3, which a move keeps. A missing object is then no problem. */
+  readonly ifMovedEtag?: string | undefined
 }
 
 export interface MovedBatch {
@@ -363,7 +364,7 @@ export interface AclObject {
 
 export interface AclBatch {
   readonly count: number
-  /** How many had that ACL already. */
+  /** How many needed no change. */
   readonly unchanged: number
   readonly problems: readonly Problem[]
 }
@@ -424,6 +425,8 @@ export interface RewindView {
   /** In a result: the first of these objects. */
   readonly leftPrivate?: readonly LeftPrivate[]
   readonly neededBytes: number
+  /** The first names of each outcome. */
+  readonly sample: readonly { readonly name: string; readonly outcome: string }[]
 }
 
 export interface RewindProposal {

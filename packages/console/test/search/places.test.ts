@@ -1,9 +1,9 @@
 import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { placesMax, placesOf, type Surroundings } from '../../src/search/places.js'
+import { placesOf, type Surroundings } from '../../src/search/places.js'
 
 const buckets = ['photos', 'shop', 'my.site']
-const from: Surroundings = { buckets, bucket: 'photos', folder: 'open/' }
+const from: Surroundings = { buckets, bucket: 'photos', folder: 'open/', host: 'console.test' }
 const read = (text: string, where = from) =>
   placesOf(text, where).map(({ bucket, key }) => `${bucket}:${key}`)
 
@@ -12,10 +12,23 @@ test.each([
   ['shop/b.jpg', ['photos:open/shop/b.jpg', 'photos:shop/b.jpg', 'shop:b.jpg']],
   ['s3://shop/100%25 #1?.jpg', ['shop:100%25 #1?.jpg']],
   ['s3://unknown/a.jpg', []],
-  ['https://shop.s3.example.com/a/b.jpg?w=400#top', ['shop:a/b.jpg']],
-  ['http://MY.SITE.localhost:12002/b.jpg', ['my.site:b.jpg']],
-  ['https://photos.example.com/shop/b.jpg', ['photos:shop/b.jpg', 'shop:b.jpg']],
-  ['https://cdn.example.com/a/b.jpg', ['photos:a/b.jpg', 'shop:a/b.jpg', 'my.site:a/b.jpg']],
+  ['http://console.test/shop/a/b.jpg?w=400#top', ['shop:a/b.jpg']],
+  ['http://MY.SITE.localhost:12002/b.jpg', ['my.site:b.jpg', 'photos:b.jpg', 'shop:b.jpg']],
+  [
+    'https://photos.example.com/shop/b.jpg',
+    [
+      'photos:shop/b.jpg',
+      'shop:b.jpg',
+      'shop:shop/b.jpg',
+      'my.site:shop/b.jpg',
+      'photos:b.jpg',
+      'my.site:b.jpg',
+    ],
+  ],
+  [
+    'https://cdn.example.com/a/b.jpg',
+    ['photos:a/b.jpg', 'shop:a/b.jpg', 'my.site:a/b.jpg', 'photos:b.jpg', 'shop:b.jpg', 'my.site:b.jpg'],
+  ],
   ['https://cdn.example.com/', []],
 ])('%s has exactly its readings', (text, places) => expect(read(text)).toEqual(places))
 
@@ -42,7 +55,7 @@ test('every key is found by its URL, and any text has few readings, all in known
       expect(read(`https://example.com/shop/${encodeURIComponent(key)}?w=4`)[0]).toBe(`shop:${key}`)
       if (!key.trim().startsWith('//')) expect(read(key, { buckets, bucket: 'shop' })[0]).toBe(`shop:${key}`)
       const places = placesOf(url + key.repeat(40), from)
-      expect(places.length).toBeLessThanOrEqual(placesMax)
+      expect(places.length).toBeLessThanOrEqual(100 * buckets.length)
       expect(places.filter(({ bucket }) => !buckets.includes(bucket))).toEqual([])
     }),
   )

@@ -9,7 +9,7 @@ import type { ApiResponse } from '../api/common/messages.js'
 import { type Core, type CoreBucket, s3ModifiedAtMs } from '../core/index.js'
 import { ArchiveNames } from './archive-names.js'
 import { allowedBucket, type ConsoleCall, logObject } from './call.js'
-import { prefixOf, selectionSchema } from './selection.js'
+import { matcherOf, prefixOf, selectionSchema } from './selection.js'
 import { type ZipEntry, zipStream } from './zip-stream.js'
 
 /** A ZIP file ends with a directory of its entries, which stays in memory until then. */
@@ -43,7 +43,9 @@ export async function sendArchive(call: ConsoleCall): Promise<ApiResponse> {
 }
 
 /** It lists everything first, so that a refusal comes before the response has begun. */
-async function listKeys(bucket: CoreBucket, { folder, keys, prefixes }: Selection): Promise<Set<string>> {
+async function listKeys(bucket: CoreBucket, selection: Selection): Promise<Set<string>> {
+  const { folder, keys, prefixes } = selection
+  const isSelected = matcherOf(selection)
   const found = new Set(keys.map((key) => folder + key))
   for (const key of found) bucket.storedName(key)
   let listed = found.size
@@ -51,7 +53,7 @@ async function listKeys(bucket: CoreBucket, { folder, keys, prefixes }: Selectio
     let after: string | undefined
     do {
       const { photos, next } = await bucket.list({ prefix: folder + prefix, after })
-      for (const { name } of photos) found.add(name)
+      for (const { name } of photos) if (isSelected(name)) found.add(name)
       if ((listed += photos.length) > objectsMax)
         throw new ApiError(
           'InvalidRequest',

@@ -8,7 +8,15 @@ import pMap from 'p-map'
 import * as z from 'zod'
 import { isReadableByAnybody } from '../api/auth/public-reading.js'
 import { ApiError, apiStatuses, asApiError } from '../api/common/api-error.js'
-import { attributesOfCopy, type CoreBucket, isPublicObject, publicAcl, setObjectAcl } from '../core/index.js'
+import {
+  attributesOfCopy,
+  type CoreBucket,
+  isPublicObject,
+  publicAcl,
+  recordMove,
+  s3EtagOf,
+  setObjectAcl,
+} from '../core/index.js'
 import { allowedBucket, type ConsoleCall, logObject } from './call.js'
 import { nameSchema } from './selection.js'
 
@@ -18,7 +26,14 @@ const objectsAtOnce = 16
 const deleteSchema = z.strictObject({ keys: z.array(nameSchema).max(objectsMax) })
 const moveSchema = z.strictObject({
   moves: z
-    .array(z.strictObject({ key: nameSchema, to: nameSchema, etag: z.string().optional() }))
+    .array(
+      z.strictObject({
+        key: nameSchema,
+        to: z.string(),
+        etag: z.string().optional(),
+        ifMovedEtag: z.string().optional(),
+      }),
+    )
     .max(objectsMax),
 })
 const aclSchema = z.strictObject({
@@ -36,11 +51,12 @@ export async function deleteBatch(call: ConsoleCall): Promise<DeletedBatch> {
     call,
     keys.map((key) => ({ key })),
     async ({ key }) => {
-      await bucket.delete(key)
+      const existed = await bucket.delete(key)
       logObject(call, { operation: 'DeleteObject', name: key, status: 204 })
+      return existed
     },
   )
-  return { count: done.length, problems, fromMs, untilMs: await bucket.versionTimeMs() }
+  return { ...countsOf(done), problems, fromMs, untilMs: await bucket.versionTimeMs() }
 }
 
 export async function setAcls(call: ConsoleCall): Promise<AclBatch> {
@@ -53,24 +69,36 @@ export async function setAcls(call: ConsoleCall): Promise<AclBatch> {
     logObject(call, { operation: 'PutObjectAcl', name: key, status: 200 })
     return result.isChanged
   })
-  const count = done.filter(Boolean).length
-  return { count, unchanged: done.length - count, problems }
+  return { ...countsOf(done), problems }
+}
+
+function countsOf(areChanged: readonly boolean[]): { count: number; unchanged: number } {
+  const count = areChanged.filter(Boolean).length
+  return { count, unchanged: areChanged.length - count }
 }
 
 export async function moveBatch(call: ConsoleCall): Promise<MovedBatch> {
   const bucket = writableBucket(call)
   allowedBucket(call, 'list')
   const { moves } = parseArguments(moveSchema, call.body)
+  // Without the record, the move can only raise a false alarm.
+  if (moves[0] !== undefined)
+    await recordMove(call.core.tree, bucket.model(), {
+      ...moves[0],
+      atMs: await bucket.versionTimeMs(),
+    }).catch(() => undefined)
   const { done, problems } = await forEach(call, moves, (move) => moveObject(call, bucket, move))
-  return { reversals: done, problems }
+  return { reversals: done.filter((move) => move !== undefined), problems }
 }
 
 /**
  * Copies the object to a free name, and then deletes the version that it has copied. A failure at any point leaves the object under at
  * least one name. Returns the move that reverses it.
  */
-async function moveObject(call: ConsoleCall, bucket: CoreBucket, { key, to, etag }: Move): Promise<Move> {
+async function moveObject(call: ConsoleCall, bucket: CoreBucket, move: Move): Promise<Move | undefined> {
+  const { key, to, etag, ifMovedEtag } = move
   const open = await bucket.open(key)
+  if (open === undefined && ifMovedEtag !== undefined) return undefined
   if (open === undefined) throw new ApiError('NoSuchKey', 'It no longer exists')
   const { photo, body } = open
   const { sizeBytes, contentType, headers, expiresAtMs, attributes } = photo
@@ -79,6 +107,8 @@ async function moveObject(call: ConsoleCall, bucket: CoreBucket, { key, to, etag
   try {
     // Unlike the ETag of S3, this one contains the version, so it also changes with the metadata and the tags.
     if (etag !== undefined && etag !== photo.etag) throw conflict('It was changed after the move')
+    if (ifMovedEtag !== undefined && ifMovedEtag !== s3EtagOf(photo))
+      throw conflict('It is not the object that was to be moved')
     // The copy has other parts, or none.
     const checksum = attributes?.checksum?.type === 'FULL_OBJECT' ? attributes.checksum : undefined
     // The bucket may get ACLs during the copy.
@@ -98,6 +128,11 @@ async function moveObject(call: ConsoleCall, bucket: CoreBucket, { key, to, etag
         throw error
       })
       .catch(explain(`It was changed during the move. Its earlier version was copied to ${to}`))
+      .catch((error: unknown) => {
+        if (error instanceof ApiError) throw error
+        const { apiCode, message } = asApiError(error)
+        throw new ApiError(apiCode, `It was copied to ${to}, but may still be here too. ${message}`)
+      })
     logObject(call, { operation: 'DeleteObject', name: key, status: 204 })
     return { key: to, to: key, etag: copy.etag }
   } finally {

@@ -129,8 +129,12 @@ export async function changeSetting(call: ConsoleCall): Promise<Report> {
       return chooseVariants(call, bucket)
     case 'object-acls':
       return chooseObjectAcls(call, bucket)
-    case 'accept':
-      return set(acceptSettings(parseArguments(acceptSchema.strict(), body)))
+    case 'accept': {
+      const args = parseArguments(acceptSchema.strict(), body)
+      if (!args.anything && args.types.length === 0)
+        throw new ApiError('InvalidArgument', 'types: select at least one')
+      return set(acceptSettings(args))
+    }
     case 'quota': {
       const size = sizeArgument.refine((bytes) => bytes > 0, 'must be more than 0').optional()
       return set({ quotaBytes: parseArguments(z.strictObject({ size }), body).size })

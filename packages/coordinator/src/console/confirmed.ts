@@ -6,8 +6,18 @@ import {
 } from '@backpack/cluster-model'
 import { findOpenStores } from '@backpack/store-client'
 import type { Report } from '@backpack/console'
+import * as z from 'zod'
 import { clientActor } from '../api/auth/client-actor.js'
 import type { ConsoleCall } from './call.js'
+
+/** The sentences of Report.questions that the user has agreed to. */
+export const acceptedSchema = z.strictObject({ accepted: z.array(z.string()).default([]) })
+
+/** Undefined if every question has been accepted. */
+export function unanswered(asked: readonly string[], accepted: readonly string[]): Report | undefined {
+  const questions = asked.filter((each) => !accepted.includes(each))
+  return questions.length === 0 ? undefined : { done: [], warnings: [], questions }
+}
 
 /** The message and the fields of a log line. None may contain a secret. */
 export interface ChangeEntry {

@@ -27,7 +27,7 @@ const runningCalls = new WeakMap<Core, Set<string>>()
 const prefix = z.string().max(1_024).default('')
 const pastMs = z
   .int()
-  .min(0)
+  .min(0, 'must be after 1970')
   .refine((timeMs) => timeMs <= Date.now(), 'is in the future')
 
 const rewindSchema = z.strictObject({

@@ -28,6 +28,7 @@ import { addKey, grantAccess, listKeys, removeKey } from './keys.js'
 import { listLatest } from './latest.js'
 import { previewMark } from './marks.js'
 import { describeImage, findCopies } from './objects.js'
+import { once } from './outcomes.js'
 import { describeRules } from './rules.js'
 import { describeTraffic } from './traffic.js'
 import { listTrash, listVersions, previewVersion, restoreDeleted, restoreVersion } from './trash.js'
@@ -182,7 +183,10 @@ async function respond(
   if (signature !== undefined && verifiedAnywhere(snapshot, signature) === undefined)
     throw denialOf(snapshot, signature)
   if (isForm) return sendArchive({ ...call, body })
-  return ifAuthorized(jsonResponse(200, await route({ ...call, body })), authorize)
+  const outcome = once({ ...call, body }, route)
+  if (outcome === undefined)
+    return jsonResponse(410, { error: 'The change is unknown here', code: 'OutcomeUnknown' })
+  return ifAuthorized(jsonResponse(200, await outcome), authorize)
 }
 
 async function readBody({ headers, body }: ApiRequest, bytesMax: number): Promise<Buffer> {

@@ -14,6 +14,7 @@ import type { CreatedKey, Key, Report } from '@backpack/console'
 import * as z from 'zod'
 import { keysOf } from '../settings/describe-access.js'
 import { describeKeys } from '../settings/describe-keys.js'
+import { prefixOfFolder } from '../settings/public-prefixes.js'
 import { limitedKeysNamed } from '../api/auth/key-limits.js'
 import { hasKeys } from '../api/auth/setup-code.js'
 import { ApiError } from '../api/common/api-error.js'
@@ -25,20 +26,21 @@ import {
   requireOwner,
   requireOwnAccess,
 } from './call.js'
-import { confirmed } from './confirmed.js'
+import { acceptedSchema, confirmed, unanswered } from './confirmed.js'
+import { accessLevels, describeLockouts, keysOnlyFor } from './lost-access.js'
 
-const keySchema = z.strictObject({ accessKey: z.string() })
+const keySchema = acceptedSchema.extend({ accessKey: z.string() })
 const createSchema = keySchema.extend({
   buckets: z.array(z.string()),
   readOnly: z.boolean(),
   admin: z.boolean(),
-  prefix: z.string().optional(),
+  prefix: z.string().transform(prefixOfFolder).optional(),
   noDelete: z.boolean().optional(),
   metrics: z.boolean().optional(),
   /** The server's clock decides, and not the browser's. */
   expiresInDays: z.int().min(1).max(36_500).optional(),
 })
-const grantSchema = keySchema.extend({ access: z.enum(['none', 'read', 'write']) })
+const grantSchema = keySchema.extend({ access: z.enum(accessLevels) })
 
 export async function listKeys(call: ConsoleCall): Promise<Key[]> {
   requireAdmin(!hasKeys(call.core.snapshot()) || isVerifiedAdmin(call))
@@ -47,10 +49,10 @@ export async function listKeys(call: ConsoleCall): Promise<Key[]> {
   return describeKeys(call.core.snapshot(), activity)
 }
 
-export async function addKey(call: ConsoleCall): Promise<CreatedKey> {
+export async function addKey(call: ConsoleCall): Promise<CreatedKey | Report> {
   const { core } = call
   requireOwner(call)
-  const { expiresInDays, ...given } = parseArguments(createSchema, call.body)
+  const { expiresInDays, accepted, ...given } = parseArguments(createSchema, call.body)
   const request = { ...given, expiresAtMs: expiresInDays && Date.now() + expiresInDays * 86_400_000 }
   if (!request.admin && !hasKeys(core.snapshot()))
     throw new ApiError(
@@ -58,7 +60,12 @@ export async function addKey(call: ConsoleCall): Promise<CreatedKey> {
       'The first key must be an admin key, or nobody could create the next one here',
     )
   for (const name of request.buckets) requireOwnAccess(call, name, request.readOnly ? 'read' : 'write')
+  const lockouts = describeLockouts(call, request, request.buckets, request.readOnly ? 'read' : 'write')
+  const asked = unanswered(lockouts, accepted)
   const secretKey = generateToken()
+  // A refusal comes before a question.
+  if (asked !== undefined)
+    return createKey(core.tree, { ...request, secretKey }, { dryRun: true }).then(() => asked)
   const report = await confirmed(
     call,
     (options) => createKey(core.tree, { ...request, secretKey }, options),
@@ -70,27 +77,40 @@ export async function addKey(call: ConsoleCall): Promise<CreatedKey> {
   return { ...report, accessKey: request.accessKey, secretKey: secretKey.reveal() }
 }
 
-export function removeKey(call: ConsoleCall): Promise<Report> {
+export async function removeKey(call: ConsoleCall): Promise<Report> {
   requireOwner(call)
-  const { accessKey } = parseArguments(keySchema, call.body)
+  const { accessKey, accepted } = parseArguments(keySchema, call.body)
   // This keeps at least one admin key.
   if (accessKey === call.signature?.claim.user)
     throw new ApiError('InvalidArgument', 'A key cannot revoke itself: sign in with another admin key')
-  return confirmed(call, (options) => revokeKey(call.core.tree, { accessKey }, options), {
-    change: 'key revoked',
-    accessKey,
-  })
+  const closed = [...call.core.snapshot().buckets.values()].flatMap(({ name, access }) =>
+    access === 'open' ? [] : name,
+  )
+  const asked = unanswered(describeLockouts(call, { accessKey }, closed, 'none'), accepted)
+  return (
+    asked ??
+    confirmed(call, (options) => revokeKey(call.core.tree, { accessKey }, options), {
+      change: 'key revoked',
+      accessKey,
+    })
+  )
 }
 
 /** Sets what an existing key may do in a bucket. */
-export function grantAccess(call: ConsoleCall): Promise<Report> {
+export async function grantAccess(call: ConsoleCall): Promise<Report> {
   const { core } = call
   requireOwner(call)
   const { name } = allowedBucket(call, 'manage')
-  const { accessKey: user, access } = parseArguments(grantSchema, call.body)
+  const { accessKey: user, access, accepted } = parseArguments(grantSchema, call.body)
   const entry = { change: 'access of a key changed', accessKey: user, bucket: name, access }
+  const questions = describeLockouts(call, { accessKey: user }, [name], access)
+  if (access === 'none' && keysOnlyFor(call, name).includes(user))
+    questions.push(
+      `Key ${user} has no other bucket, so it will end. Its secret and its presigned links stop working`,
+    )
+  const asked = unanswered(questions, accepted)
   if (access === 'none')
-    return confirmed(call, (options) => denyUser(core.tree, { name, user }, options), entry)
+    return asked ?? confirmed(call, (options) => denyUser(core.tree, { name, user }, options), entry)
   requireOwnAccess(call, name, access)
   const { adminAccess, buckets, shards } = core.snapshot()
   const lists = [adminAccess, ...[...buckets.values(), ...shards.values()].map((each) => each.access)]
@@ -108,5 +128,7 @@ export function grantAccess(call: ConsoleCall): Promise<Report> {
       `Key ${user} has several secrets: use "${programFor(core.snapshot())} bucket allow"`,
     )
   const flags = access === 'write' ? aclFlags.write : 0
-  return confirmed(call, (options) => allowUser(core.tree, { name, user, token, flags }, options), entry)
+  return (
+    asked ?? confirmed(call, (options) => allowUser(core.tree, { name, user, token, flags }, options), entry)
+  )
 }

@@ -17,8 +17,9 @@ import type { Report } from '@backpack/console'
 import { messageOf } from '@backpack/protocol'
 import { randomBytes } from 'node:crypto'
 import * as z from 'zod'
+import { ApiError } from '../api/common/api-error.js'
 import { may } from '../api/auth/bucket-rights.js'
-import { prefixesArgument } from '../settings/public-prefixes.js'
+import { folderMessage, prefixesArgument, publicFolder } from '../settings/public-prefixes.js'
 import {
   marksNamedIn,
   variantsSchema,
@@ -27,7 +28,7 @@ import {
 } from '../settings/public-variants.js'
 import { refuseUnknownMark } from '../settings/unknown-mark.js'
 import { type ConsoleCall, isVerifiedAdmin, requireOwnAccess } from './call.js'
-import { confirmed } from './confirmed.js'
+import { acceptedSchema, confirmed, unanswered } from './confirmed.js'
 
 interface Choice {
   /** Undefined if the edit deals with the present kind itself. */
@@ -36,18 +37,13 @@ interface Choice {
   readonly edit: (request: { name: string }, options: EditOptions) => Promise<EditReport>
 }
 
-const pattern = z
-  .string()
-  .regex(
-    /^(?!\/)[^*?]*\*?$/,
-    'each must be a key, or a prefix with a final *, such as public/*, without a leading slash',
-  )
-  .min(1)
-
-const choiceSchema = z.strictObject({ accepted: z.array(z.string()).default([]) })
+const pattern = z.union([z.literal('*'), publicFolder.transform((prefix) => `${prefix}*`)], folderMessage)
 
 export function chooseGrants(call: ConsoleCall, bucket: NamedBucket): Promise<Report> {
-  const { objects, accepted } = parseArguments(choiceSchema.extend({ objects: z.array(pattern) }), call.body)
+  const { objects, accepted } = parseArguments(
+    acceptedSchema.extend({ objects: z.array(pattern) }),
+    call.body,
+  )
   const change = (present: AnonymousAccess) => withPublicObjects(present, objects)
   return choose(call, bucket, {
     kind: 'grants',
@@ -60,7 +56,9 @@ export async function chooseVariants(call: ConsoleCall, bucket: NamedBucket): Pr
   const { core } = call
   // It is this setting that keeps an admin from publishing the originals.
   requireOwnAccess(call, bucket.name, 'read')
-  const { accepted, ...args } = parseArguments(choiceSchema.extend(variantsSchema.shape), call.body)
+  const { accepted, ...args } = parseArguments(acceptedSchema.extend(variantsSchema.shape), call.body)
+  if (!args.off && !args.signedOnly && args.widths.length + args.variants.length === 0)
+    throw new ApiError('InvalidArgument', 'widths: enter at least one, or another variant')
   const settings = variantsSettings(args)
   for (const mark of marksNamedIn(args, bucket)) refuseUnknownMark(mark, core.served.marks)
   const more = await variantsWarnings(core.snapshot(), bucket.name, args)
@@ -75,7 +73,7 @@ export async function chooseVariants(call: ConsoleCall, bucket: NamedBucket): Pr
 export async function chooseObjectAcls(call: ConsoleCall, bucket: NamedBucket): Promise<Report> {
   const { core } = call
   requireOwnAccess(call, bucket.name, 'read')
-  const schema = choiceSchema.extend({ keepPublic: z.boolean(), prefix: prefixesArgument })
+  const schema = acceptedSchema.extend({ keepPublic: z.boolean(), prefix: prefixesArgument })
   const { keepPublic, prefix, accepted } = parseArguments(schema, call.body)
   const acls = {
     newId: randomBytes(8).toString('hex'),
@@ -107,8 +105,8 @@ async function choose(
   // For anybody else the edit is refused, because they would gain access to private objects.
   const mayReplace = isVerifiedAdmin(call) && may(access, call.signature, 'list')
   const isReplacing = mayReplace && kind !== undefined && kind !== present
-  const losses = isReplacing ? lossesOf(bucket, kind).filter((each) => !accepted.includes(each)) : []
-  if (losses.length > 0) return { done: [], warnings: [], questions: losses }
+  const asked = unanswered(isReplacing ? lossesOf(bucket, kind) : [], accepted)
+  if (asked !== undefined) return asked
   const request = { name, leavesReserve: true, replaces: isReplacing ? present : undefined }
   const entry = { change: 'bucket setting changed', bucket: name, setting: call.query.get('name') }
   try {

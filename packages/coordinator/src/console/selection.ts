@@ -4,23 +4,28 @@ import * as z from 'zod'
 
 const entriesMax = 10_000
 
-export const nameSchema = z.string().max(1_024)
+export const nameSchema = z.string().max(1_024, 'a key may have at most 1,024 bytes')
 const namesSchema = z.array(nameSchema).max(entriesMax)
+
+const entriesShape = { keys: namesSchema, prefixes: namesSchema }
 
 export const selectionSchema = z.strictObject({
   folder: nameSchema,
-  keys: namesSchema,
-  prefixes: namesSchema,
+  ...entriesShape,
+  except: z.strictObject(entriesShape).optional(),
 })
 
-export function matcherOf({ folder, keys, prefixes }: Selection): (name: string) => boolean {
+export function matcherOf({ folder, keys, prefixes, except }: Selection): (name: string) => boolean {
+  const isExcepted = except && matcherOf({ folder, ...except })
   const exact = new Set(keys)
   const starts = new Set(prefixes)
   const lengths = [...new Set(prefixes.map(({ length }) => length))]
   return (name) => {
     const rest = name.slice(folder.length)
     return (
-      name.startsWith(folder) && (exact.has(rest) || lengths.some((end) => starts.has(rest.slice(0, end))))
+      name.startsWith(folder) &&
+      (exact.has(rest) || lengths.some((end) => starts.has(rest.slice(0, end)))) &&
+      isExcepted?.(name) !== true
     )
   }
 }

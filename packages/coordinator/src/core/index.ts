@@ -172,6 +172,7 @@ export { canUploadElsewhere } from './alarms/disk-alarms.js'
 // The history of a bucket, for the console
 export type { ObjectHistory, ObjectVersion } from './history/versions/history.js'
 export { trashOf } from './history/trash/list-trash.js'
+export { recordMove } from './mass-deletion/moves.js'
 export { auditedRewind } from './history/rewind/audited-rewind.js'
 export type { ChooseVersion } from './history/rewind/history-source.js'
 export { describeLeftBehind, type LeftBehind, remediesOf, repetitionOf } from './bucket/origin/left-behind.js'

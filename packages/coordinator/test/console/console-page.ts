@@ -6,6 +6,7 @@ import axe from 'axe-core'
 import { execFileSync } from 'node:child_process'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import pMap from 'p-map'
 import sharp from 'sharp'
 import { expect, onTestFinished } from 'vitest'
 import { type BackpackOptions, startBackpack } from '../../../server/src/index.js'
@@ -74,7 +75,24 @@ export async function openConsole(
   const open = (fragment = '') => page.goto(`${origin}/-/ui${fragment}`)
   /** The topmost dialog is the last in the document. */
   const press = (name: string) => page.getByRole('button', { name, exact: true }).last().click()
-  return { page, server, origin, setupCode: server.setupCode ?? '', complaints, ask, signIn, open, press }
+  const putAll = (paths: readonly string[]) =>
+    pMap(paths, (path) => ask('PUT', `/${path}`, { body: path }), { concurrency: 16 })
+  /** Those of the first page. */
+  const keysIn = async (prefix = '') =>
+    String((await ask('GET', `/photos?prefix=${prefix}`)).body).match(/(?<=<Key>)[^<]*/g) ?? []
+  return {
+    putAll,
+    keysIn,
+    page,
+    server,
+    origin,
+    setupCode: server.setupCode ?? '',
+    complaints,
+    ask,
+    signIn,
+    open,
+    press,
+  }
 }
 
 /** At the current size, in both colour schemes: axe-core finds no violation, and the page is not wider than the window. */
@@ -93,6 +111,33 @@ export async function checkPage(page: Page): Promise<void> {
     expect(violations.map(({ id, nodes }) => `${id}: ${nodes.map(({ html }) => html).join()}`)).toEqual([])
   }
   await expect.poll(() => page.evaluate('document.documentElement.scrollWidth <= innerWidth')).toBe(true)
+}
+
+/** Set BACKPACK_SCREENSHOTS to a directory to keep pictures of the page at the widths of a phone and a desktop. */
+export async function keepPictures(page: Page, name: string): Promise<void> {
+  const directory = process.env['BACKPACK_SCREENSHOTS']
+  if (!directory) return
+  const size = page.viewportSize()!
+  for (const width of [390, 1_280]) {
+    await page.setViewportSize({ width, height: 800 })
+    await page.screenshot({ path: join(directory, `${name}-${width}.png`) })
+  }
+  await page.setViewportSize(size)
+}
+
+/**
+ * Lets the requests to a route reach the server, and drops the responses to those from `first` to `last`, counted from 1. A request
+ * for no objects does not count.
+ */
+export async function loseResponses(page: Page, route: string, first = 1, last = first): Promise<void> {
+  let count = 0
+  await page.route(new RegExp(`/-/ui/${route}(?:\\?|$)`), async (intercepted) => {
+    const body = intercepted.request().postData()
+    if (body === null || body === '{"keys":[]}' || ++count < first || count > last)
+      return intercepted.continue()
+    await intercepted.fetch()
+    await intercepted.abort('connectionreset')
+  })
 }
 
 export function tile(page: Page, name: string): ReturnType<Page['getByTitle']> {

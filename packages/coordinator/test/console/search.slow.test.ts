@@ -6,6 +6,7 @@ import {
   admin,
   answerNotice,
   checkPage,
+  keepPictures,
   namesOn,
   openConsole,
   photo,
@@ -89,6 +90,76 @@ test('a key, a prefix or a URL opens its photo or folder, also in another bucket
   expect(complaints).toEqual([])
 })
 
+test("a photo is found by the site's own URL, and several matches are a choice that begins with the open bucket", async () => {
+  const { page, open, ask, putAll, press, complaints } = await openConsole()
+  await ask('PUT', '/media')
+  await putAll(['media/listings/a.jpg', 'media/listings/b.jpg', 'photos/listings/b.jpg', 'media/top.jpg'])
+  await open('#bucket=media')
+  const field = page.getByRole('searchbox')
+  for (const start of ['https://photos.example.com', 'https://cdn.example.com/uploads']) {
+    await field.fill(`${start}/listings/a.jpg?w=400`)
+    await page.getByRole('dialog', { name: 'listings/a.jpg' }).waitFor()
+    await press('Close')
+    await page.getByRole('dialog').waitFor({ state: 'detached' })
+  }
+  const choices = page.getByRole('list', { name: 'Matches' }).getByRole('link')
+  // Another photo may have the same file name.
+  await field.fill('https://cdn.example.com/listings/7/top.jpg')
+  await expect.poll(() => choices.allTextContents()).toEqual(['media/top.jpg'])
+  await field.fill('https://photos.example.com/listings/b.jpg')
+  await expect
+    .poll(() => choices.allTextContents())
+    .toEqual(['media/listings/b.jpg', 'photos/listings/b.jpg'])
+  await keepPictures(page, 'matches')
+  await choices.last().click()
+  await page.getByRole('dialog', { name: 'listings/b.jpg' }).waitFor()
+  expect([page.url().includes('bucket=photos'), complaints]).toEqual([true, []])
+})
+
+test('the search looks in every bucket, says where it has not looked, and a late Enter keeps the photo', async () => {
+  const directory = temporaryDirectory()
+  const { page, open, ask, putAll, signIn, press } = await openConsole({ ...admin, directory })
+  for (let at = 10; at < 51; at++) await ask('PUT', `/bucket-${at}`)
+  await putAll(['photos/a.jpg', 'photos/b.jpg', 'photos/far/c.jpg'])
+  await open()
+  await signIn()
+  const field = page.getByRole('searchbox')
+  await field.fill('far/c.jpg')
+  await page.getByRole('dialog', { name: 'far/c.jpg' }).waitFor()
+
+  await open('#bucket=photos')
+  await tile(page, 'a.jpg').waitFor()
+  await field.fill('b.jpg')
+  await page.getByRole('button', { name: 'Previous', disabled: false }).waitFor()
+  await page.keyboard.press('Enter')
+  expect(page.url()).toContain('object=b.jpg')
+  await press('Close')
+
+  await page.route('**/bucket-10/**', (route) => route.fulfill({ status: 503 }))
+  await field.fill('far/none.jpg')
+  await page.getByText('The search was incomplete. It failed in bucket-10.').waitFor()
+
+  const words = [
+    'key',
+    'create',
+    'reader',
+    '--bucket',
+    'photos',
+    '--read-only',
+    '--json',
+    '--file',
+    directory,
+  ]
+  const reader = JSON.parse((await runHosted('backpack', words)).stdout) as typeof admin
+  await press('Sign out')
+  await signIn(reader)
+  await field.fill('far/none.jpg')
+  await page.getByText('Your key cannot search the trash of photos.').waitFor()
+  await keepPictures(page, 'incomplete')
+  await field.fill('none')
+  expect(await page.locator('.empty').textContent()).not.toContain('trash')
+})
+
 test('the latest uploads show the newest first, to readers but not to strangers', async () => {
   const directory = temporaryDirectory()
   const { page, open, ask, signIn, press, complaints } = await openConsole({ ...admin, directory })
@@ -137,7 +208,7 @@ test('the settings show the lifecycle rules and the webhook, without its secrets
   const webhook = page.getByRole('region', { name: 'Webhook' })
   await open('#bucket=photos&view=settings')
   await rules.getByText('There are none').waitFor()
-  await webhook.getByText('backpack bucket notify photos URL').waitFor()
+  await webhook.getByText('backpack bucket notify photos URL --file').waitFor()
   const rule =
     '<ID>&lt;b>drafts</ID><Status>Disabled</Status><Filter><Prefix>tmp/</Prefix></Filter><Expiration><Days>7</Days></Expiration>'
   const body = `<LifecycleConfiguration><Rule>${rule}</Rule></LifecycleConfiguration>`

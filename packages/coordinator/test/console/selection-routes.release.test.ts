@@ -78,6 +78,7 @@ test('a source that is written between the copy and the delete stays, even with 
   const bucket = {
     name: 'photos',
     model: () => ({ name: 'photos', access: 'open' }),
+    versionTimeMs: () => Date.now(),
     open: (key: string) => photos.get(key),
     delete: (key: string, conditions: object) => photos.delete(key, conditions),
     async put(key: string, body: AsyncIterable<Buffer>) {

@@ -5,7 +5,7 @@ import type { TrafficReport } from '@backpack/console'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { startBackpack } from '../../../server/src/index.js'
 import { checkPage, openConsole, type Page } from './console-page.js'
 
@@ -182,5 +182,33 @@ test('on the first day, earlier days are unknown, and the page says what its fig
   await page.getByRole('link', { name: 'Health' }).click()
   await page.getByRole('slider', { name: 'Reads' }).waitFor()
   await keepPicture(page, 'health')
+  expect(complaints).toEqual([])
+})
+
+test('an open page follows the end of a month in UTC, and books each byte in its own month', async () => {
+  vi.useFakeTimers({ toFake: ['Date'], now: new Date('2031-12-31T23:50:00Z'), shouldAdvanceTime: true })
+  onTestFinished(() => void vi.useRealTimers())
+  const { page, open, ask, complaints } = await openConsole({ timeZone: 'America/Los_Angeles' })
+  await ask('PUT', '/photos/cat', { body: Buffer.alloc(megabyte) })
+  async function download(times: number): Promise<void> {
+    for (let count = 0; count < times; count++) await ask('GET', '/photos/cat')
+    const sentToday = async () =>
+      (JSON.parse(String((await ask('GET', '/-/ui/traffic')).body)) as TrafficReport).days.at(-1)?.bytesOut
+    await expect.poll(sentToday).toBe(times * megabyte)
+  }
+  const summary = () => page.getByRole('list', { name: 'Summary' }).textContent()
+  await download(3)
+  await page.clock.install()
+  await open('#view=usage&bucket=photos')
+  await expect.poll(summary).toMatch(/^Sent in November.*Sent in December3 MB/)
+  vi.setSystemTime('2032-01-01T00:00:10Z')
+  await download(2)
+  await page.clock.fastForward(60_000)
+  await expect.poll(summary).toMatch(/^Sent in December3 MB.*Sent in January2 MB/)
+  await page.getByLabel('Period').selectOption('December 2031')
+  await page.getByRole('slider', { name: 'Sent' }).press('End')
+  await expect
+    .poll(() => page.getByRole('slider', { name: 'Sent' }).getAttribute('aria-valuetext'))
+    .toBe('Dec 31, 2031. Sent: 3 MB')
   expect(complaints).toEqual([])
 })

@@ -97,7 +97,7 @@ test('public prefixes are added, shown and removed', async () => {
   expect((await run('show photos')).stdout).toContain('read "a/*", "b/*"')
   const mistakes = {
     'allow photos writer --prefix c/': "only for the user '*'",
-    'allow photos * --prefix c/*': 'without *',
+    'allow photos * --prefix c*/d': 'no wildcard',
     'allow photos * --prefix c/ --write': 'can only be read',
     'deny photos * --prefix a/b/': 'would stay public',
     'deny photos * --prefix c/': 'not a public prefix',

@@ -24,7 +24,7 @@ import { describe, expect, onTestFinished, test } from 'vitest'
 import { jpegOf } from '../../../coordinator/test/api/images/small-images.js'
 import { picture } from '../../../images/test/fixtures/altered-pictures.js'
 import { heicGrid } from '../../../images/test/fixtures/heic-files.js'
-import { photo } from '../../../coordinator/test/console/console-page.js'
+import { answerNotice, loseResponses, photo } from '../../../coordinator/test/console/console-page.js'
 import { prepare, type RequestToSign } from '../../../coordinator/test/api/s3/signing.js'
 import { key, keyVariables, startedCommand } from './started.js'
 
@@ -168,6 +168,24 @@ test.each(['nginx', 'Caddy'] as const)("everything works through the guide's %s"
   const page = await signInAt(origin, '#bucket=photos')
   await page.getByTitle('cat.jpg').locator('img.loaded').waitFor()
 })
+
+test.each(['nginx', 'Caddy'] as const)(
+  "behind the guide's %s, the console signs in over HTTPS, uploads, and learns the outcome of a lost response",
+  async (proxy) => {
+    const origin = await guides[proxy]((await startServer()).url)
+    const page = await signInAt(origin, '#bucket=photos')
+    const file = { name: 'cat.jpg', mimeType: 'image/jpeg', buffer: await photo() }
+    await page.locator('input[type=file]').first().setInputFiles(file)
+    await page.getByTitle('cat.jpg').locator('img.loaded').waitFor()
+    await page.reload()
+    await page.getByRole('searchbox').fill(`${origin}/photos/cat.jpg?w=400`)
+    await loseResponses(page, 'delete')
+    for (const name of ['cat.jpg', 'Delete this object?'])
+      await page.getByRole('dialog', { name }).getByRole('button', { name: 'Delete' }).click()
+    await answerNotice(page, 'Deleted 1 object.', 'Undo')
+    await page.getByTitle('cat.jpg').locator('img.loaded').waitFor()
+  },
+)
 
 test.for([
   ['nginx', '1'],

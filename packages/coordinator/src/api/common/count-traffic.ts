@@ -22,6 +22,7 @@ export function countTraffic(
     served.traffic.count(subject, {
       method: request.method ?? '',
       status: begunAtMs === undefined && !response.isBroken ? abandonedStatus : final,
+      referer: request.headers.referer,
       waitMs: begunAtMs === undefined ? undefined : begunAtMs - request.startedAtMs,
       bytesIn: request.bodyBytes,
       bytesOut: response.bodyBytes,

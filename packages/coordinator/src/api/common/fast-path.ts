@@ -316,6 +316,7 @@ export class ApiHandler implements FastPathHandler {
     const exchange = {
       method: request.method,
       status: isGone ? abandonedStatus : countedStatus(request, response),
+      referer: request.headers.get('referer'),
       waitMs: isGone ? undefined : performance.now() - startedAtMs,
       bytesIn,
       bytesOut: 0,

@@ -1,8 +1,8 @@
 // The console, `GET /-/ui`: one static file, which the build makes of packages/console. It contains no data.
 import type { Health } from '@backpack/console'
 import { uncached } from '@backpack/protocol'
-import { findBuiltFile } from '@backpack/system'
-import { nameOfStore, programFor } from '@backpack/cluster-model'
+import { findBuiltFile, shellWord } from '@backpack/system'
+import { type ClusterSnapshot, nameOfStore, programFor } from '@backpack/cluster-model'
 import { createHash } from 'node:crypto'
 import { readFile } from 'node:fs/promises'
 import { gzipSync } from 'node:zlib'
@@ -49,7 +49,7 @@ export async function describeHealth(core: Core): Promise<Health> {
     servers: described.servers.map(({ id, up }) => ({ id, up, name: nameOfStore(snapshot, 'Node', id) })),
     events: (described.events ?? []).map((backlog) => ({
       ...backlog,
-      listCommand: `${programFor(snapshot)} bucket notify ${backlog.bucket} --failed`,
+      listCommand: commandFor(snapshot, `bucket notify ${backlog.bucket} --failed`),
     })),
     variantCache: describeVariantCache(
       snapshot,
@@ -58,6 +58,12 @@ export async function describeHealth(core: Core): Promise<Health> {
     ),
     history: core.status.history(),
   }
+}
+
+/** A command that works from any directory of this machine. Only for administrators, because it names the data directory. */
+export function commandFor(snapshot: ClusterSnapshot, words: string): string {
+  const { dataDirectory } = snapshot
+  return `${programFor(snapshot)} ${words}${dataDirectory === undefined ? '' : ` --file ${shellWord(dataDirectory)}`}`
 }
 
 async function readPage(views: Views): Promise<Page | undefined> {

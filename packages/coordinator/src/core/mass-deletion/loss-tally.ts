@@ -97,7 +97,8 @@ export class LossTally {
     return count + deviations * Math.sqrt((count + this.sample) * (this.sample - 1))
   }
 
-  add(object: ObjectHistory, unfetched?: Unfetched): void {
+  /** `moved` is a version that the bucket has under another name. */
+  add(object: ObjectHistory, unfetched?: Unfetched, moved?: ObjectVersion): void {
     const { versions, earlier } = object
     this.changed += this.sample
     if (earlier?.isDeletion === false) this.#changedSinceStart++
@@ -106,7 +107,10 @@ export class LossTally {
     const returnedTo =
       unfetched === 'kept'
         ? versions.length
-        : versions.findLastIndex((version) => hasSameContent(version, versions[0]))
+        : versions.findLastIndex(
+            (version) =>
+              hasSameContent(version, versions[0]) || (moved !== undefined && hasSameContent(version, moved)),
+          )
     let nextSecond = secondOf(this.#sinceMs)
     if (unfetched !== undefined) {
       this.#changedSinceStart++

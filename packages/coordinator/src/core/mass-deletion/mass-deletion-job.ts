@@ -17,6 +17,7 @@ import type { BucketWriteScope } from '../bucket/objects/bucket-scope.js'
 import type { CoreContext } from '../core-context.js'
 import type { KeyRecorder } from '../key-activity/key-recorder.js'
 import { massDeletionRule, ruleOf } from './loss-tally.js'
+import { recentMoves } from './moves.js'
 import { judgeLosses, type Period, readLosses } from './read-losses.js'
 
 /** Retention can end without any change in the stores, so a recorded mass deletion is checked this often. */
@@ -204,7 +205,9 @@ export class MassDeletionJob {
       await changeNode(tree, path, massDeletionCodec, async (record) => {
         judged = await this.#judge(bucket, record, signal)
         if (record === undefined && judged.change.found === undefined) return undefined
-        return { ...record, format: 2 as const, bucket: bucket.name, ...judged.change }
+        // An alarm can last longer than a move is kept.
+        const moves = recentMoves(record?.moves, judged.change.found?.versionMs ?? Date.now())
+        return { ...record, format: 2 as const, bucket: bucket.name, moves, ...judged.change }
       })
       verdict = judged
       this.#dueSinceMs.delete(bucket.namespace)
@@ -233,7 +236,7 @@ export class MassDeletionJob {
     const isRemoved = context.watch.snapshot.buckets.get(bucketName)?.namespace !== namespace
     const scope = isRemoved ? { context, bucketName, removed: bucket } : { context, bucketName, namespace }
     const rule = ruleOf(record?.threshold)
-    const period = { sinceMs, nowMs, rule, names: this.#namesIn(bucket.shards), signal }
+    const period = { sinceMs, nowMs, rule, moves: record?.moves, names: this.#namesIn(bucket.shards), signal }
     if (found !== undefined) {
       const { tally, unchanged, isComplete } = await readLosses(scope, period, found)
       const lost = tally.lostSinceStart

@@ -1,5 +1,6 @@
 // Tallies the history of a bucket, including the objects that were replaced while they were only in its origin. Of very many
 // changes it reads a sample, so that the time of a reading does not grow with a wipe.
+import type { MassDeletion } from '@backpack/cluster-model'
 import { codeOf, emptiedAtMs } from '@backpack/protocol'
 import type { HistorySelection } from '@backpack/store-client'
 import { pMapIterable } from 'p-map'
@@ -20,6 +21,7 @@ import {
   resolvingNames,
   type Unfetched,
 } from './loss-tally.js'
+import { findMoved } from './moves.js'
 
 const sampleSizes = {
   /** The first sample has about so many of all names. */
@@ -39,6 +41,7 @@ export interface Period {
   /** The number of names in the bucket's shards, including deleted ones. Infinity if it is unknown. */
   readonly names: number
   readonly rule: LossRule
+  readonly moves?: MassDeletion['moves']
   readonly signal: AbortSignal
 }
 
@@ -127,7 +130,7 @@ function hasOrigin(scope: BucketWriteScope): boolean {
 
 async function readSample(
   scope: BucketWriteScope,
-  { sinceMs, nowMs, rule, signal }: Period,
+  { sinceMs, nowMs, rule, moves = [], signal }: Period,
   selection: HistorySelection,
   find: FindUnfetched,
 ): Promise<Losses> {
@@ -136,7 +139,10 @@ async function readSample(
   const bucket = bucketOf(scope)
   const tally = new LossTally({ sinceMs, nowMs, rule }, selection.sample)
   let onlyInOrigin = 0
-  if (bucket.origin === undefined) for await (const object of history) tally.add(object)
+  const movedOf = (object: ObjectHistory) =>
+    moves.length === 0 ? undefined : findMoved(scope, object, moves)
+  if (bucket.origin === undefined)
+    for await (const object of history) tally.add(object, undefined, await movedOf(object))
   else {
     const fetchedVersion = fetchedVersionOf(bucket.origin)
     const emptiedMs = emptiedAtMs(scope.context.watch.snapshot.retention, bucket.namespace)
@@ -151,7 +157,7 @@ async function readSample(
     for await (const { object, unfetched } of pMapIterable(history, examine, {
       concurrency: originLookupsAtOnce,
     })) {
-      tally.add(object, unfetched)
+      tally.add(object, unfetched, await movedOf(object))
       if (unfetched !== undefined || object.versions.at(-1)?.version === fetchedVersion) moved += tally.sample
     }
     const { total, done } = await readProgress(scope.context.tree, bucket)

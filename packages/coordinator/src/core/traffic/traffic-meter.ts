@@ -24,6 +24,7 @@ export interface TrafficSubject {
 export interface Exchange {
   readonly method: string
   readonly status: number
+  readonly referer?: string | undefined
   /** Until the response began. Undefined if there was none. */
   readonly waitMs: number | undefined
   readonly bytesIn: number
@@ -48,6 +49,11 @@ export const abandonedStatus = 499
 export const waitBoundsMs = [0.25, 0.5, 1, 2.5, 5, 10, 25, 50, 100, 250, 500, 1_000, 2_500, 10_000]
 const waitKinds = ['read', 'variant', 'write'] as const
 
+/** The console asks whether a name exists or is an image, and cancels thumbnails. Anybody can send this header, so a denial still counts. */
+function isConsoleProbe({ status, referer }: Exchange): boolean {
+  return [404, 412, 415, abandonedStatus].includes(status) && referer?.endsWith('/-/ui') === true
+}
+
 export class TrafficMeter {
   /** These two count from the start to the last settle(). Only the total includes removed buckets. */
   readonly total = noCounts()
@@ -61,12 +67,13 @@ export class TrafficMeter {
   }
 
   /** Call it once for each request, when its response has ended. */
-  count({ bucket, variant }: TrafficSubject, { method, status, waitMs, bytesIn, bytesOut }: Exchange): void {
+  count({ bucket, variant }: TrafficSubject, exchange: Exchange): void {
+    const { method, status, waitMs, bytesIn, bytesOut } = exchange
     const counts = this.#countsOf(bucket)
     counts.requests++
     counts.bytesIn += bytesIn
     counts.bytesOut += bytesOut
-    if (status >= 400) this.countError(bucket, status)
+    if (status >= 400 && !isConsoleProbe(exchange)) this.countError(bucket, status)
     if (variant === 'hit') counts.variantHits++
     else if (variant === 'miss') counts.variantMisses++
     if (waitMs === undefined) return

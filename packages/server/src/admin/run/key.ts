@@ -18,7 +18,7 @@ import {
   showName,
   usageError,
 } from '@backpack/command-line'
-import { describeKeys, type Grant, type KeyLimits } from '@backpack/coordinator/internal'
+import { describeKeys, type Grant, type KeyLimits, prefixOfFolder } from '@backpack/coordinator/internal'
 import { countOf } from '@backpack/system'
 import * as z from 'zod'
 import { clusterShape } from '../cluster-options.js'
@@ -30,7 +30,7 @@ const createSchema = nameSchema.extend({
   bucket: z.preprocess((given) => [given ?? []].flat(), z.array(z.string().min(1, 'needs a value'))),
   readOnly: z.boolean(),
   admin: z.boolean(),
-  prefix: z.string().optional(),
+  prefix: z.string().transform(prefixOfFolder).optional(),
   delete: z.boolean().default(true),
   expires: durationArgument.refine((ms) => ms > 0, 'must be more than 0').optional(),
   metrics: z.boolean().default(false),

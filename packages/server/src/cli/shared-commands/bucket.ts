@@ -78,7 +78,8 @@ const allowCommand: SharedCommand = {
     write: { type: 'boolean', default: false, describe: 'Allow uploads and deletes as well as reads' },
     prefix: {
       type: 'string',
-      describe: "For '*': allow only reads of the keys that begin with this prefix; can be repeated",
+      describe:
+        "For '*': allow only reads in this folder, or of a prefix that ends with a star; can be repeated",
     },
     'token-file': {
       type: 'string',
@@ -98,7 +99,10 @@ const denyCommand: SharedCommand = {
   describe: 'Remove a user from a bucket',
   positionals: { name, user },
   options: {
-    prefix: { type: 'string', describe: "For '*': remove only this public prefix; can be repeated" },
+    prefix: {
+      type: 'string',
+      describe: "For '*': remove only this public folder or prefix; can be repeated",
+    },
     ...editOptions,
   },
   examples: [
@@ -142,7 +146,8 @@ const objectAclsCommand: SharedCommand = {
     },
     prefix: {
       type: 'string',
-      describe: 'With --keep-public, keep only the keys that begin with this prefix; can be repeated',
+      describe:
+        'With --keep-public, keep only this folder, or a prefix that ends with a star; can be repeated',
     },
     off: { type: 'boolean', default: false, describe: 'Ignore the ACLs of objects again' },
     force: { type: 'boolean', default: false, describe: 'With --off, accept that the ACLs are forgotten' },
@@ -197,7 +202,7 @@ const variantsCommand: SharedCommand = {
     },
     prefix: {
       type: 'string',
-      describe: 'Publish only variants of the keys that begin with this prefix; can be repeated',
+      describe: 'Publish only variants in this folder, or of a prefix that ends with a star; can be repeated',
     },
     mark: {
       type: 'string',

@@ -26,7 +26,7 @@ const createCommand: SharedCommand = {
     },
     prefix: {
       type: 'string',
-      describe: 'Limit the key to the objects whose keys begin with this, such as users/1/',
+      describe: 'Limit the key to a folder such as users/1/, or to a prefix that ends with a star',
     },
     delete: {
       type: 'boolean',

@@ -206,7 +206,7 @@ test('a stranger gets only the listed variants, and no position, from any listen
     expect.stringContaining('variants photos --off'),
   ])
   expect(await run('bucket show photos')).toContain('get variants (thumb, fm=jpg&q=90, widths 40')
-  await run('bucket variants photos --widths 40 --prefix cat')
+  await run('bucket variants photos --widths 40 --prefix cat*')
   expect(await shown(get('/photos/cat.jpg?w=40'))).toBe('jpeg 40x20')
   expect(await shown(get('/photos/gps.jpg?w=40'))).toBe('403 ACCESS_DENIED')
 })
