@@ -90,7 +90,7 @@ test('a source that is written between the copy and the delete stays, even with 
   const snapshot = () => ({ buckets: new Map([['photos', { name: 'photos', access: 'open' }]]) })
   const call = {
     core: { snapshot, bucket: () => bucket },
-    keylessRules: {},
+    keylessRules: { s3Domains: [] },
     passedChecks: new Map(),
     request: { headers: new Map() },
     query: new Map([['bucket', 'photos']]),
