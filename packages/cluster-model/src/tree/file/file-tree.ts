@@ -158,7 +158,7 @@ export class FileTree implements ClusterTree {
   async children(path: string): Promise<string[] | undefined> {
     checkPath(path)
     this.#throwIfClosed()
-    const beside = this.#writes.children(path)
+    const beside = await this.#writes.children(path)
     if (beside === undefined) return childrenOf(await this.#read(), path)
     const inFile = childrenOf(this.#view, path)
     return beside.length === 0 ? inFile : [...new Set([...beside, ...(inFile ?? [])])].sort()

@@ -2,6 +2,7 @@
 // not in the tree's file: each is a file beside it, and is never synced. See docs/design/formats/buckets.md#on-one-server.
 import fs from 'node:fs'
 import { basename, dirname, join } from 'node:path'
+import { setImmediate } from 'node:timers/promises'
 import { ClusterError, isClusterError, messageOf } from '@backpack/protocol'
 import { type Ballast, HangGuard, ifMissing, privateFileMode } from '@backpack/system'
 import { treePaths } from '../../znode-paths.js'
@@ -44,6 +45,10 @@ export class WriteFiles {
     hangError: () => new ClusterError('TREE_AWAY', `${this.#path} cannot be written: its disk hangs`),
   })
 
+  /** Shared by the calls of one iteration of the event loop. */
+  #listing: Promise<string[]> | undefined
+  #turn: { readonly changes: Promise<unknown>[]; readonly ended: Promise<unknown> } | undefined
+
   constructor(context: WriteFilesContext) {
     this.#context = context
   }
@@ -60,7 +65,7 @@ export class WriteFiles {
       if (own?.file !== undefined && this.#isHeld(own.file))
         return { data: own.data, version: 0, ephemeral: 'own' }
       if (own?.file !== undefined) this.#own.delete(path)
-      const isTaken = this.#own.has(path) || this.#holdersOf(file).length > 0
+      const isTaken = this.#own.has(path) || (await this.#holdersOf(file)).length > 0
       return isTaken ? { data: Buffer.alloc(0), version: 0, ephemeral: 'foreign' } : undefined
     }
     for (const [version, name] of [file, file + confirmed].entries()) {
@@ -102,10 +107,12 @@ export class WriteFiles {
   }
 
   /** Undefined unless `path` is a folder of locks or of intents. */
-  children(path: string): string[] | undefined {
+  async children(path: string): Promise<string[] | undefined> {
     if (!isFolderPath.test(path)) return undefined
     const folder = this.#fileOf(path)
-    const files = path === treePaths.nameLocks ? this.#holdersOf(folder) : this.#filesWith(`${folder}~`)
+    const files = await (path === treePaths.nameLocks
+      ? this.#holdersOf(folder)
+      : this.#filesWith(`${folder}~`))
     return files.map((file) => file.slice(folder.length + 1).split(/[~+]/)[0] as string)
   }
 
@@ -125,7 +132,8 @@ export class WriteFiles {
     this.#own.set(path, own)
     try {
       await this.#change(() => (own.creating = createEmpty(file)))
-      if (this.#holdersOf(this.#fileOf(path)).some((each) => each !== file)) throw treeErrors.exists(path)
+      if ((await this.#holdersOf(this.#fileOf(path))).some((each) => each !== file))
+        throw treeErrors.exists(path)
     } catch (error) {
       await this.#unlock(path, own, file)
       throw error
@@ -140,12 +148,14 @@ export class WriteFiles {
       await removeFile(file)
       if (this.#own.get(path) === own) this.#own.delete(path)
     }
-    await this.#changes.runEvenIfLate(unlock).catch((cause: unknown) => this.#fail(cause))
+    await this.#together(this.#changes.runEvenIfLate(unlock)).catch((cause: unknown) => this.#fail(cause))
   }
 
   /** The files below `file` of processes that are alive. */
-  #holdersOf(file: string): string[] {
-    return this.#filesWith(`${file}~`).filter((each) => this.#context.processes.isAlive(ownerOf(each)))
+  async #holdersOf(file: string): Promise<string[]> {
+    return (await this.#filesWith(`${file}~`)).filter((each) =>
+      this.#context.processes.isAlive(ownerOf(each)),
+    )
   }
 
   /** False if another process has presumed this one dead. */
@@ -153,12 +163,15 @@ export class WriteFiles {
     return this.#context.processes.isAlive(ownerOf(file)) && fs.existsSync(file)
   }
 
-  #filesWith(prefix: string): string[] {
+  async #filesWith(prefix: string): Promise<string[]> {
     const start = basename(prefix)
+    this.#listing ??= setImmediate().then(() => {
+      this.#listing = undefined
+      return fs.readdirSync(dirname(prefix))
+    })
     try {
-      return fs
-        .readdirSync(dirname(prefix))
-        .flatMap((name) => (name.startsWith(start) ? prefix + name.slice(start.length) : []))
+      const names = (await this.#listing).filter((name) => name.startsWith(start))
+      return names.map((name) => prefix + name.slice(start.length))
     } catch (cause) {
       throw new ClusterError('TREE_AWAY', `${this.#path} cannot be read: ${messageOf(cause)}`, { cause })
     }
@@ -172,12 +185,27 @@ export class WriteFiles {
   /** With `path`, a missing file is NODE_MISSING. */
   async #change(work: () => Promise<void>, path?: string): Promise<void> {
     try {
-      await this.#changes.run(() => this.#context.ballast?.retry(work) ?? work())
+      await this.#together(this.#changes.run(() => this.#context.ballast?.retry(work) ?? work()))
     } catch (cause) {
       if (path !== undefined && (cause as NodeJS.ErrnoException).code === 'ENOENT')
         throw treeErrors.missing(path)
       this.#fail(cause)
     }
+  }
+
+  /** Changes that begin together also end together, so that their writes go on sharing requests to the stores, and syncs. */
+  async #together(change: Promise<void>): Promise<void> {
+    const changes = this.#turn?.changes ?? []
+    changes.push(change.catch(() => undefined))
+    this.#turn ??= {
+      changes,
+      ended: setImmediate().then(() => {
+        this.#turn = undefined
+        return Promise.all(changes)
+      }),
+    }
+    await this.#turn.ended
+    return change
   }
 
   #fail(cause: unknown): never {

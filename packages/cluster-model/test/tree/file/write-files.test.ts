@@ -1,9 +1,11 @@
 // The locks and intents of conditional writes on one server, which are files beside the tree's.
+import { canMount, fillDisk, mountSmallDisk } from '@backpack/test-cluster/small-disk'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { execFileSync } from 'node:child_process'
+import { readdirSync, readFileSync, statfsSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { setImmediate } from 'node:timers/promises'
-import { beforeEach, expect, onTestFinished, test } from 'vitest'
+import { beforeEach, describe, expect, onTestFinished, test } from 'vitest'
 import { makeFolder, takeLock, treePaths } from '../../../src/index.js'
 import { FileTree } from '../../../src/tree/file/file-tree.js'
 import { bytes, textOf } from '../tree-contract.js'
@@ -74,6 +76,56 @@ test('an intent is removed as confirmed only after it was confirmed', async () =
   await other.remove(intent, 1)
   expect([await tree.get(intent), await tree.children(folder)]).toEqual([undefined, []])
   await expect(tree.set(intent, bytes('planned'), 0)).rejects.toMatchObject({ code: 'NODE_MISSING' })
+})
+
+test('changes that begin together end together', async () => {
+  const tree = await open()
+  let ended = 0
+  const creating = Array.from({ length: 50 }, async (_, at) => {
+    await tree.create(`${folder}/${at}`, bytes('planned'))
+    ended++
+  })
+  await creating[0]
+  await setImmediate()
+  expect(ended).toBe(50)
+})
+
+describe.skipIf(!canMount())('on a full disk', () => {
+  /** Returns two trees that have held a lock before. */
+  async function openOnSmallDisk() {
+    path = join(mountSmallDisk('1m').path, 'cluster.json')
+    const trees = [await open(), await open()] as const
+    for (const tree of trees) await (await lock(tree))!.release()
+    return trees
+  }
+
+  test('a lock still excludes others, and an intent is recorded without its data', async () => {
+    const [tree, other] = await openOnSmallDisk()
+    fillDisk(dirname(path))
+    const held = await lock(tree)
+    await tree.create(intent, bytes('planned'))
+    expect([await lock(other), await other.children(folder)]).toEqual([undefined, ['abc.0003.0002.1']])
+    await tree.set(intent, bytes('planned'), 0)
+    expect(await other.get(intent)).toEqual({ data: bytes(''), version: 1 })
+    await other.remove(intent, 1)
+    await held!.release()
+    expect(filesBeside()).toEqual([])
+  })
+
+  test('without a free inode, a lock and an intent are refused, and succeed when there is one again', async () => {
+    const [tree] = await openOnSmallDisk()
+    const { files, ffree } = statfsSync(dirname(path))
+    const limitInodes = (count: number) =>
+      execFileSync('mount', ['-o', `remount,nr_inodes=${count}`, dirname(path)])
+    limitInodes(files - ffree)
+    await expect(lock(tree)).rejects.toMatchObject({ code: 'TREE_AWAY' })
+    await expect(tree.create(intent, bytes('planned'))).rejects.toMatchObject({ code: 'TREE_AWAY' })
+    expect(filesBeside()).toEqual([])
+
+    limitInodes(files)
+    await (await lock(tree, 60_000))!.requireHeld()
+    await tree.create(intent, bytes('planned'))
+  })
 })
 
 test('an intent in the file of an earlier release is listed, read and removed', async () => {

@@ -2,7 +2,7 @@
  * Concurrent writes share their requests to the stores, their syncs and their changes of the configuration file. The reads of clients wait
  * behind them, so a higher limit speeds up the rewind at the cost of those reads.
  */
-const writesMax = 64
+const writesMax = 256
 const bytesMax = 64 * 1024 * 1024
 /** A larger object counts as this much, so that a few of them are copied at a time. */
 const objectBytesMax = bytesMax / 4
@@ -17,7 +17,9 @@ export class WriteWindow {
   /** Resolves when `write` has begun. Once a write has failed, it throws that error instead. */
   async begin(sizeBytes: number, write: () => Promise<void>): Promise<void> {
     const bytes = Math.min(sizeBytes, objectBytesMax)
-    while (this.#writes === writesMax || this.#bytes + bytes > bytesMax) await this.#nextEnd()
+    // Writes that begin one by one would each have requests of their own.
+    const limit = this.#writes === writesMax ? writesMax / 2 : writesMax
+    while (this.#writes > limit || this.#bytes + bytes > bytesMax) await this.#nextEnd()
     if (this.#failure !== undefined) throw this.#failure.error
     this.#writes++
     this.#bytes += bytes
