@@ -141,7 +141,8 @@ export class Store implements AsyncDisposable {
     this.retention = context.retention
     const presentWrites = () => this.#writers.blobs.presentWrites()
     this.fences = new FenceGuard({ ...options, writable: !options.readOnly, presentWrites })
-    this.#finder = new BlobFinder(keyMap, volumes)
+    this.hotReader = keyMap instanceof TableKeyMap ? new HotReader(keyMap, volumes, disk) : undefined
+    this.#finder = new BlobFinder(keyMap, volumes, this.hotReader)
     this.digests = new StoreDigests({
       volumes,
       keyMap,
@@ -149,7 +150,6 @@ export class Store implements AsyncDisposable {
       clock,
       time: disk.time,
     })
-    this.hotReader = keyMap instanceof TableKeyMap ? new HotReader(keyMap, volumes, disk) : undefined
     const onFatal = (error: Error) => {
       this.#state.set('failed')
       options.onFatal?.(error)

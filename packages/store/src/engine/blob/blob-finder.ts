@@ -43,7 +43,14 @@ export interface PresentNeedle {
 
 const rememberedRecordsMax = 4_096
 
+/** See HotReader. */
+export interface RecentReads {
+  find(name: Buffer, options: { withData: boolean }): FoundNeedle | undefined
+  readonly readSmall: ChunkOrder['read']
+}
+
 export class BlobFinder {
+  readonly hot: RecentReads | undefined
   readonly #keyMap: KeyMap
   readonly #volumes: VolumeSet
   /** The index records of unreadable needles, by place. Finding one reads a whole log, which no client may cause again and again. */
@@ -51,7 +58,8 @@ export class BlobFinder {
   /** The number of reads that were refused because a checksum did not match. */
   damagedReads = 0
 
-  constructor(keyMap: KeyMap, volumes: VolumeSet) {
+  constructor(keyMap: KeyMap, volumes: VolumeSet, hot: RecentReads | undefined) {
+    this.hot = hot
     this.#keyMap = keyMap
     this.#volumes = volumes
   }
@@ -148,7 +156,8 @@ export class BlobFinder {
   async present(name: Buffer): Promise<PresentNeedle | undefined> {
     this.#keyMap.requireWritable?.()
     try {
-      const found = await this.find(name, { withData: false })
+      // A coordinator has usually just looked the name up.
+      const found = this.hot?.find(name, { withData: false }) ?? (await this.find(name, { withData: false }))
       if (found === undefined) return undefined
       const { entry, volume, needle } = found
       // What a sealed volume did not sync is lost at the next start. In all others it is synced, or with durability 'os' soon will be.

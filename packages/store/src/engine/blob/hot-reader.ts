@@ -35,6 +35,8 @@ const blockingReadMs = 20
 const recentMsMax = 60_000
 /** They take about 2 MB. */
 const recentPlacesMax = 100_000
+/** The smallest unit of the page cache. */
+const pageBytes = 4096
 
 export class HotReader {
   /** For blobs that are too large for read(). */
@@ -44,6 +46,8 @@ export class HotReader {
   readonly #disk: StoreDisk
   /** Offsets that were read recently, and that the key map cannot mark: of variants, and of blobs without their data. */
   #recentPlaces = new WeakMap<VolumeFile, Set<number>>()
+  /** By number, the pages that readSmall() has read or is reading. Each tells whether that has succeeded. */
+  #recentPages = new WeakMap<DiskFile, Map<number, Promise<boolean>>>()
   #recentPlaceCount = 0
   #bytesSinceForgotten = 0
   #forgetAfterBytes = freeMemoryBytes() / 2
@@ -110,6 +114,27 @@ export class HotReader {
     new Promise((resolve) => {
       scheduleLargeRead(() => resolve(this.#readSync(file, into, position)))
     })
+
+  /** Like readFully(), for needles that the key map does not know. Of several reads within a page, only the first needs the thread pool. */
+  readonly readSmall = async (file: DiskFile, into: Buffer, position: number): Promise<number> => {
+    if (into.length > pageBytes) return readFully(file, into, position)
+    const numbers = [position, position + into.length - 1].map((at) => Math.floor(at / pageBytes))
+    const pages = this.#recentPages.get(file) ?? new Map<number, Promise<boolean>>()
+    const [first, last] = numbers.map((number) => pages.get(number))
+    if (
+      first &&
+      last &&
+      (await first) &&
+      (await last) &&
+      this.#readSync(file, into, position) === into.length
+    )
+      return into.length
+    const read = readFully(file, into, position)
+    const hasSucceeded = read.then(Boolean, () => false)
+    for (const number of numbers) this.#recentPages.set(file, pages.set(number, hasSucceeded))
+    this.#countPlace(pageBytes)
+    return read
+  }
 
   /** Whether the blob is too large for read(), but was read recently. */
   isRecentLarge(name: string): boolean {
@@ -179,8 +204,7 @@ export class HotReader {
 
   /** Like noteRead(), for a variant or for the prefix of a blob. */
   notePlace(volume: VolumeFile, { offsetBytes }: NeedleLocation, readBytes: number): void {
-    this.#countRead(readBytes)
-    if (++this.#recentPlaceCount > recentPlacesMax) this.#forgetPlaces()
+    this.#countPlace(readBytes)
     const offsets = this.#recentPlaces.get(volume) ?? new Set()
     this.#recentPlaces.set(volume, offsets.add(offsetBytes))
   }
@@ -232,6 +256,11 @@ export class HotReader {
     this.#table.markRecent(name, 0, name.length, entry)
   }
 
+  #countPlace(bytes: number): void {
+    this.#countRead(bytes)
+    if (++this.#recentPlaceCount > recentPlacesMax) this.#forgetPlaces()
+  }
+
   #countRead(bytes: number): void {
     this.#bytesSinceForgotten += bytes
     if (this.#bytesSinceForgotten > this.#forgetAfterBytes || performance.now() >= this.#forgetAtMs)
@@ -257,6 +286,7 @@ export class HotReader {
 
   #forgetPlaces(): void {
     this.#recentPlaces = new WeakMap()
+    this.#recentPages = new WeakMap()
     this.#recentPlaceCount = 0
   }
 

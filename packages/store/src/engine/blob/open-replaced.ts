@@ -3,7 +3,7 @@ import { type FoundNeedle, chunksVerify } from './blob-finder.js'
 import { hasExpired } from '../volume/blob-metadata.js'
 import { headerVersion, isServable } from '../volume/needle-format.js'
 import type { Place } from '../volume/needle-location.js'
-import { type NeedleRead, type ReadFault, readNeedle } from '../volume/needle-reader.js'
+import { type ChunkOrder, type NeedleRead, type ReadFault, readNeedle } from '../volume/needle-reader.js'
 import type { VolumeSet } from '../volume/volume-set.js'
 import type { IndexRecord } from '../volume/index-format.js'
 
@@ -23,14 +23,14 @@ export interface OpenNeedle {
 export async function openReplaced(
   volumes: VolumeSet,
   { volumeId, offsetBytes, lengthBytes, tombstone, version, name }: ReplacedRecord,
-  { withData }: { withData: boolean },
+  { withData, read }: { withData: boolean } & Pick<ChunkOrder, 'read'>,
 ): Promise<OpenNeedle | 'moved' | 'unsound'> {
   const volume = volumes.get(volumeId)
   if (volume === undefined || !volume.file.acquire()) return 'moved'
   const release = () => volume.file.release()
   const entry = { volumeId, offsetBytes, lengthBytes, tombstone }
   try {
-    const needle = await readNeedle(volume.file, entry, { name, withData })
+    const needle = await readNeedle(volume.file, entry, { name, withData, read })
     if (isBlob(needle, version)) {
       const found = { entry, volume, needle }
       if (!withData || needle.dataVerified || (await chunksVerify(found))) return { found, release }

@@ -17,9 +17,14 @@ export function readFully(file: DiskFile, buffer: Buffer, position: number): Pro
 }
 
 /** Like readFully(), into a new buffer. Returns the bytes that were read. */
-export async function readAt(file: DiskFile, position: number, lengthBytes: number): Promise<Buffer> {
+export async function readAt(
+  file: DiskFile,
+  position: number,
+  lengthBytes: number,
+  read = readFully,
+): Promise<Buffer> {
   const buffer = Buffer.allocUnsafe(lengthBytes)
-  return buffer.subarray(0, await readFully(file, buffer, position))
+  return buffer.subarray(0, await read(file, buffer, position))
 }
 
 async function fill(file: DiskFile, buffer: Buffer, position: number): Promise<number> {

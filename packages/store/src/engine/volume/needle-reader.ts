@@ -48,12 +48,12 @@ export function isReadWhole(lengthBytes: number): boolean {
 export async function readNeedle(
   volume: VolumeFile,
   entry: NeedleLocation,
-  { name, withData }: { name: Buffer | undefined; withData: boolean },
+  { name, withData, read }: { name: Buffer | undefined; withData: boolean } & Pick<ChunkOrder, 'read'>,
 ): Promise<NeedleRead | ReadFault> {
   if (entry.offsetBytes >= volume.committedBytes) return 'past-end'
   const whole = withData && isReadWhole(entry.lengthBytes)
   const firstBytes = whole ? entry.lengthBytes : Math.min(entry.lengthBytes, prefixGuessBytes)
-  let bytes = await readAt(volume.file, entry.offsetBytes, firstBytes)
+  let bytes = await readAt(volume.file, entry.offsetBytes, firstBytes, read)
   let header = readAnyHeader(bytes, 0, { seed: volume.seed, offsetBytes: entry.offsetBytes })
   if (header === 'truncated') {
     bytes = await readAt(volume.file, entry.offsetBytes, Math.min(entry.lengthBytes, needlePrefixBytesMax))

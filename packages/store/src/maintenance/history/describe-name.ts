@@ -1,6 +1,7 @@
 // Turns the needles of a name into a line of the history. It reads their headers, which alone show metadata, erasure and damage.
 import { writtenAtMs } from '@backpack/protocol'
 import type { NameHistory, StoredVersion } from '@backpack/store-client'
+import type { BlobFinder } from '../../engine/blob/blob-finder.js'
 import { type BlobInfo, infoOfNeedle } from '../../engine/blob/blob-info.js'
 import { openReplaced } from '../../engine/blob/open-replaced.js'
 import { formatVersion, versionMs } from '../../engine/volume/blob-version.js'
@@ -12,6 +13,7 @@ import { formatHint } from './location-hint.js'
 
 export interface DescribeContext {
   readonly volumes: VolumeSet
+  readonly finder: Pick<BlobFinder, 'hot'>
   readonly sinceMs: number
   /** When the scan began. */
   readonly scannedAtMs: number
@@ -21,7 +23,7 @@ export interface DescribeContext {
 
 /** Undefined if the name has not changed after all. 'moved': compaction has removed a volume since the scan. */
 export async function describeName(
-  { volumes, sinceMs, scannedAtMs, emptiedAtMs }: DescribeContext,
+  { volumes, finder, sinceMs, scannedAtMs, emptiedAtMs }: DescribeContext,
   { name, needles: records, gapBefore }: ChangedName,
 ): Promise<NameHistory | 'moved' | undefined> {
   const versions: StoredVersion[] = []
@@ -35,7 +37,7 @@ export async function describeName(
     // A tombstone with the version of a blob has removed an orphan copy. Only the coordinator can tell which of them counts.
     if (blobs[0] !== record) versions.push({ version, writtenAtMs: timeOf(record), deleted: true })
     if (blobs.length === 0) continue
-    const info = await readInfo(volumes, Buffer.from(name), blobs)
+    const info = await readInfo({ volumes, finder }, Buffer.from(name), blobs)
     if (info === 'moved') return info
     const replacedAtMs = replacedAtMsOf(record, versions)
     const atMs = writtenAtMs(versionMs(record.version), info?.headers)
@@ -55,7 +57,7 @@ export async function describeName(
 
 /** Takes the locations of one version. Undefined if none has an intact header. */
 export async function readInfo(
-  volumes: VolumeSet,
+  { volumes, finder }: Pick<DescribeContext, 'volumes' | 'finder'>,
   name: Buffer,
   records: readonly KnownNeedle[],
 ): Promise<BlobInfo | 'moved' | undefined> {
@@ -66,7 +68,7 @@ export async function readInfo(
   for (const record of records.toSorted((one, other) => isRetired(one) - isRetired(other))) {
     const { volumeId, offsetBytes, lengthBytes, tombstone, version } = record
     const wanted = { volumeId, offsetBytes, lengthBytes, tombstone, version, name }
-    const opened = await openReplaced(volumes, wanted, { withData: false })
+    const opened = await openReplaced(volumes, wanted, { withData: false, read: finder.hot?.readSmall })
     if (opened === 'moved') outcome = opened
     if (typeof opened === 'string') continue
     opened.release()

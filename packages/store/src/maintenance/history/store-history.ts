@@ -118,7 +118,7 @@ export class StoreHistory {
     while (true) {
       const needles = await this.#context.changes.needlesOf(name)
       const records = needles.filter((needle) => needle.version === version)
-      const info = await readInfo(this.#context.volumes, nameBytes, records)
+      const info = await readInfo(this.#context, nameBytes, records)
       if (info !== 'moved') return info && formatHint(info.location, hint?.currentUntilMs ?? atMs)
     }
   }
@@ -129,7 +129,7 @@ export class StoreHistory {
   }
 
   async *#lines(query: HistoryQuery, throwIfStopped: () => void): AsyncGenerator<Buffer, void, undefined> {
-    const { volumes, changes, retention, clock, disk } = this.#context
+    const { volumes, finder, changes, retention, clock, disk } = this.#context
     const { bytesMax } = query
     const scannedAtMs = Date.now()
     const { keepDeletedMs } = retention
@@ -158,7 +158,7 @@ export class StoreHistory {
       } satisfies HistoryEnd)
     const describe = (changed: ChangedName) => {
       const emptiedAtMs = retention.emptiedAtMs(namespaceInName(changed.name))
-      return describeName({ volumes, sinceMs, scannedAtMs, emptiedAtMs }, changed)
+      return describeName({ volumes, finder, sinceMs, scannedAtMs, emptiedAtMs }, changed)
     }
     let last = query.after ?? ''
     let sentBytes = 0
@@ -197,8 +197,12 @@ export class StoreHistory {
     if (location === undefined) return undefined
     const { volumeId, offsetBytes, lengthBytes } = location
     const record = { volumeId, offsetBytes, lengthBytes, tombstone: false, name, version }
+    const { volumes, finder } = this.#context
     // A large blob is verified chunk by chunk while it is sent.
-    const opened = await openReplaced(this.#context.volumes, record, { withData: isReadWhole(lengthBytes) })
+    const opened = await openReplaced(volumes, record, {
+      withData: isReadWhole(lengthBytes),
+      read: finder.hot?.readSmall,
+    })
     if (typeof opened === 'string') return undefined
     opened.release()
     return opened.found

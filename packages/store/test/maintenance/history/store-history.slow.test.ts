@@ -3,7 +3,7 @@ import { formatVersion, Secret, taggedHeader } from '@backpack/protocol'
 import { type HistoryQuery, HttpNodeClient, type NameHistory, StoreRequests } from '@backpack/store-client'
 import { compactWithGarbage } from '@backpack/test-cluster/compact-with-garbage'
 import { printedRandom } from '@backpack/test-cluster/seeded-random'
-import { closeSync, openSync, writeSync } from 'node:fs'
+import fs, { closeSync, openSync, writeSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { IndexLog } from '../../../src/engine/volume/index-log.js'
@@ -289,4 +289,21 @@ test('invalid requests are rejected, and leave the store able to serve many at o
   }
   const pages = await Promise.all(Array.from({ length: 10 }, () => history(0)))
   expect(pages.flatMap(summaryOf)).toEqual(Array.from({ length: 10 }, () => 'cat: 1'))
+})
+
+test('the headers of neighbouring versions share their reads through the thread pool', async () => {
+  const { put, remove, history } = await historyStore()
+  const names = Array.from({ length: 300 }, (_, at) => `${at}`)
+  for (const name of names) await put(name, 10)
+  for (const name of names) await remove(name, 30)
+  const reads = vi.spyOn(fs, 'read')
+  onTestFinished(() => reads.mockRestore())
+
+  const found = (await history(20)).names
+
+  expect(found.map(({ versions }) => versions[1]?.blob?.sizeBytes)).toEqual(
+    names.toSorted().map((name) => `${name} 10`.length),
+  )
+  expect(reads.mock.calls.length).toBeGreaterThan(0)
+  expect(reads.mock.calls.length).toBeLessThan(names.length / 3)
 })
