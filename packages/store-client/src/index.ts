@@ -12,7 +12,7 @@ export {
   type ReportedVolume,
 } from './compact-lines.js'
 export type { StoreRequest } from './dispatch/exchange.js'
-export { WholeBody } from './dispatch/handlers.js'
+export { WholeBody, wholeBodyBytesMax } from './dispatch/handlers.js'
 export { exactBody, SentBody } from './dispatch/sent-body.js'
 export { deadlineExceeded, StoreFences } from './dispatch/store-fences.js'
 export { hasFixedUuid } from './node-client.js'

@@ -14,7 +14,7 @@ import { StreamedBody } from './streamed-body.js'
 
 const readAheadBytes = 64 * 1024
 /** A larger body is passed on as it arrives. */
-const wholeBodyBytesMax = 256 * 1024
+export const wholeBodyBytesMax = 256 * 1024
 export const batchBuffers = new ReusedBuffers()
 /** For the head of the response that passes a whole body on. */
 const headRoomBytes = 1024

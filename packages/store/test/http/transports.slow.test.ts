@@ -165,6 +165,40 @@ describe.each(['socket', 'direct'])('over the %s transport', (transport) => {
     expect((await get('/a', { 'If-None-Match': String(part.headers['etag']) })).status).toBe(304)
   })
 
+  test('serves short ranges of a large blob, and none from a damaged chunk', async () => {
+    const { daemon, put, get } = await start()
+    await put('/a', large, { metadata: { headers: { 'x-amz-meta-place': 'Bern' }, expiresAtMs: undefined } })
+    const whole = await get('/a')
+    await buffer(whole.body)
+    const { etag, 'content-type': type } = whole.headers
+    const ranges = [
+      [0, 0],
+      [262_000, 327_535],
+      [1, 262_144],
+      [2_499_990, 2_499_999],
+      [2_499_990, 2_500_010],
+    ] as const
+    for (const [first, last] of ranges) {
+      const part = await get('/a', { Range: `bytes=${first}-${last}`, 'If-Match': String(etag) })
+      const wanted = large.subarray(first, last + 1)
+      expect([part.status, (await buffer(part.body)).equals(wanted)]).toEqual([206, true])
+      expect(part.headers).toMatchObject({
+        etag,
+        'x-amz-meta-place': 'Bern',
+        'content-type': type,
+        'content-range': `bytes ${first}-${first + wanted.length - 1}/${large.length}`,
+      })
+    }
+    expect((await get('/a', { Range: 'bytes=0-9', 'If-Match': '"other"' })).status).toBe(412)
+    expect((await get('/a', { Range: 'bytes=2500000-2500009' })).status).toBe(416)
+
+    const { location } = (await daemon.store.head('a'))!
+    flipBit(volumePath(daemon.path, location.volumeId), location.offsetBytes + 100_000, 1)
+    expect((await get('/a', { Range: 'bytes=0-9' })).status).toBe(500)
+    await daemon.store.delete('a')
+    expect((await get('/a', { Range: 'bytes=300000-300009' })).status).toBe(410)
+  })
+
   test('reports misses, tombstones and newer versions', async () => {
     const { node, client, put, read } = await start()
     expect(await client.get(node, '/a')).toEqual({ outcome: 'missing' })

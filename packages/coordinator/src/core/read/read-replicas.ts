@@ -19,6 +19,7 @@ import {
   type NodeBlob,
   type ReadEnd,
   type StoreRequests,
+  wholeBodyBytesMax,
 } from '@backpack/store-client'
 import type { Readable } from 'node:stream'
 import type { CoreContext } from '../core-context.js'
@@ -209,7 +210,8 @@ async function readNeedleAt(
   if (range !== undefined) headers['Range'] = `bytes=${range.start}-${range.end}`
   if (etag !== undefined) headers['If-Match'] = etag
   const path = pathOfName(name)
-  const mayRepeat = range === undefined && etag === undefined ? 'freely' : undefined
+  const isPlain = range === undefined ? etag === undefined : range.end - range.start < wholeBodyBytesMax
+  const mayRepeat = isPlain ? 'freely' : undefined
   const response = await stores.request(node, { method: 'GET', path, headers, mayRepeat, isAbandoned })
   const { status, body } = response
   if (status === 404 || status === 410 || status === 412) {

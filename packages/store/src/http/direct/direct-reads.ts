@@ -1,11 +1,19 @@
-// Serves a direct GET or HEAD of a small, live blob as the fast path does, and a GET of a blob of up to 256 KiB. Everything
-// else, including every error, is left to the routes.
-import { type Fence, fenceHeader, parseFence } from '@backpack/protocol'
+// Serves a direct GET or HEAD of a small, live blob as the fast path does, and a GET of a blob or a range of up to 256 KiB.
+// Everything else, including every error, is left to the routes.
+import {
+  type ByteRange,
+  type Fence,
+  fenceHeader,
+  formatContentRange,
+  parseFence,
+  parseRange,
+} from '@backpack/protocol'
 import type { DirectCall } from '@backpack/store-client'
-import type { NamePlace } from '../../engine/blob/hot-chunks.js'
+import { isPlain, type NamePlace } from '../../engine/blob/hot-chunks.js'
 import { type HotReader, hotNeedleBytesMax } from '../../engine/blob/hot-reader.js'
 import { scheduleLargeRead } from '../../engine/disk/long-reads.js'
 import type { TableEntry } from '../../engine/key-map/table-segments.js'
+import { chunkBytes } from '../../engine/volume/needle-format.js'
 import type { Store } from '../../store.js'
 import { admitRequest } from '../admit-request.js'
 import { decodeTarget, isReservedTarget } from '../blob-target.js'
@@ -41,6 +49,7 @@ export class DirectReads {
 
   /** Returns false if the routes must take the call. */
   take(call: DirectCall): boolean {
+    if (call.headers['range'] !== undefined) return this.#takeRange(call)
     const { reader } = this.#context
     const text = this.#mayServe(call) ? ordinaryNameIn(call.target) : undefined
     if (text === undefined) return false
@@ -59,6 +68,43 @@ export class DirectReads {
     return true
   }
 
+  #takeRange(call: DirectCall): boolean {
+    const { store, reader, route } = this.#context
+    const { range: text, 'if-match': _, ...headers } = call.headers
+    const range = parseRange(text)
+    if (range === undefined || 'last' in range) return false
+    const { start, end = Number.POSITIVE_INFINITY } = range
+    if (call.method !== 'GET' || end - start >= needleBytesMax || !this.#mayServe({ headers })) return false
+    const name = ordinaryNameIn(call.target)
+    if (name === undefined || !reader.isChunked(Buffer.from(name))) return false
+    const chunk = store.downloads.tryLend(chunkBytes)
+    if (chunk === undefined) return false
+    void this.#serveRange(call, name, { start, end }, chunk)
+      .catch(() => route(call))
+      .finally(() => store.downloads.takeBack(chunk))
+    return true
+  }
+
+  async #serveRange(call: DirectCall, name: string, range: ByteRange, chunk: Buffer): Promise<void> {
+    const { store, response, respond, route } = this.#context
+    const { start, end } = range
+    const startedAtMs = performance.now()
+    const blob = await store.openBlob(name, { withData: false, isAbandoned: () => call.isOver })
+    // A blob without chunks may have replaced it.
+    if (blob === undefined || blob.partBytes(0) > chunkBytes) return route(call)
+    const { info, needle } = blob
+    const isWanted = (call.headers['if-match'] ?? info.etag) === info.etag && end < info.sizeBytes
+    if (!isWanted || !isPlain(needle.bytes, 0, needle.header)) return route(call)
+    store.lineage.requireVerified(info.location)
+    const body = call.takeMemory(headRoomBytes + end + 1 - start).subarray(headRoomBytes)
+    for (let at = start; at <= end;)
+      at += (await blob.readInto({ start: at, end }, chunk)).copy(body, at - start)
+    const headers = response.headersOf(needle.bytes, 0, needle.header)
+    headers['content-range'] = formatContentRange(range, info.sizeBytes)
+    store.gets.add(body.length, performance.now() - startedAtMs)
+    respond(call, 206, headers, body)
+  }
+
   #findWhole(name: NamePlace): TableEntry | undefined {
     const entry = this.#context.reader.chunks.find(name)
     return entry !== undefined && entry.lengthBytes <= needleBytesMax ? entry : undefined
@@ -74,7 +120,7 @@ export class DirectReads {
     else this.#send(call, { bytes, header }, startedAtMs)
   }
 
-  #mayServe({ headers }: DirectCall): boolean {
+  #mayServe({ headers }: Pick<DirectCall, 'headers'>): boolean {
     let fence: Fence | undefined
     for (const name in headers) {
       fence = name === fenceHeader ? parseFence(headers[name] as string) : undefined

@@ -1,5 +1,6 @@
 // The list of the parts of a photo, and how the photo is read by it. Neither a list nor a part ever changes.
 import { ClusterError } from '@backpack/protocol'
+import { WholeBody } from '@backpack/store-client'
 import { Readable } from 'node:stream'
 import { json } from 'node:stream/consumers'
 import * as z from 'zod'
@@ -94,6 +95,7 @@ export async function readPlacedParts(
   const rest = bodies()
   const { value: first } = await rest.next()
   if (first === undefined) return Readable.from([], { objectMode: false })
+  if (first instanceof WholeBody && first.length > end - start) return first
   return joinedBody(first, async ({ error }) => {
     if (error !== undefined) throw error
     return (await rest.next()).value
