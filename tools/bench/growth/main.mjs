@@ -7,6 +7,7 @@ import { rowOptions, runBench, wholeNumber } from '../run-bench.mjs'
 import { buildEngineParts, loadEngineParts } from '../store/engine/build-parts.mjs'
 import { medianOf } from '../store/measure/interleave.mjs'
 import { compare, single } from '../store/report/row.mjs'
+import { measureOwnerJobs } from './owner-jobs.mjs'
 import { measureRepairs } from './repair.mjs'
 import { openSite } from './site.mjs'
 /** @import { Site } from './site.mjs' */
@@ -90,7 +91,7 @@ const tasks = {
   },
 }
 
-const rows = { restart: true, memory: true, ...tasks, repair: true, wipe: true, alarm: true }
+const rows = { restart: true, memory: true, ...tasks, repair: true, jobs: true, wipe: true, alarm: true }
 const flags = {
   only: Object.keys(rows).join(','),
   small: '300000',
@@ -150,10 +151,10 @@ Bytes read include the page cache and sockets, but not the files that LevelDB ma
     for (const photos of only.some((key) => key !== 'restart') ? [small, large] : []) {
       say(`\n• ${photos} photos`)
       const site = await openSite({ ...context, fixture }, shapeOf(photos, blockRecords))
-      /** @param {import('../types.js').Heading} heading @param {number} value */
-      const report = (heading, value) => {
+      /** @param {import('../types.js').Heading} heading @param {number} value @param {string[]} notes */
+      const report = (heading, value, notes = []) => {
         say(`  ${heading.work}: ${Math.round(value)} ${heading.unit}`)
-        lines.push(single(heading, value, [`${photos} photos`]))
+        lines.push(single(heading, value, [`${photos} photos`, ...notes]))
       }
       if (only.some((key) => key !== 'alarm' && key !== 'restart')) {
         await site.start()
@@ -174,6 +175,7 @@ Bytes read include the page cache and sockets, but not the files that LevelDB ma
           else lines.push(...linesOf({ key, work, goal: { most: 2 } }, { ours, theirs }, `${small} photos`))
         }
         if (only.includes('repair')) await measureRepairs(site, parts, report)
+        if (only.includes('jobs')) await measureOwnerJobs(site, report)
         if (only.includes('wipe') && photos === large) lines.push(...(await compareWipes(site, wiped)))
         await site.stop()
         site.mark(true)

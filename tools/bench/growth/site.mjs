@@ -69,10 +69,14 @@ export async function openSite({ work, say, checkout, fixture }, shape) {
     /** @param {() => Promise<unknown>} task */
     async measure(task) {
       await untilQuiet()
-      const before = usedByChildren()
+      const [before, startedMs] = [usedByChildren(), performance.now()]
       await task()
       const after = usedByChildren()
-      return { cpuSeconds: (after.cpuMs - before.cpuMs) / 1e3, megabytes: (after.bytes - before.bytes) / 1e6 }
+      return {
+        seconds: (performance.now() - startedMs) / 1e3,
+        cpuSeconds: (after.cpuMs - before.cpuMs) / 1e3,
+        megabytes: (after.bytes - before.bytes) / 1e6,
+      }
     },
   }
 

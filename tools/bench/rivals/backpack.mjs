@@ -67,12 +67,19 @@ export function diskOptions(paths, copies) {
 
 /** `backpack start` with two copies. Its disks are directories of one file system. @param {number} diskCount @returns {Start} */
 export const startOnDisks =
-  (diskCount) =>
-  ({ work, checkout }, scope) => {
+  (diskCount, { isTls = false } = {}) =>
+  async ({ work, checkout }, scope) => {
     const paths = range(diskCount, 1).map((number) => join(work, `disk-${number}`))
     for (const path of paths) mkdirSync(path, { recursive: true })
-    return startOneProcess({ work: join(work, 'data'), checkout, options: diskOptions(paths, 2) }, scope)
+    const options = [...diskOptions(paths, 2), ...(isTls ? await tlsOptions(work) : [])]
+    return startOneProcess({ work: join(work, 'data'), checkout, options }, scope)
   }
+
+/** @param {string} work */
+async function tlsOptions(work) {
+  const { certFile, keyFile } = await makeCertificate(work)
+  return ['--tls-cert', certFile, '--tls-key', keyFile]
+}
 
 /** The two data machines of a cluster, as processes on loopback. The first one gets the requests. @type {Start} */
 export async function startMachines({ work, checkout }, scope) {
@@ -105,10 +112,7 @@ export const startWith =
   ({ isTls, workers }) =>
   async ({ work, checkout }, scope) => {
     const options = workers === undefined ? [] : ['--workers', workers]
-    if (isTls) {
-      const { certFile, keyFile } = await makeCertificate(work)
-      options.push('--tls-cert', certFile, '--tls-key', keyFile)
-    }
+    if (isTls) options.push(...(await tlsOptions(work)))
     return startOneProcess({ work: join(work, 'data'), checkout, options }, scope)
   }
 

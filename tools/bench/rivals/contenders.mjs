@@ -10,7 +10,7 @@ import { startSeaweedFs, startWeedServer } from './seaweedfs.mjs'
  * Starts a server with an empty, private bucket. `pids` are all its daemons. Only Backpack comes from `checkout`.
  * @typedef {(place: { work: string, checkout: string }, scope: Scope) => Promise<{ port: number, pids: number[] }>} Start
  * A contender takes part in the rows of its `group`, and the others in those of the clusters. `parts` share its requests.
- * @typedef {{ label: string, group?: 'http' | 'https', workers?: string | undefined, parts?: number, role: 'ours' | 'rival' | 'bare', copies: number, memoryBytes: number, programs: ProgramName[], start: Start }} Kind
+ * @typedef {{ label: string, group?: 'http' | 'https' | 'https-two', workers?: string | undefined, parts?: number, role: 'ours' | 'rival' | 'bare', copies: number, memoryBytes: number, programs: ProgramName[], start: Start }} Kind
  * @typedef {Kind & Awaited<ReturnType<Start>> & { folder: string }} Contender
  */
 
@@ -68,6 +68,25 @@ export const kinds = {
     memoryBytes: 0.3e9,
     programs: ['garage'],
     start: startGarage,
+  },
+  // Only the rows of SDKs use these two.
+  'two-tls': {
+    label: '2 disks',
+    group: 'https-two',
+    role: 'ours',
+    copies: 2,
+    memoryBytes: 0.3e9,
+    programs: ['openssl'],
+    start: startOnDisks(2, { isTls: true }),
+  },
+  'seaweedfs-tls': {
+    label: 'SeaweedFS',
+    group: 'https-two',
+    role: 'rival',
+    copies: 2,
+    memoryBytes: 1e9,
+    programs: ['openssl', 'seaweedfs'],
+    start: (place, scope) => startSeaweedFs(place, scope, { isTls: true }),
   },
   ...serverKinds('http', ''),
   ...serverKinds('https', '-tls'),

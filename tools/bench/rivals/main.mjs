@@ -27,8 +27,8 @@ const usage = `Usage: npm run bench:rivals -- [options]
 SeaweedFS (weed) and Garage come from PATH, or else micromamba installs them from conda-forge.
   --only ROWS       the rows, with * as a wildcard. By default, those of wrk: ${flags.only}
                     The SDK for JavaScript and boto3 send the rows js-NAME and boto-NAME. A row with several requests
-                    at once also has NAME-serial. They compare start with weed, start-tls with weed-tls, and two with
-                    seaweedfs. The names: ${Object.keys(sdkRows).flatMap((key) => /^js-(.*)(?<!-serial)$/.exec(key)?.[1] ?? [])}
+                    at once also has NAME-serial. They compare start with weed, start-tls with weed-tls, two with
+                    seaweedfs, and two-tls with seaweedfs-tls. The names: ${Object.keys(sdkRows).flatMap((key) => /^js-(.*)(?<!-serial)$/.exec(key)?.[1] ?? [])}
   --contenders LIST some contenders only (all: ${flags.contenders}):
                     with two copies, backpack start on 2 disks, on 24 disks and on two machines, separate daemons
                     with one and three shards, and their rivals; with one copy, backpack start with 1, auto, 2 and 8

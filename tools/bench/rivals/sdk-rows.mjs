@@ -99,7 +99,7 @@ for (const client of /** @type {const} */ (['js', 'boto']))
   }
 
 /** Each Backpack, and the rival with the same number of copies and the same protocol. */
-const rivals = { start: 'weed', 'start-tls': 'weed-tls', two: 'seaweedfs' }
+const rivals = { start: 'weed', 'start-tls': 'weed-tls', two: 'seaweedfs', 'two-tls': 'seaweedfs-tls' }
 
 /** Servers take long to start, so rows share them until they have stored this much in each copy. */
 export const sharedBytesMax = 2e9
@@ -142,7 +142,11 @@ async function measureRow(context, all, row) {
     Object.entries(all).filter(([, { role }]) => role === 'ours' || row.operation !== 'acl'),
   )
   const { group, copies } = required(kinds[name])
-  const setting = [clients[row.client].label, group === 'https' ? 'HTTPS' : 'HTTP', `copies: ${copies}`]
+  const setting = [
+    clients[row.client].label,
+    group?.startsWith('https') ? 'HTTPS' : 'HTTP',
+    `copies: ${copies}`,
+  ]
   const work = `${row.work}, ${row.atOnce === 1 ? 'one by one' : `${row.atOnce} at once`} (${setting.join(', ')})`
   context.say(`\n• ${work}`)
   const path = join(context.work, 'body')
@@ -218,7 +222,7 @@ async function fill(contender, row, first, countMax = 0) {
 
 /** @param {Contender} contender */
 function accessOf({ port, group, folder }) {
-  const tls = group === 'https' && {
+  const tls = group?.startsWith('https') && {
     endpoint: `https://127.0.0.1:${port}`,
     certFile: join(folder, 'cert.pem'),
   }

@@ -19,8 +19,8 @@ const volumeCount = 6
 const portAttemptsMax = 100
 const writableMsMax = 120_000
 
-/** Two copies: a master, two volume servers, and a filer with S3. @type {Start} */
-export async function startSeaweedFs({ work }, scope) {
+/** Two copies: a master, two volume servers, and a filer with S3. @param {Parameters<Start>[0]} place @param {Parameters<Start>[1]} scope */
+export async function startSeaweedFs({ work }, scope, { isTls = false } = {}) {
   /** @type {number[]} */
   const pids = []
   /** @param {string} command @param {string} path that answers when it is ready @param {string[]} args */
@@ -53,6 +53,7 @@ export async function startSeaweedFs({ work }, scope) {
     await start('volume', 'healthz', master, `-dir=${folder(name)}`, '-max=32')
   await createVolumes(masterChild, masterPort)
   const port = await freePortPair()
+  const tls = isTls ? await tlsOf(work) : undefined
   const filer = await start(
     'filer',
     'healthz',
@@ -60,24 +61,28 @@ export async function startSeaweedFs({ work }, scope) {
     `-defaultStoreDir=${folder('filer')}`,
     `-localSocket=${join(work, 'filer.sock')}`,
     ...s3Flags(work, port),
+    ...(tls?.flags ?? []),
   )
   await createBucket(filer.child, port)
-  return { port, pids }
+  return { port: tls?.port ?? port, pids }
+}
+
+/** The flags for a second port of S3, with HTTPS. @param {string} work */
+async function tlsOf(work) {
+  const [port, { certFile, keyFile }] = [await freePort(), await makeCertificate(work)]
+  return { port, flags: [`-s3.port.https=${port}`, `-s3.cert.file=${certFile}`, `-s3.key.file=${keyFile}`] }
 }
 
 /** One copy: `weed server -s3`. @param {{ isTls: boolean }} settings @returns {Start} */
 export const startWeedServer =
   ({ isTls }) =>
   async ({ work }, scope) => {
-    const [ports, tlsPort] = [await freeWeedPorts(), await freePort()]
-    const { certFile, keyFile } = await makeCertificate(work)
-    const flags = isTls
-      ? [`-s3.port.https=${tlsPort}`, `-s3.cert.file=${certFile}`, `-s3.key.file=${keyFile}`]
-      : []
-    const child = launchWeedServer({ work, ports, flags })
+    const ports = await freeWeedPorts()
+    const tls = isTls ? await tlsOf(work) : undefined
+    const child = launchWeedServer({ work, ports, flags: tls?.flags ?? [] })
     scope.defer(child.kill)
     await setUpWeedServer(child, ports)
-    return { port: isTls ? tlsPort : ports.s3, pids: [child.pid] }
+    return { port: tls?.port ?? ports.s3, pids: [child.pid] }
   }
 
 /** @typedef {Awaited<ReturnType<typeof freeWeedPorts>>} WeedPorts */
