@@ -25,6 +25,8 @@ export interface LimitedKey {
   readonly prefix: string
   /** It may add objects, but not delete, replace or change one. */
   readonly noDelete: boolean
+  /** It may upload, and nothing else. */
+  readonly writeOnly?: boolean | undefined
   readonly expiresAtMs?: number | undefined
 }
 

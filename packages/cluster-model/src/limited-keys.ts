@@ -6,12 +6,13 @@ import type { LimitedKey } from './cluster-snapshot.js'
 
 /** An unknown field may be a limit that this version cannot enforce. */
 const storedSchema = z.strictObject({
-  format: z.literal(1),
+  format: z.literal([1, 2]),
   user: z.string().min(1),
   token: z.string().min(1),
   write: z.boolean().default(false),
   prefix: z.string().default(''),
   noDelete: z.boolean().default(false),
+  writeOnly: z.boolean().optional(),
   expiresAtMs: z.int().min(0).max(8.64e15).optional(),
 })
 
@@ -53,11 +54,13 @@ export function hasKeyExpired({ expiresAtMs }: Pick<LimitedKey, 'expiresAtMs'>, 
 export function describeKeyLimits({
   prefix,
   noDelete,
+  writeOnly,
   expiresAtMs,
 }: Omit<LimitedKey, 'user' | 'token' | 'write'>): string[] {
   return [
     prefix !== '' && `prefix ${JSON.stringify(prefix)}`,
     noDelete && 'no delete',
+    writeOnly === true && 'write only',
     expiresAtMs !== undefined && `until ${formatTime(expiresAtMs)}`,
   ].filter((limit) => limit !== false)
 }

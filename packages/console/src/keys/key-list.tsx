@@ -181,9 +181,10 @@ function hasExpired({ expiresAtMs = Number.POSITIVE_INFINITY }: Limits): boolean
 }
 
 function describeLimits(limits: Limits): string {
-  const { prefix, noDelete, expiresAtMs } = limits
+  const { prefix, noDelete, writeOnly, expiresAtMs } = limits
   return [
     prefix !== '' && `Only the prefix ${formatName(prefix)}`,
+    writeOnly === true && 'Only uploads',
     noDelete && 'Never deletes or overwrites',
     expiresAtMs !== undefined &&
       `${hasExpired(limits) ? 'Expired on' : 'Valid until'} ${formatTime(expiresAtMs)}`,

@@ -69,6 +69,7 @@ export interface Key {
   readonly limits?: {
     readonly prefix: string
     readonly noDelete: boolean
+    readonly writeOnly?: boolean | undefined
     readonly metrics: boolean
     readonly expiresAtMs?: number | undefined
   }

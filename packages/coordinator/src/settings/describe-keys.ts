@@ -24,7 +24,7 @@ interface KeyDescription {
   readonly limits?: KeyLimits
 }
 
-export interface KeyLimits extends Pick<LimitedKey, 'prefix' | 'noDelete' | 'expiresAtMs'> {
+export interface KeyLimits extends Pick<LimitedKey, 'prefix' | 'noDelete' | 'writeOnly' | 'expiresAtMs'> {
   readonly metrics: boolean
 }
 
@@ -62,8 +62,11 @@ function collectKeys({ adminAccess, metricsKeys, buckets, shards }: ClusterSnaps
   }
   // An earlier version may have given the name to an ordinary key too.
   const limited = new Map<string, KeyDescription>()
-  const limitedOf = ({ user: accessKey, prefix, noDelete, expiresAtMs }: LimitedKey, metrics: boolean) => {
-    const limits = { prefix, noDelete, expiresAtMs, metrics }
+  const limitedOf = (
+    { user: accessKey, prefix, noDelete, writeOnly, expiresAtMs }: LimitedKey,
+    metrics: boolean,
+  ) => {
+    const limits = { prefix, noDelete, writeOnly, expiresAtMs, metrics }
     const key = limited.get(accessKey) ?? { accessKey, admin: false, buckets: [], shards: [], limits }
     limited.set(accessKey, key)
     return key

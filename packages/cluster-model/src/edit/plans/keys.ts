@@ -30,10 +30,12 @@ export interface CreateKeyRequest {
   readonly buckets: readonly string[]
   readonly readOnly?: boolean | undefined
   readonly admin?: boolean | undefined
-  /** Each of these four makes it a limited key, which works only for S3, variants and scans. */
+  /** Each of these five makes it a limited key, which works only for S3, variants and scans. */
   readonly prefix?: string | undefined
   /** It may add objects, but not delete, replace or change one. */
   readonly noDelete?: boolean | undefined
+  /** It may upload, and nothing else. */
+  readonly writeOnly?: boolean | undefined
   readonly expiresAtMs?: number | undefined
   /** It has no buckets, and reads only metrics. */
   readonly metrics?: boolean | undefined
@@ -101,11 +103,20 @@ export function planCreateKey(model: BucketModel, request: CreateKeyRequest): Ed
 
 /** Undefined for a key without limits. */
 function limitedEntryOf(request: CreateKeyRequest): StoredLimitedKey | undefined {
-  const { prefix, expiresAtMs, noDelete = false, metrics = false, readOnly = false } = request
-  if (prefix === undefined && expiresAtMs === undefined && !noDelete && !metrics) return undefined
+  const {
+    prefix,
+    expiresAtMs,
+    noDelete = false,
+    writeOnly = false,
+    metrics = false,
+    readOnly = false,
+  } = request
+  if (prefix === undefined && expiresAtMs === undefined && !noDelete && !writeOnly && !metrics)
+    return undefined
+  if (writeOnly && readOnly) refuse('A key cannot be both read-only and write-only')
   if (request.admin === true)
     refuse('An admin key cannot have limits, because it could create a key without them')
-  if (metrics && (request.buckets.length > 0 || prefix !== undefined || noDelete || readOnly))
+  if (metrics && (request.buckets.length > 0 || prefix !== undefined || noDelete || writeOnly || readOnly))
     refuse('A key for metrics has no buckets, and no other limit than an expiry')
   // A script with an unset variable must not get the whole bucket.
   if (prefix === '' || prefix?.isWellFormed() === false || Buffer.byteLength(prefix ?? '') > prefixBytesMax)
@@ -117,15 +128,24 @@ function limitedEntryOf(request: CreateKeyRequest): StoredLimitedKey | undefined
   )
     refuse('The expiry of a key must be in the future, and before the year 10000')
   const key = { format: 1, user: request.accessKey, token: request.secretKey.reveal(), expiresAtMs } as const
-  return metrics ? key : { ...key, write: !readOnly, prefix, noDelete: noDelete || undefined }
+  return metrics
+    ? key
+    : {
+        ...key,
+        write: !readOnly,
+        prefix,
+        noDelete: noDelete || undefined,
+        ...(writeOnly && { format: 2, writeOnly }),
+      }
 }
 
-function describeLimits({ prefix, noDelete, expiresAtMs, metrics }: CreateKeyRequest): string[] {
+function describeLimits({ prefix, noDelete, writeOnly, expiresAtMs, metrics }: CreateKeyRequest): string[] {
   return [
     metrics === true
       ? 'It may only read /-/metrics'
-      : 'It works for S3, variants and scans, but not in the console',
+      : `It works for S3${writeOnly === true ? '' : ', variants and scans'}, but not in the console`,
     prefix !== undefined && `It may use only the objects whose keys begin with ${JSON.stringify(prefix)}`,
+    writeOnly === true && 'It may only upload',
     noDelete === true && 'It may not delete, overwrite or change objects',
     expiresAtMs !== undefined && `It expires at ${formatTime(expiresAtMs)}`,
   ].filter((line) => line !== false)

@@ -71,6 +71,7 @@ export function refusalOf(key: LimitedKey, use: KeyUse | undefined, subject: str
   const { user, prefix, write, noDelete, expiresAtMs = 0 } = key
   if (hasKeyExpired(key, Date.now())) return `The key ${user} expired at ${formatTime(expiresAtMs)}`
   if (use === undefined) return `The key ${user} has limits, and this request needs a key without limits`
+  if (key.writeOnly === true && use !== 'create' && use !== 'visit') return `The key ${user} may only upload`
   const changes = use === 'change' || use === 'change each'
   if ((changes || use === 'create') && !write) return `The key ${user} is read-only`
   if (changes && noDelete) return `The key ${user} may not delete or change objects. ${noDeleteAdvice}`

@@ -30,7 +30,7 @@ import { senderOf } from '../auth/client-actor.js'
 import { allowedBucket, type Call } from './call.js'
 import { checkWriteHeaders, refuseUnusedConditions } from './check-headers.js'
 import { createBucket } from './operations/buckets.js'
-import { checkVersionId, refuseDeferredDelete } from './operations/conditions.js'
+import { checkVersionId, refuseOtherUses } from './operations/conditions.js'
 import { copySourceHeader } from './operations/copy-object.js'
 import { getObject } from './operations/get-object.js'
 import { bodyOfPending, type PendingResponse } from './keep-alive.js'
@@ -182,7 +182,7 @@ async function perform(
     const cors = right === 'write' ? core.snapshot().buckets.get(target.bucket)?.cors : undefined
     refuseForeignPage(cors ?? [], request)
     checkWriteHeaders(call)
-    if (call.use === 'create') refuseDeferredDelete(call)
+    if (call.use === 'create') refuseOtherUses(call)
     // For objects, the core checks this just before it writes.
     if (right !== 'write') await requireWaiting(request.requester)
   }

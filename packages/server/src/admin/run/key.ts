@@ -29,6 +29,7 @@ const nameSchema = z.object({ name: z.string(), ...editShape })
 const createSchema = nameSchema.extend({
   bucket: z.preprocess((given) => [given ?? []].flat(), z.array(z.string().min(1, 'needs a value'))),
   readOnly: z.boolean(),
+  writeOnly: z.boolean().default(false),
   admin: z.boolean(),
   prefix: z.string().transform(prefixOfFolder).optional(),
   delete: z.boolean().default(true),
@@ -38,10 +39,16 @@ const createSchema = nameSchema.extend({
 
 export async function runKeyCreate(given: unknown, signal: AbortSignal): Promise<void> {
   const { name: accessKey, bucket: buckets, expires, ...args } = parseArguments(createSchema, given)
-  const { readOnly, admin, prefix, metrics } = args
+  const { readOnly, writeOnly, admin, prefix, metrics } = args
   if (buckets.length === 0 && !admin && !metrics)
     throw usageError('A key needs --bucket NAME, --admin, or both. For Prometheus, use --metrics.')
-  const limits = { prefix, noDelete: !args.delete, metrics, expiresAtMs: expires && Date.now() + expires }
+  const limits = {
+    prefix,
+    writeOnly,
+    noDelete: !args.delete,
+    metrics,
+    expiresAtMs: expires && Date.now() + expires,
+  }
   const secretKey = generateToken()
   const request = { accessKey, secretKey, buckets, readOnly, admin, ...limits }
   const options = { dryRun: args.dryRun, signal, actor: processActor('command') }

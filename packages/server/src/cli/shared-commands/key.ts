@@ -33,11 +33,12 @@ const createCommand: SharedCommand = {
       default: true,
       describe: 'With --no-delete, the key can add objects, but not delete, overwrite or change them',
     },
+    'write-only': { type: 'boolean', default: false, describe: 'Allow the key only to upload' },
     expires: { type: 'string', describe: 'How long the key is valid, such as 90d or 12h' },
     metrics: { type: 'boolean', default: false, describe: 'Allow the key only to read /-/metrics' },
     ...askingEditOptions,
   },
-  optionGroups: { Limits: ['prefix', 'delete', 'expires', 'metrics'] },
+  optionGroups: { Limits: ['prefix', 'delete', 'write-only', 'expires', 'metrics'] },
   examples: [
     ['$0 key create app --bucket photos', 'Create a key for an application'],
     [

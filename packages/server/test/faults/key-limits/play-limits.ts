@@ -17,6 +17,7 @@ const kinds = {
   prefix: '--bucket=photos --prefix=own/',
   'prefix-reader': '--bucket=photos --prefix=own/ --read-only',
   'no-delete': '--bucket=photos --no-delete',
+  'write-only': '--bucket=photos --prefix=own/ --write-only',
   expiring: '--bucket=photos --expires=90d',
   'all-limits': '--bucket=photos --prefix=own/ --no-delete --expires=90d',
   expired: '--bucket=photos --expires=5s',
@@ -29,13 +30,16 @@ export type Keys = Record<Kind, Credentials>
 /** A key that begins like the prefix, but lacks its slash, is outside. */
 const foreignFolders = ['own2/', 'own', 'other/own/', 'Own/']
 
-const isLimited = (kind: Kind) => /--(?:prefix|no-delete|expires|metrics)/.test(kinds[kind])
+const isLimited = (kind: Kind) => /--(?:prefix|no-delete|write-only|expires|metrics)/.test(kinds[kind])
 
-function isAllowed(kind: Kind, need: Need, folder: string): boolean {
+function isAllowed(kind: Kind, { need, variant = '' }: Operation, folder: string): boolean {
   const has = (option: string) => kinds[kind].includes(option)
   const sees = has('--bucket=photos')
   const reaches = sees && (!has('--prefix') || folder === 'own/')
   const writes = !has('--read-only')
+  const isUpload =
+    need === 'create' ? !variant.includes('copy') : ['overwrite', 'onto a new object'].includes(variant)
+  if (has('--write-only') && ['read', 'create', 'change'].includes(need)) return reaches && isUpload
   const verdicts: Record<Need, boolean> = {
     'any key': true,
     visit: sees,
@@ -132,10 +136,10 @@ export async function findDifferences(
 
   const shared = new Map<string, Promise<Subject>>()
   async function attempt({ operation, kind, folder }: (typeof cases)[number]): Promise<string[]> {
-    const { route, variant = '', need, allowed = [] } = operation
+    const { route, variant = '', allowed = [] } = operation
     const method = route.split(' ')[1]!
     const isRead = method === 'GET' || method === 'HEAD' || route.startsWith('console')
-    const expected = isAllowed(kind, need, folder)
+    const expected = isAllowed(kind, operation, folder)
     // Requests that must change nothing share their objects.
     const sharedKey = `${route} ${variant} ${folder}`
     if (!shared.has(sharedKey)) shared.set(sharedKey, prepare(operation, folder, owner))

@@ -12,6 +12,9 @@ import { ApiError } from '../../common/api-error.js'
 import type { RequestHeaders } from '../../common/messages.js'
 import { type Call, limitsOf } from '../call.js'
 
+const readingHeaders = ['x-amz-copy-source', 'if-match', 'x-backpack-if-match']
+const absenceHeaders = ['if-none-match', 'x-backpack-if-none-match']
+
 function etagsIn(header: string | undefined): string[] | undefined {
   return header?.split(',').map(quoteEtag)
 }
@@ -31,11 +34,19 @@ export function writeConditionsOf(call: Call): WriteConditions & InternalOptions
   return ifNoneMatch === '*' ? { ifNoneMatch } : { ifNoneMatch: '*', overwriteRefusal }
 }
 
-/** An expiry deletes the object later, so it needs the right to delete. Throws AccessDenied. */
-export function refuseDeferredDelete(call: Call): void {
+/** Throws AccessDenied for the headers with which an upload would delete or read something. An expiry deletes the object later. */
+export function refuseOtherUses(call: Call): void {
   const key = limitsOf(call)
-  if (key?.noDelete !== true) return
+  if (key === undefined || (!key.noDelete && key.writeOnly !== true)) return
   const { headers } = call.request
+  const reads =
+    readingHeaders.some((name) => headers.has(name)) ||
+    absenceHeaders.some((name) => (headers.get(name) ?? '*') !== '*')
+  if (key.writeOnly === true && reads)
+    throw new ApiError(
+      'AccessDenied',
+      `The key ${key.user} may only upload, so it may not copy or compare objects`,
+    )
   if (headers.has('x-backpack-expires-at') || (headers.get('x-backpack-expire-after') ?? 'never') !== 'never')
     throw new ApiError(
       'AccessDenied',
