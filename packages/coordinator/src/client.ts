@@ -1,4 +1,6 @@
 export { ClusterError } from '@backpack/protocol'
+export type { FolderUsage, Usage } from '@backpack/console/folder-usage'
+export { folderUsage, type FolderUsageOptions } from './client/folder-usage.js'
 export {
   type Fetched,
   GatewayClient,

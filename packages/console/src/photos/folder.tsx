@@ -18,6 +18,7 @@ import { Trash } from './trash.js'
 import { DropTarget } from './drop-target.js'
 import { FolderActions } from './folder-actions.js'
 import { FolderQuery, orders, wholeFolderMax } from './folder-query.js'
+import { showFolderSizes } from './folder-sizes.js'
 import { askToGenerate } from './generate-dialog.js'
 import { Grid } from './grid.js'
 import { Listing } from './listing.js'
@@ -134,6 +135,7 @@ function Contents({ bucket, route }: Props): VNode {
         <Arrangement route={route} />
         {isLatest && <Button label="Refresh" onClick={reload} />}
         {!isLatest && maySearch && <Link to={latest} label="Latest uploads" kind="button" />}
+        {!isLatest && <Button label="Sizes" onClick={() => showFolderSizes(name, folder)} />}
         {!isLatest && mayWrite && <FolderActions bucket={name} folder={folder} />}
       </div>
       {isMoving && (

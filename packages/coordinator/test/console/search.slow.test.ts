@@ -273,3 +273,17 @@ test('the focus follows the keys that jump, and the wheel', async () => {
   await expect.poll(focused).toBeGreaterThan(1_100)
   await expectArrowsToWork()
 })
+
+test('Sizes lists the subfolders, the largest first', async () => {
+  const { page, open, ask, signIn, press } = await openConsole(admin)
+  for (const [path, size] of Object.entries({ 'u/1/a': 10, 'u/2/a': 300, 'u/2/b/c': 400, 'v/a': 999 }))
+    await ask('PUT', `/photos/${path}`, { body: 'x'.repeat(size) })
+  await open('#bucket=photos&folder=u/')
+  await signIn()
+  await press('Sizes')
+  const rows = page.getByRole('dialog').getByRole('cell')
+  await expect
+    .poll(() => rows.allTextContents(), { timeout: 20_000 })
+    .toEqual(['2/', '2', '700 B', '1/', '1', '10 B'])
+  await keepPictures(page, 'sizes')
+})

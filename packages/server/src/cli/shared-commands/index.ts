@@ -10,6 +10,7 @@ import {
 import { aclCommand } from './acl.js'
 import { auditCommand } from './audit.js'
 import { bucketCommands } from './bucket.js'
+import { duCommand } from './du.js'
 import { generateCommand } from './generate.js'
 import { keyCommands } from './key.js'
 import { repairCommand } from './repair.js'
@@ -27,6 +28,7 @@ export const commonCommands: readonly (SharedCommand | SharedGroup)[] = [
   bucketCommands,
   keyCommands,
   aclCommand,
+  duCommand,
   trashCommands,
   rewindCommand,
   generateCommand,
