@@ -11,7 +11,7 @@ export type ProgramName =
   | 'openssl'
   | 'wrk'
   | 'vmtouch'
-  | 'vipsthumbnail'
+  | 'imgproxy'
   | 'seaweedfs'
   | 'garage'
   | 'minio'

@@ -79,7 +79,8 @@ export const catalogue = {
     elsewhere: 'root on Linux, with iproute2, nftables and util-linux',
   },
   ffmpeg: { commands: ['ffmpeg', 'ffprobe'], debian: () => ['ffmpeg'] },
-  vipsthumbnail: { commands: ['vipsthumbnail'], debian: () => ['libvips-tools'] },
+  // Neither Debian nor conda-forge has it.
+  imgproxy: { commands: ['imgproxy'], debian: () => [], elsewhere: 'imgproxy 4 on PATH' },
   promtool: { commands: ['promtool'], debian: () => ['prometheus'] },
   rails: {
     commands: ['ruby'],

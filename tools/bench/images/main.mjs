@@ -1,5 +1,5 @@
 // `npm run bench:images`: first variants of a 12-megapixel photo against ipx and nginx's image_filter, and stored variants against
-// objects with the same bytes. phone-rows.mjs compares with vipsthumbnail.
+// objects with the same bytes. phone-rows.mjs compares with imgproxy.
 import { writeFileSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
 import { join, resolve } from 'node:path'
@@ -13,7 +13,16 @@ import { startProfile } from '../store/measure/profile.mjs'
 import { measureLoad } from '../store/measure/run-load.mjs'
 import { compare, cpu, speed } from '../store/report/row.mjs'
 import { measurePhones, phoneRows } from './phone-rows.mjs'
-import { fetchBytes, jpegQuality, sharp, startOthers, startOwn, upload, webpQuality } from './system.mjs'
+import {
+  fetchBytes,
+  jpegQuality,
+  sharp,
+  startImgproxy,
+  startOthers,
+  startOwn,
+  upload,
+  webpQuality,
+} from './system.mjs'
 /** @import { Line, Session } from '../types.js' */
 /** @import { Ours, Peer } from './system.mjs' */
 
@@ -40,14 +49,14 @@ const needsOthers = (/** @type {string[]} */ only) => only.some((key) => key in 
 
 const usage = `Usage: npm run bench:images -- [options]
   --only ROWS       of ${Object.keys(allRows).join(', ')} (all)
-  --photos DIR      HEIC and JPEG files of phones, for the rows heic-* and jpeg-* (a synthetic JPEG)
+  --photos DIR      HEIC, JPEG, PNG and WebP files, for the rows against imgproxy (a synthetic JPEG)
   --runs N          rounds; a figure is the median over them (5)
   --seconds N       length of one run for stored variants (2)`
 
 const footnote = `ours: all daemons, with the image workers. The cluster has one shard of two stores. ipx and nginx read a file, make a
 picture of the same size, format and quality, and keep nothing. A stored variant is compared with an object of the same bytes at the S3
 port, with ${connections} requests at once. Medians over the runs, after warming; CPU by /proc.
-vipsthumbnail starts once for each width. In its rows, the ratio is its time divided by ours, and each round uploads a new key.`
+imgproxy comes from PATH, and reads a file too. In its rows, the ratio is its time divided by ours, and each round uploads a new key.`
 
 /** @param {Context} context @param {{ key: string, width: number, format: 'webp' | 'jpeg' }} row */
 async function measureFirst(
@@ -184,21 +193,37 @@ await runBench({
   footnote,
   programs: ({ only }) => [
     ...(needsOthers(only) ? /** @type {const} */ (['redis', 'zookeeper', 'nginx', 'wrk', 'ipx']) : []),
-    ...(only.some((key) => key in phoneRows) ? /** @type {const} */ (['vipsthumbnail']) : []),
+    ...(only.some((key) => key in phoneRows) ? /** @type {const} */ (['imgproxy']) : []),
   ],
-  async startSystem(session, scope, { only }) {
+  async startSystem(session, scope, { only, photos }) {
     const own = await startOwn(session, scope)
-    return { own, others: needsOthers(only) ? await startOthers(session, scope, own.files) : undefined }
+    const imgproxy = only.some((key) => key in phoneRows)
+      ? await startImgproxy(photos ?? own.files, scope)
+      : undefined
+    return {
+      own,
+      imgproxy,
+      others: needsOthers(only) ? await startOthers(session, scope, own.files) : undefined,
+    }
   },
   async measure(context) {
     const lines = []
-    const { own, others } = context.system
+    const { own, imgproxy, others } = context.system
     for (const key of context.only) {
       const row = phoneRows[key]
       const measured =
         row === undefined
           ? required(rows[key])({ ...context, system: { ...own, ...required(others) } })
-          : measurePhones({ ...context, server: own.start, photos: context.photos ?? own.files }, key, row)
+          : measurePhones(
+              {
+                ...context,
+                server: own.start,
+                imgproxy: required(imgproxy),
+                photos: context.photos ?? own.files,
+              },
+              key,
+              row,
+            )
       lines.push(...(await measured))
     }
     return { lines }

@@ -93,6 +93,21 @@ function startIpx(files, scope) {
   })
 }
 
+/** @param {string} photos @param {Scope} scope @returns {Promise<Peer>} */
+export async function startImgproxy(photos, scope) {
+  const port = await freePort()
+  // Loading sharp sets VIPSHOME, which would hide the modules of imgproxy's libvips.
+  const env = {
+    IMGPROXY_BIND: `127.0.0.1:${port}`,
+    IMGPROXY_LOCAL_FILESYSTEM_ROOT: photos,
+    IMGPROXY_LOG_LEVEL: 'warn',
+    VIPSHOME: undefined,
+  }
+  return scope.use(
+    untilListening(startServer('imgproxy', [], { env }), { port, label: 'imgproxy', path: 'health' }),
+  )
+}
+
 /** One shard of two stores, a coordinator with the combined port, and an image server. @param {string} work @param {Scope} scope */
 async function startCluster(work, scope) {
   const base = await startBase({ work, shards: { 1: [1, 2] } }, scope)

@@ -30,6 +30,8 @@ const imageTypes = {
   ...Object.fromEntries(rasterTypes.map((name) => [`image/${name}`, name.toUpperCase()])),
   'image/x-icon': 'ICO',
   'image/svg+xml': 'SVG',
+  'video/mp4': 'MP4',
+  'video/quicktime': 'QuickTime',
 }
 
 export function BucketSettings({ bucket }: { bucket: BucketView }): VNode {

@@ -100,6 +100,8 @@ function VariantFields({ bucket }: { bucket: BucketView }): VNode {
     widths = [],
     qualities = [],
     ratios = [],
+    crops = [],
+    posters,
     prefixes = [],
   } = bucket.publicVariants ?? {}
   return (
@@ -108,7 +110,14 @@ function VariantFields({ bucket }: { bucket: BucketView }): VNode {
         <Field label="Widths" name="widths" defaultValue={widths.join(', ')} hint="Such as 400, 800" />
         <Field label="Qualities" name="qualities" defaultValue={qualities.join(', ')} hint="Such as 75" />
         <Field label="Aspect ratios" name="ratios" defaultValue={ratios.join(', ')} hint="Such as 16:9" />
+        <Field label="Crops" name="crops" defaultValue={crops.join(', ')} hint="Such as faces" />
       </div>
+      <Choices
+        label="Videos"
+        name="posters"
+        chosen={posters ? ['on'] : []}
+        options={{ on: 'Publish their posters too' }}
+      />
       <Field
         label="Other variants"
         name="variants"
@@ -132,12 +141,25 @@ function requestOf({ requiredMark = '' }: BucketView, mode: Mode, form: FormData
   if (mode === 'acls' || mode === 'kept') return ['object-acls', { keepPublic: mode === 'kept', prefix }]
   if (mode === 'signed') return ['variants', { off: false, signedOnly: true }]
   if (mode !== 'variants') return ['allow', { objects: mode === 'all' ? ['*'] : listIn(form, 'objects') }]
-  const lists = ['widths', 'qualities', 'ratios'].map((name) => [name, listIn(form, name, /[\s,]/)] as const)
+  const lists = ['widths', 'qualities', 'ratios', 'crops'].map(
+    (name) => [name, listIn(form, name, /[\s,]/)] as const,
+  )
   // Only an edit of the field is sent, so that an outdated page cannot remove the watermark.
   const typed = textIn(form, 'mark')
   const mark = typed === requiredMark ? undefined : typed || false
   const variants = listIn(form, 'variants')
-  return ['variants', { ...Object.fromEntries(lists), variants, prefix, mark, off: false, signedOnly: false }]
+  return [
+    'variants',
+    {
+      ...Object.fromEntries(lists),
+      variants,
+      posters: form.has('posters'),
+      prefix,
+      mark,
+      off: false,
+      signedOnly: false,
+    },
+  ]
 }
 
 async function save(bucket: BucketView, mode: Mode, form: FormData): Promise<Report> {

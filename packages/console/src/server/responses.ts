@@ -45,6 +45,8 @@ export interface BucketView {
         readonly widths: readonly number[]
         readonly qualities: readonly number[]
         readonly ratios: readonly string[]
+        readonly crops?: readonly string[] | undefined
+        readonly posters?: true | undefined
         readonly prefixes: readonly string[]
       }
     | undefined

@@ -18,7 +18,7 @@ export const imageLimits = {
   shortWaitMs: 20_000,
   /** The time limit for one image, and for each 40 megapixels of a larger HEIC. The process is then killed, and the request fails with 503. If the image was the cause, further requests fail with 422. */
   workMs: 20_000,
-  /** The memory limit of an image process, checked every 10 ms. The process is then killed, and the request fails with 422. Default: 1 GiB, or the usable memory if that is less. */
+  /** The memory limit of an image process, checked every 10 ms when it is near. The process is then killed, and the request fails with 422. Default: 1 GiB, or the usable memory if that is less. */
   memoryBytesMax: 1024 ** 3,
   /** An image process exits after being idle for this long. */
   idleMs: 60_000,

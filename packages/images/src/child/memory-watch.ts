@@ -7,7 +7,10 @@ import { once } from 'node:events'
 import { Worker as Thread } from 'node:worker_threads'
 import { originalsDescriptor } from '../pool/original-memory.js'
 
-const checkEveryMs = 10
+const checkMsMin = 10
+const checkMsMax = 100
+/** No process fills memory faster. So the checks are rare while the limit is far. */
+const growthBytesPerMs = 4 * 1024 ** 2
 
 /**
  * The parent must tell this death from a crash, because a crash is worth retrying and an oversized image is not. Only the main thread
@@ -21,7 +24,8 @@ const program = `
 const { limitKiB, parent } = require('node:worker_threads').workerData
 for (;;) {
   const limit = Atomics.load(limitKiB, 0)
-  if (limit > 0 && process.memoryUsage.rss() > limit * 1024) {
+  const spareBytes = limit > 0 ? limit * 1024 - process.memoryUsage.rss() : 0
+  if (spareBytes < 0) {
     try {
       require('node:fs').writeSync(${originalsDescriptor}, '!')
     } finally {
@@ -29,7 +33,8 @@ for (;;) {
     }
   }
   if (process.ppid !== parent) process.kill(process.pid, 'SIGKILL')
-  Atomics.wait(limitKiB, 0, limit, limit > 0 ? ${checkEveryMs} : Infinity)
+  const waitMs = Math.min(Math.max(spareBytes / ${growthBytesPerMs}, ${checkMsMin}), ${checkMsMax})
+  Atomics.wait(limitKiB, 0, limit, limit > 0 ? waitMs : Infinity)
 }`
 
 /** Returns the function that sets the limit in bytes. 0 pauses the watch. */

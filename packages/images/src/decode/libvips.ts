@@ -69,8 +69,10 @@ export async function openWithLibvips(original: Buffer, limits: Limits): Promise
         limitInputChannels: channelsMax,
         limitInputPixels: limits.originalPixelsMax,
       })
-      // libwebp reduces by averaging, which turns fine patterns into stripes.
-      if (metadata.format === 'webp') image.resize({ fastShrinkOnLoad: false })
+      // libwebp reduces by averaging, which is fast, but turns fine patterns into stripes. So the last halving is left to libvips.
+      const isAveraged =
+        metadata.format === 'webp' && !animated && stated === undefined && request.scale < 0.5
+      if (metadata.format === 'webp' && !isAveraged) image.resize({ fastShrinkOnLoad: false })
       if (isFloat && metadata.icc !== undefined) {
         const tiff = await asIntegers(reduce(image, header, request), metadata.icc, header)
         return (await openWithLibvips(tiff, limits)).decode({ ...request, scale: 1 })
@@ -81,6 +83,16 @@ export async function openWithLibvips(original: Buffer, limits: Limits): Promise
       // Without this, sharp also leaves 16-bit images that have a profile in Display P3.
       if (convertsLast || (usesProfile && metadata.space === 'rgb16'))
         image.withIccProfile('srgb', { attach: false })
+      if (isAveraged) {
+        const [width, height] = [header.width, header.height].map((side) =>
+          Math.ceil(2 * request.scale * side),
+        )
+        const { data, info } = await image
+          .resize({ width, height, fit: 'fill' })
+          .raw()
+          .toBuffer({ resolveWithObject: true })
+        return fromPixels(data, info)
+      }
       if (extra !== undefined) image = await dropExtraChannels(image, extra)
       if (isHeif && hasAlpha && isPremultiplied(file)) image = await unpremultiply(image)
       const space = unlessSrgb(stated)

@@ -170,7 +170,7 @@ test.for([
     const { env, kills } = limitedGroup(skip)
     const photo = Buffer.concat([await jpegOf(400, 300)], mebibytes * 1024 ** 2)
     const { unlimited, ...site } = await prepare([photo])
-    const video = { body: Buffer.alloc(2 * photo.length), headers: { 'content-type': 'video/webm' } }
+    const video = { body: Buffer.alloc(2 * photo.length), headers: { 'content-type': 'video/mp4' } }
     await fetch(`${unlimited.url}/photos/1.jpg`, { method: 'PUT', ...video })
     await unlimited.stop()
     const server = await new TestServer({ ...site, env }).start('--workers', workers)

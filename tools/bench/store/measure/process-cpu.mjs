@@ -30,11 +30,6 @@ export function readCpuWithEndedUs(rootPids) {
   return sum(paths.map((path) => statTicks(path) + statTicks(path, endedChildrenField))) * usPerTick
 }
 
-/** The CPU time of the children of this process that have ended, in µs. */
-export function readEndedChildrenUs() {
-  return statTicks('/proc/self/stat', endedChildrenField) * usPerTick
-}
-
 /** The CPU time of these process trees in µs, by program. @param {number[]} rootPids */
 export function readCpuByProgram(rootPids) {
   /** @type {Record<string, number>} */

@@ -199,7 +199,7 @@ export class VariantMaker {
     const limits = this.#limits
     const { name, version, sizeBytes, contentType } = original.photo
     if (sizeBytes > limits.originalBytesMax) {
-      throw contentType.startsWith('image/') || videoTypes.includes(contentType)
+      throw contentType.startsWith('image/')
         ? new ClusterError(
             'IMAGE_TOO_LARGE',
             `The original has ${sizeBytes} bytes, but the limit is ${limits.originalBytesMax}`,
@@ -218,17 +218,20 @@ export class VariantMaker {
         })
     })
     return making.catch((error: unknown) => {
-      // More memory would not help such a video.
-      const isUnreadVideo =
-        detailOf(error, 'isUnread') === true &&
-        contentType.startsWith('video/') &&
-        !videoTypes.includes(contentType)
+      // The original may then stand in for its poster.
+      const isUnreadVideo = detailOf(error, 'isUnread') === true && contentType.startsWith('video/')
       throw isUnreadVideo ? notAnImage(contentType) : error
     })
   }
 }
 
 function notAnImage(contentType: string): ClusterError {
+  if (videoTypes.includes(contentType))
+    return new ClusterError(
+      'IMAGE_UNSUPPORTED',
+      'This video is too large for a poster: raise limits.originalBytesMax, or the memory of the server',
+      { quotesNothing: true },
+    )
   return new ClusterError('IMAGE_UNSUPPORTED', `The content type is ${contentType}, which is not an image`)
 }
 
