@@ -98,7 +98,6 @@ function bitmapOf(layout: Layout, isIcon: boolean): Bitmap {
       toRGBA: true,
       maxResolutionInMP: Number.POSITIVE_INFINITY,
     })
-    for (const [channel, mask] of masks.entries()) stretch(data, channel, mask)
     // Many programs declare an alpha channel and leave it at zero.
     if (masks[3] === 0 || isInvisible(data)) setAlpha(data, isIcon ? iconMaskOf(layout) : () => false)
     if (!hasAlpha) dropAlpha(data)
@@ -117,22 +116,8 @@ function standardFileOf({ width, height, bits, compression, masks, palette, pixe
   header.writeInt32LE(height, 22)
   header.writeUInt16LE(bits, 28)
   header.writeUInt32LE(compression, 30)
-  for (const [index, mask] of masks.entries()) header.writeUInt32LE(highestByteOf(mask), 54 + 4 * index)
+  for (const [index, mask] of masks.entries()) header.writeUInt32LE(mask, 54 + 4 * index)
   return Buffer.concat([header, palette, pixels])
-}
-
-/** bmp-ts misreads a wider sample that includes the sign bit. */
-function highestByteOf(mask: number): number {
-  const dropped = 2 ** Math.max(0, 24 - Math.clz32(mask))
-  return mask - (mask % dropped)
-}
-
-/** bmp-ts pads a short sample with zeros, so that white would be 248. */
-function stretch(rgba: Buffer, channel: number, mask: number): void {
-  const bits = highestByteOf(mask).toString(2).replaceAll('0', '').length
-  if (bits === 0 || bits >= 8) return
-  const factor = 255 / (256 - 2 ** (8 - bits))
-  for (let at = channel; at < rgba.length; at += 4) rgba[at] = Math.round((rgba[at] as number) * factor)
 }
 
 function isInvisible(rgba: Buffer): boolean {
