@@ -107,10 +107,7 @@ export class LossTally {
     const returnedTo =
       unfetched === 'kept'
         ? versions.length
-        : versions.findLastIndex(
-            (version) =>
-              hasSameContent(version, versions[0]) || (moved !== undefined && hasSameContent(version, moved)),
-          )
+        : versions.findLastIndex((version) => hasSameContent(version, versions[0]))
     let nextSecond = secondOf(this.#sinceMs)
     if (unfetched !== undefined) {
       this.#changedSinceStart++
@@ -121,7 +118,8 @@ export class LossTally {
     for (const [at, version] of [...versions.entries()].reverse()) {
       if (version.isDeletion) continue
       const replacedAtMs = versions[at - 1]?.writtenAtMs
-      const isLost = at > returnedTo && restorable.has(version.version)
+      const hasMoved = moved !== undefined && hasSameContent(version, moved)
+      const isLost = at > returnedTo && !hasMoved && restorable.has(version.version)
       if (isLost && version.version === earlier?.version) this.#lostSinceStart++
       // An object counts once in each second, with the version that it had first.
       const from = Math.max(nextSecond, secondOf(version.writtenAtMs))

@@ -79,6 +79,17 @@ test('the same content, a rewind, lost trash, and one name that is written often
   expect(judge(600, [1, () => often])).not.toHaveProperty('lost')
 })
 
+test('a move excuses only the content that has moved, and not what took its name later', () => {
+  const lostOf = (...later: Change[]) => {
+    const tally = new LossTally({ sinceMs, nowMs })
+    const history = historyOf([old, [hourMs, ''], ...later])
+    for (let at = 0; at < 600; at++) tally.add(history, undefined, history.earlier)
+    return tally.judge(0).loss?.lost
+  }
+  expect(lostOf([2 * hourMs, 'new photo'])).toBeUndefined()
+  expect(lostOf([2 * hourMs, 'new photo'], [3 * hourMs, 'ransom'])).toBe(600)
+})
+
 test('a sample errs towards the alarm, unless it has few names from the time of the loss', () => {
   const hasLoss = (unchanged: number, sampledLosses: number) => {
     const tally = new LossTally({ sinceMs, nowMs }, 10)
