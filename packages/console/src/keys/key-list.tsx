@@ -7,7 +7,7 @@ import { Badge, Button, Empty, Failure, focusHeading, Heading } from '../compone
 import { notify } from '../components/notices.js'
 import { formatName, formatTime } from '../format.js'
 import { useEvent, useLoad } from '../hooks.js'
-import { getJson, setCredentials, signedInKey } from '../server/requests.js'
+import { getJson, serverTimeMs, setCredentials, signedInKey } from '../server/requests.js'
 import type { BucketView, CreatedKey, Key } from '../server/responses.js'
 import { currentSession, refreshSession, requireUnchangedHost } from '../session.js'
 import { SetupCodeField } from './setup-code-field.js'
@@ -177,7 +177,7 @@ function askToRevoke(accessKey: string, onRevoked: () => void): void {
 type Limits = NonNullable<Key['limits']>
 
 function hasExpired({ expiresAtMs = Number.POSITIVE_INFINITY }: Limits): boolean {
-  return expiresAtMs <= Date.now()
+  return expiresAtMs <= serverTimeMs()
 }
 
 function describeLimits(limits: Limits): string {

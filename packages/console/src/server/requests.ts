@@ -52,7 +52,7 @@ let clockOffsetMs = 0
 /** What the user has entered in a SetupCodeField. */
 export const setupCode = { value: '' }
 
-function serverTimeMs(): number {
+export function serverTimeMs(): number {
   return Date.now() + clockOffsetMs
 }
 
@@ -76,10 +76,11 @@ export function linkTo(path: string, query: Query, seconds: number, method = 'GE
 /** Rejects with a RequestError unless the status is 2xx. */
 export async function send(method: string, path: string, sent: Sent = {}): Promise<XMLHttpRequest> {
   let response = await exchange(method, path, sent)
-  if (response.status === 403 && errorOf(response).code === 'RequestTimeTooSkewed') {
-    clockOffsetMs = Date.parse(response.getResponseHeader('date') ?? '') - Date.now() || 0
-    response = await exchange(method, path, sent)
-  }
+  const isSkewed = response.status === 403 && errorOf(response).code === 'RequestTimeTooSkewed'
+  // The server tolerates 15 minutes, but a short link would have expired. No cache has the routes of the console.
+  if (isSkewed || path.startsWith(location.pathname))
+    clockOffsetMs = Date.parse(response.getResponseHeader('date') ?? '') - Date.now() || clockOffsetMs
+  if (isSkewed) response = await exchange(method, path, sent)
   if (response.status >= 200 && response.status <= 299) return response
   const error = errorOf(response)
   throw error.isLost && ['PUT', 'DELETE'].includes(method)

@@ -1,7 +1,8 @@
 // @module-tag chromium
 // A change reaches the server, and its response does not reach the page.
+import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
-import { answerNotice, keepPictures, loseResponses, openConsole } from './console-page.js'
+import { admin, answerNotice, keepPictures, loseResponses, openConsole } from './console-page.js'
 
 async function withFolder(count: number) {
   const opened = await openConsole()
@@ -75,4 +76,25 @@ test('an upload recognises the file that it has stored, and no other one of that
   await page.locator('input[type=file]').first().setInputFiles(files)
   expect(await page.getByText(/^Uploaded/).textContent()).toBe('Uploaded 1 of 2 files')
   await page.getByText('theirs: It exists already.').waitFor()
+})
+
+test('a browser whose clock is five minutes slow recognises its upload, and downloads', async () => {
+  const { page, ask, open, signIn, press } = await openConsole(admin)
+  await page.clock.setSystemTime(Date.now() - 300_000)
+  await open('#bucket=photos')
+  await signIn()
+  await page.route(/\/photos\/mine$/, async (route) => {
+    if (route.request().method() !== 'PUT') return route.continue()
+    await ask('PUT', '/photos/mine', { body: 'meow' })
+    await route.abort('connectionreset')
+  })
+  const file = { name: 'mine', mimeType: 'text/plain', buffer: Buffer.from('meow') }
+  const compared = page.waitForResponse(/\/photos\/mine\?/)
+  await page.locator('input[type=file]').first().setInputFiles(file)
+  expect((await compared).status()).toBe(200)
+  await page.getByText('Uploaded 1 of 1 file').waitFor()
+  await page.getByLabel('Select mine').click()
+  const download = page.waitForEvent('download')
+  await press('Download')
+  expect(readFileSync(await (await download).path(), 'latin1')).toMatch(/^PK.*meow/s)
 })
