@@ -157,7 +157,11 @@ function ownerOf(place: Place, fields: Fields): Owner {
   const users = new Map<string, { token: string; rights: string }>()
   for (const [user, key] of limitedKeysIn(fields[isAdminList ? 'metrics_keys' : 'limitedKeys']) ?? []) {
     const rights = [
-      isAdminList ? 'metrics' : describeFlags(key.write ? aclFlags.write : 0),
+      isAdminList
+        ? 'metrics'
+        : key.writeOnly === true
+          ? 'write'
+          : describeFlags(key.write ? aclFlags.write : 0),
       ...describeKeyLimits(key),
     ]
     users.set(user, { token: key.token.reveal(), rights: rights.join(', ') })

@@ -82,3 +82,11 @@ test('a use between two changes of the configuration is recorded', async () => {
     Object.entries(await lastUses()).flatMap(([name, day]) => (day === null ? [] : name))
   await expect.poll(recorded, { timeout: 20_000 }).toEqual(names)
 })
+
+test('neither its creation nor the audit log says that a write-only key may read', async () => {
+  const { run } = await site()
+  expect((await run('key create camera --bucket photos --write-only')).stdout).toContain(
+    'Bucket photos: write\n',
+  )
+  expect((await run('audit')).stdout).toContain('key camera, bucket photos: write, write only')
+})

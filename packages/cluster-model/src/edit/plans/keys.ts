@@ -70,7 +70,7 @@ export function planCreateKey(model: BucketModel, request: CreateKeyRequest): Ed
         limitedKeys: [...storedKeysIn(limitedKeys), limited],
       }))
     }
-    done.push(`Bucket ${name}: ${describeFlags(flags)}`)
+    done.push(`Bucket ${name}: ${request.writeOnly === true ? 'write' : describeFlags(flags)}`)
   }
   if (request.metrics === true)
     lists.admin = { ...lists.admin, metrics_keys: [...storedKeysIn(lists.admin.metrics_keys), limited] }
