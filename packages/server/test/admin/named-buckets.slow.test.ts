@@ -99,7 +99,7 @@ test('public prefixes are added, shown and removed', async () => {
     'allow photos writer --prefix c/': "only for the user '*'",
     'allow photos * --prefix c*/d': 'no wildcard',
     'allow photos * --prefix c/ --write': 'can only be read',
-    'deny photos * --prefix a/b/': 'would stay public',
+    'deny photos * --prefix a/b/': `would stay public, as part of the wider grant "a/*"`,
     'deny photos * --prefix c/': 'not a public prefix',
   }
   for (const [words, reason] of Object.entries(mistakes)) expect((await run(words)).stderr).toContain(reason)

@@ -29,6 +29,7 @@ import {
   variantsSettings,
   variantsWarnings,
 } from '@backpack/coordinator/internal'
+import { shellWord } from '@backpack/system'
 import { randomUUID } from 'node:crypto'
 import { randomBytes } from 'node:crypto'
 import * as z from 'zod'
@@ -125,8 +126,12 @@ function withoutPrefixes(present: AnonymousAccess, prefixes: readonly string[]):
   const objects = present.objects.filter(isOutside)
   const advice = "`bucket show` lists what is public, and `bucket deny NAME '*'` ends all of it."
   for (const each of prefixes) {
-    if (matchesPattern(objects, each))
-      throw new CliError(`${JSON.stringify(each)} would stay public, as part of a wider grant.`, { advice })
+    const wider = objects.find((pattern) => matchesPattern([pattern], each))
+    if (wider !== undefined)
+      throw new CliError(
+        `${JSON.stringify(each)} would stay public, as part of the wider grant ${JSON.stringify(wider)}.`,
+        { advice: wider === '*' ? advice : `To end that grant, give --prefix ${shellWord(wider)}.` },
+      )
     if (![...present.objects, ...present.listings].some((pattern) => pattern.startsWith(each)))
       throw new CliError(`${JSON.stringify(each)} is not a public prefix.`, { advice })
   }
