@@ -33,13 +33,11 @@ function FolderSizes({ bucket, folder }: { bucket: string; folder: string }): VN
   const { value, error, reload } = useLoad((signal) => sumFolders(folder, listSizes(signal), setCounted))
   if (error !== undefined) return <Failure message={error} onRetry={reload} />
   if (value === undefined) return <p role="status">Counting: {countOf(counted, 'object')} so far</p>
-  const rows = value.folders
-    .slice(0, rowsMax)
-    .map(({ prefix, objects, sizeBytes }) => ({
-      Folder: formatName(prefix.slice(folder.length)),
-      Objects: formatNumber(objects),
-      Size: formatBytes(sizeBytes),
-    }))
+  const rows = value.folders.slice(0, rowsMax).map(({ prefix, objects, sizeBytes }) => ({
+    Folder: formatName(prefix.slice(folder.length)),
+    Objects: formatNumber(objects),
+    Size: formatBytes(sizeBytes),
+  }))
   return (
     <>
       <p role="status">
