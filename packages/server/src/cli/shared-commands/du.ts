@@ -2,7 +2,7 @@ import { jsonOption, type SharedCommand } from '@backpack/command-line'
 
 export const duCommand: SharedCommand = {
   usage: 'du <folder>',
-  describe: 'Show the objects and bytes of each subfolder, largest first',
+  describe: 'Show the size of each subfolder',
   positionals: { folder: { type: 'string', describe: 'BUCKET, or BUCKET/FOLDER/' } },
   options: jsonOption,
   examples: [
