@@ -60,7 +60,7 @@ export function checkPoster({ right, publicVariants }: Reading): void {
   if (right !== 'public variants' || publicVariants?.posters === true) return
   throw new ClusterError(
     'IMAGE_UNSUPPORTED',
-    'This is a video, and the bucket does not publish posters: sign the URL, or add --posters to "bucket variants"',
+    'This is a video, and the bucket does not publish posters: sign the URL, or allow posters in its public variants',
     { quotesNothing: true },
   )
 }

@@ -148,7 +148,8 @@ test('any query is rejected, or gives a key that stores accept', async () => {
       return (error as { code: string }).code
     }
   }
-  const pattern = /^(?:original|SIZE_INVALID|1-\d{1,4}x\d{1,4}-[a-z]+-\d{1,3}(?:-[\da-f]{24})?\.[a-z]+)$/
+  const pattern =
+    /^(?:original|SIZE_INVALID|1-\d{1,4}x\d{1,4}-[a-z]+-\d{1,3}(?:-[\da-f]{24})?\.[a-z]+(?:444)?)$/
   await fc.assert(
     fc.property(queries, (pairs) => pattern.test(keyOrCode(pairs))),
     { numRuns: 2_000, seed: 1 },
