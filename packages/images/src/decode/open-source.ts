@@ -41,7 +41,11 @@ const names: readonly (readonly [RegExp, string])[] = [
 ]
 
 /** Throws what a Decoder throws. */
-export async function openSource(original: Buffer, limits: Limits): Promise<Source> {
+export async function openSource(original: Buffer, limits: Limits): Promise<Source & AsyncDisposable> {
+  return { [Symbol.asyncDispose]: async () => undefined, ...(await openByType(original, limits)) }
+}
+
+async function openByType(original: Buffer, limits: Limits): Promise<Source> {
   if (mayBeSvg(original)) return (await svg())(original, limits)
   const type = await sniff(original)
   const load = decoders[type ?? '']

@@ -30,8 +30,8 @@ export interface PixelKeeper {
   reportDecoded(): void
 }
 
-/** An original of which only the header has been read. */
-export interface Source {
+/** An original of which only the header has been read. Only a video holds a file, which must be closed. */
+export interface Source extends Partial<AsyncDisposable> {
   readonly header: Header
   /** The blocks that may hold a copyright notice, the timing of an animation, and the bit depth. */
   readonly metadata: Pick<Metadata, 'exif' | 'xmp' | 'iptc' | 'delay' | 'loop' | 'bitsPerSample'>

@@ -92,7 +92,12 @@ export class Worker {
     this.#onExtension = undefined
     clearTimeout(this.#timer)
     if (outcome === 'delayed') return this.run({ ...job, photo: undefined })
-    if (outcome === 'out of memory') {
+    if (
+      outcome === 'out of memory' ||
+      ('details' in outcome && outcome.details?.['isOutOfMemory'] === true)
+    ) {
+      // If ffmpeg has lacked the memory, the process still runs.
+      this.stop()
       // Earlier images may have left 400 MiB in the process, so that one of 700 MiB exceeds a limit of 1 GiB through no fault of its own.
       // Only a new process that decodes nothing for other jobs proves that the image is too large. So there is at most one retry.
       if (this.#jobs > 0 || photo !== undefined) return this.run({ ...job, photo: undefined })

@@ -41,10 +41,9 @@ export async function markPixels(mark: Mark, picture: Box, limits: Limits): Prom
   const scale = mark.size * Math.min(picture.width / natural.width, picture.height / natural.height)
   const box = scaled(natural, scale)
   const level = levels.findLast((each) => sideOf(each) >= sideOf(box) * oversampling) ?? levels[0]
-  const image =
-    isReduced && sideOf(box) > sideOf(level)
-      ? await (await openSource(mark.image, limits)).decode({ animated: false, scale })
-      : imageOf(level)
+  await using source =
+    isReduced && sideOf(box) > sideOf(level) ? await openSource(mark.image, limits) : undefined
+  const image = (await source?.decode({ animated: false, scale })) ?? imageOf(level)
   const layer = await resized(image, box)
   const { data } = layer
   for (let at = channels - 1; at < data.length; at += channels)
@@ -53,7 +52,7 @@ export async function markPixels(mark: Mark, picture: Box, limits: Limits): Prom
 }
 
 async function decodeMark({ image, opacity }: Mark, limits: Limits): Promise<DecodedMark> {
-  const source = await openSource(image, limits)
+  await using source = await openSource(image, limits)
   const natural = source.header
   const isVector = natural.type === 'image/svg+xml'
   const fitting = Math.min(largestSideMax, Math.floor(Math.sqrt(limits.madePixelsMax))) / sideOf(natural)

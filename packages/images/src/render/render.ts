@@ -43,7 +43,7 @@ export async function render(
     }
   }
   const startedAtMs = performance.now()
-  const source = await openSource(original, limits)
+  await using source = await openSource(original, limits)
   const { header, metadata, timeFactor = 1 } = source
   if (output === 'header') return header
   const { duration } = header
@@ -88,7 +88,7 @@ export async function render(
   const kept = plan.frames.length || 1
   const framesMax = Math.floor((0.8 * kept * storedVariantBytesMax) / picture.data.length)
   if (picture.data.length > storedVariantBytesMax && framesMax > 1)
-    return render({ ...job, limits: { ...limits, framesMax } }, extendTime)
+    return await render({ ...job, limits: { ...limits, framesMax } }, extendTime)
   const all =
     header.isAnimated === true ? '*' : Math.max(header.frames, declaredFrames(original, header.type))
   return kept === all ? picture : { ...picture, frames: `${kept}/${all}` }

@@ -1,12 +1,16 @@
 // @module-tag ffmpeg
+import { codeOf } from '@backpack/protocol'
 import { execFileSync } from 'node:child_process'
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
+import { once } from 'node:events'
+import { createReadStream, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import sharp from 'sharp'
 import { afterAll, afterEach, expect, test, vi } from 'vitest'
+import { openSource } from '../../src/decode/open-source.js'
+import { Worker } from '../../src/pool/worker.js'
 import { picture } from '../fixtures/altered-pictures.js'
-import { colourAt, distance, renderPicture } from '../fixtures/render-picture.js'
+import { colourAt, distance, limits, renderPicture } from '../fixtures/render-picture.js'
 
 const cwd = mkdtempSync(join(tmpdir(), 'videos-'))
 afterAll(() => rmSync(cwd, { recursive: true }))
@@ -52,14 +56,56 @@ test('HDR is tone-mapped like a photo', async () => {
   expect(distance(await colourAt(poster, 0.2), [99, 99, 99])).toBeLessThan(4)
 })
 
-test('ffmpeg has the memory limit, and leaves no file', async () => {
-  const folder = mkdtempSync(join(cwd, 'temporary-'))
-  vi.stubEnv('TMPDIR', folder)
-  const limits = { memoryBytesMax: process.memoryUsage.rss() + 5e6 }
-  await expect(renderPicture(picture('film.mov'), {}, limits)).rejects.toMatchObject({
-    code: expect.stringMatching(/IMAGE_TOO_LARGE|IMAGE_FAILED/) as string,
+test.for([-1e6, 5e6])(
+  'ffmpeg with %i bytes to spare lacks memory, and leaves no file',
+  async (spareBytes) => {
+    const folder = mkdtempSync(join(cwd, 'temporary-'))
+    vi.stubEnv('TMPDIR', folder)
+    const memoryBytesMax = process.memoryUsage.rss() + spareBytes
+    await expect(renderPicture(picture('film.mov'), {}, { memoryBytesMax })).rejects.toMatchObject({
+      code: 'IMAGE_TOO_LARGE',
+      message: expect.stringContaining('bytes of memory') as string,
+      details: { isOutOfMemory: true },
+    })
+    expect(readdirSync(folder)).toEqual([])
+  },
+)
+
+test('ffprobe decodes no frame beyond the pixel limit', async () => {
+  const opening = openSource(picture('film.mov'), {
+    ...limits,
+    memoryBytesMax: 2 ** 40,
+    originalPixelsMax: 999,
   })
-  expect(readdirSync(folder)).toEqual([])
+  await expect(opening).rejects.toThrow('more than 999 pixels')
+})
+
+test('a temporary folder that takes no file is named as the cause', async () => {
+  vi.stubEnv('TMPDIR', join(cwd, 'missing'))
+  await expect(renderPicture(picture('film.mov'))).rejects.toMatchObject({
+    code: 'IMAGE_FAILED',
+    message: expect.stringMatching(/temporary folder \(ENOENT[^/]*TMPDIR/) as string,
+  })
+})
+
+test('a blocked ffprobe ends with its image process', async () => {
+  const folder = mkdtempSync(join(cwd, 'programs-'))
+  // The reader of the pipe sees its end when the program has gone.
+  const pipe = join(folder, 'pipe')
+  execFileSync('mkfifo', [pipe])
+  writeFileSync(join(folder, 'ffprobe'), `#!/bin/sh\nexec >${pipe}\necho\nexec sleep 600\n`, { mode: 0o755 })
+  vi.stubEnv('PATH', `${folder}:${process.env['PATH']}`)
+  const worker = new Worker(
+    () => join(import.meta.dirname, '../../../coordinator/dist/image-child.js'),
+    () => undefined,
+  )
+  const failure = worker.run({ original: picture('film.mov'), output: 'header', limits }).catch(codeOf)
+  const output = createReadStream(pipe)
+  const ended = once(output, 'end')
+  await once(output, 'data')
+  worker.stop()
+  expect(await failure).toBe('IMAGE_FAILED')
+  await ended
 })
 
 test('a truncated video is refused, and so is any video without ffmpeg', async () => {

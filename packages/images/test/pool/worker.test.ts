@@ -52,3 +52,15 @@ test.for([
     expect(await running.then(({ type }) => type, codeOf)).toBe(wanted)
   },
 )
+
+test('a job whose ffmpeg lacks memory in a used process is repeated in a new one', async () => {
+  const worker = new Worker(
+    () => join(import.meta.dirname, 'growing-child.mjs'),
+    () => undefined,
+  )
+  onTestFinished(() => worker.stop())
+  const limits = { workMs: 60_000, idleMs: 60_000, memoryBytesMax: 100 } as Limits
+  const run = (bytes: number) => worker.run({ original: Buffer.alloc(bytes), output: 'header', limits })
+  expect([await run(1), await run(1)]).toEqual([{ type: 'video/mp4' }, { type: 'video/mp4' }])
+  await expect(run(2)).rejects.toThrow('more than 100 bytes of memory')
+})
