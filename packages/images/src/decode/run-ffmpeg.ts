@@ -61,7 +61,7 @@ export async function writeVideo(original: Buffer): Promise<FileHandle> {
 
 /** Returns the output. Throws IMAGE_UNSUPPORTED, IMAGE_FAILED and IMAGE_TOO_LARGE, which may have the detail `isOutOfMemory`. */
 export async function runFfmpeg(
-  [program, ...options]: readonly ['ffmpeg' | 'ffprobe', ...string[]],
+  [tool, ...options]: readonly ['ffmpeg' | 'ffprobe', ...string[]],
   video: FileHandle,
   { memoryBytesMax, originalPixelsMax }: Limits,
 ): Promise<Buffer> {
@@ -75,7 +75,7 @@ export async function runFfmpeg(
   ]
   const child = spawn(
     '/bin/sh',
-    ['-c', launcher, 'sh', String(Math.ceil(spareBytes / 1024)), program, ...input, ...options],
+    ['-c', launcher, 'sh', String(Math.ceil(spareBytes / 1024)), tool, ...input, ...options],
     { stdio: ['pipe', 'pipe', 'pipe', video.fd], detached: true },
   )
   const chunks: Buffer[] = []
@@ -104,7 +104,7 @@ export async function runFfmpeg(
   if (status === null || (status > 128 && status < 160))
     throw new ClusterError(
       'IMAGE_FAILED',
-      `The poster was not generated: ${program} exited with ${signal ?? status}`,
+      `The poster was not generated: ${tool} exited with ${signal ?? status}`,
     )
   throw refusal(
     'This video is incomplete or damaged, or its codec is not H.264, HEVC, AV1, VP9, MPEG-4, H.263, Motion JPEG or ProRes',

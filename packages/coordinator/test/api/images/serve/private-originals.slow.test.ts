@@ -300,7 +300,7 @@ test('a poster is public only if the bucket says so, even if it is cached and it
   const queries = ['w=40', 'fm=json']
   for (const query of queries) {
     expect((await s3('GET', `/photos/film.jpg?${query}`)).status).toBe(200)
-    expect(String((await get(`/photos/film.jpg?${query}`)).body)).toContain('--posters')
+    expect(String((await get(`/photos/film.jpg?${query}`)).body)).toContain('does not publish posters')
   }
   const square = '/photos/cat.jpg?w=40&ar=1:1&fit=crop&crop='
   expect([await shown(get(`${square}top`)), await shown(get(`${square}left`))]).toEqual([
