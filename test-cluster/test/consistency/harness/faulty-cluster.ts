@@ -2,7 +2,7 @@
 import { mkdirSync, renameSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import { openTree, readCluster } from '../../../../packages/cluster-model/src/index.js'
+import { openQueue, openTree, readCluster } from '../../../../packages/cluster-model/src/index.js'
 import { range } from '../../../src/cluster/cluster-layout.js'
 import { found } from '../../../src/cluster/cluster-processes.js'
 import type { Daemon } from '../../../src/cluster/daemon.js'
@@ -103,12 +103,23 @@ export class FaultyCluster implements AsyncDisposable {
 
   /** Resolves when the replicator has a session, and has compared the nodes of this shard. */
   async untilCompared(shardId: string): Promise<void> {
-    const { zookeeperServers: zookeeper, root } = this.cluster
-    await using tree = await openTree({ zookeeper, root }, { sessionTimeoutMs: 10_000 })
+    await using tree = await this.#openTree()
     const isRegistered = async () =>
       (await readCluster(tree)).daemons.some(({ kind }) => kind === 'replicator')
     await pollUntil(isRegistered, 'the replicator has a session')
     await untilSettled({ tree }, this.cluster.nodesOf(shardId).map(String))
+  }
+
+  /** The tasks that a killed replicator had claimed stay in the queue for 30 s. */
+  async untilQueueIsEmpty(): Promise<void> {
+    await using tree = await this.#openTree()
+    await using queue = openQueue({ snapshot: await readCluster(tree), onChange: () => () => {} })
+    await untilSettled({ tree, queue })
+  }
+
+  #openTree() {
+    const { zookeeperServers: zookeeper, root } = this.cluster
+    return openTree({ zookeeper, root }, { sessionTimeoutMs: 10_000 })
   }
 
   exited(): string[] {

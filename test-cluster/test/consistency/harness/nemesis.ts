@@ -183,7 +183,7 @@ export class Nemesis {
       case 'restore a store':
         return { claims: lossClaims, run: () => this.#restoreBackup(node, wait) }
       case 'empty and restore a shard':
-        return { claims: lossClaims, run: () => this.#withoutClients(() => this.#emptyShard(nodes)) }
+        return { claims: lossClaims, run: () => this.#withoutTasks(() => this.#emptyShard(nodes)) }
       case 'restore an old configuration':
         return { claims: lossClaims, run: () => this.#restoreOldModel() }
     }
@@ -412,6 +412,14 @@ export class Nemesis {
     return this.#workload.withoutSteps(() => untilCurrent().then(work))
   }
 
+  /**
+   * For a fault that ends the record of current copies, while stores have other UUIDs than in the configuration. A queued task then
+   * counts as a missed write whose source was wiped, and the shard rightly waits for the owner.
+   */
+  #withoutTasks(work: () => Promise<unknown>): Promise<void> {
+    return this.#withoutClients(() => this.#faulty.untilQueueIsEmpty().then(work))
+  }
+
   /** The clients go on as soon as the store has stopped. */
   async #loseDisk(node: number, paths: { to: string; from?: string }): Promise<void> {
     await this.#withoutClients(() => this.#faulty.cluster.store(node).kill())
@@ -461,7 +469,7 @@ export class Nemesis {
       // A coordinator that shows a later change has read the restored configuration.
       await this.#drain('3', () => this.#untilDisabledIsKnown())
     }
-    await this.#withoutClients(() => this.#logged('an old configuration is restored', restore))
+    await this.#withoutTasks(() => this.#logged('an old configuration is restored', restore))
   }
 
   /** Completes uploads while shard 1 is disabled, so that some objects have only their parts there. */
