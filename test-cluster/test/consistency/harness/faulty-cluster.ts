@@ -8,7 +8,7 @@ import { found } from '../../../src/cluster/cluster-processes.js'
 import type { Daemon } from '../../../src/cluster/daemon.js'
 import { pollUntil } from '../../../src/cluster/poll-until.js'
 import { TestCluster } from '../../../src/cluster/test-cluster.js'
-import { PartitionProxy } from '../../../src/helpers/partition-proxy.js'
+import { type Partition, PartitionProxy } from '../../../src/helpers/partition-proxy.js'
 import { temporaryDirectory } from '../../../src/helpers/temporary-directory.js'
 import { untilSettled } from '../../../src/helpers/until-settled.js'
 import { VolumeWatch } from './volume-watch.js'
@@ -190,6 +190,16 @@ export class FaultyCluster implements AsyncDisposable {
       await pollUntil(async () => (await list()).status === 200, `coordinator ${id} lists the buckets`)
     }
   }
+}
+
+export async function cutDuring(
+  proxies: readonly PartitionProxy[],
+  partition: Partition,
+  work: () => Promise<unknown>,
+): Promise<void> {
+  for (const proxy of proxies) proxy.set(partition)
+  await work()
+  for (const proxy of proxies) proxy.set('none')
 }
 
 /** The file is named after an argument of the daemon. It is replaced in one step, because the daemon watches it. */

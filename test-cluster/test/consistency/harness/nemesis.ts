@@ -3,14 +3,14 @@ import { cpSync, mkdtempSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Daemon } from '../../../src/cluster/daemon.js'
 import { pollUntil } from '../../../src/cluster/poll-until.js'
-import type { Partition, PartitionProxy } from '../../../src/helpers/partition-proxy.js'
+import type { Partition } from '../../../src/helpers/partition-proxy.js'
 import type { SeededRandom } from '../../../src/helpers/seeded-random.js'
 import { passed } from '../../helpers/at-once.js'
 import type { Fault } from '../checker/history.js'
 import { beginUploadsInFirstShard } from './begin-uploads.js'
 import { DiskFaults } from './disk-faults.js'
 import type { FaultKind } from './fault-kinds.js'
-import { coordinatorIds, type FaultyCluster, limits, sessionTimeoutMs } from './faulty-cluster.js'
+import { coordinatorIds, cutDuring, type FaultyCluster, limits, sessionTimeoutMs } from './faulty-cluster.js'
 import { type Client, type Condition, keysOf, type Workload } from './workload.js'
 
 export interface PlannedFault {
@@ -493,14 +493,4 @@ export class Nemesis {
   #newPath(): string {
     return join(mkdtempSync(join(this.#faulty.directory, 'saved-')), 'saved')
   }
-}
-
-async function cutDuring(
-  proxies: readonly PartitionProxy[],
-  partition: Partition,
-  work: () => Promise<unknown>,
-): Promise<void> {
-  for (const proxy of proxies) proxy.set(partition)
-  await work()
-  for (const proxy of proxies) proxy.set('none')
 }
