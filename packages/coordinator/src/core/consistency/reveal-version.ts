@@ -156,6 +156,8 @@ async function awaitArrival(context: ConsistencyContext, copy: MissingCopy): Pro
     return false
   const startedAtMs = performance.now()
   using deadline = new ProgressDeadline(limits.furtherCopiesMs)
+  // Otherwise a short limit would make a healthy node outdated before anybody has tried to give it the copy.
+  const queueAfterMs = Math.min(arrivalMs, limits.furtherCopiesMs / 2)
   let isQueued = false
   for (
     let waitMs = 1;
@@ -167,7 +169,7 @@ async function awaitArrival(context: ConsistencyContext, copy: MissingCopy): Pro
     requireNotOvertaken(result, copy)
     if (shows(result, copy)) return true
     const tookMs = performance.now() - startedAtMs
-    if (!isQueued && (result === unread || tookMs > arrivalMs)) isQueued = await queueCopy(context, copy)
+    if (!isQueued && (result === unread || tookMs > queueAfterMs)) isQueued = await queueCopy(context, copy)
     if (result === unread || deadline.isOver) break
   }
   return false

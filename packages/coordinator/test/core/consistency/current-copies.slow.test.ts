@@ -145,6 +145,13 @@ test('a node that has responded before it became current is queried again', asyn
   expect(await reader.read()).toBe('new')
 })
 
+test('a reader with a short limit queues the copy of a version before it gives up on a node', async () => {
+  const { open, storeOf, queue } = await twoMachines()
+  await storeOf('A').put(storedName, Buffer.from('new'))
+  expect(await (await open({ furtherCopiesMs: 50 })).read()).toBe('new')
+  expect((await queue.figures()).byTarget).toEqual({ B: 1 })
+})
+
 const sites = [{}, { areDaemons: true }, { areDaemons: true, isCompared: false }]
 
 test.each(sites)(

@@ -48,9 +48,12 @@ export async function twoMachines({ isCompared = true, isServer = false, areDaem
       for (const id of ids) unreachable.add(id)
       unreachable.delete(reached)
     },
-    open: async () => {
+    open: async (ownLimits: { furtherCopiesMs?: number } = {}) => {
       const zooKeeper = new ZooKeeperView(tree)
-      const coordinator = await coordinate(cluster, { cluster: zooKeeper.tree, limits })
+      const coordinator = await coordinate(cluster, {
+        cluster: zooKeeper.tree,
+        limits: { ...limits, ...ownLimits },
+      })
       const bucket = coordinator.bucket('photos')
       const readName = (name: string) =>
         bucket.get(name).then((found) => (found ? text(found.body) : 'missing'), codeOf)
