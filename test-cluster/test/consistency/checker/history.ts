@@ -20,6 +20,8 @@ export interface Operation {
   readonly writes?: Value | undefined
   /** The write failed or timed out. It may take effect at any later time, or never. */
   readonly isIndeterminate?: boolean
+  /** The write takes effect before its end, or never. Only a documented exception sets this. */
+  readonly isOptional?: boolean
   /** From the ETag of the response, or from that of a condition that has failed. */
   readonly version?: string | undefined
 }

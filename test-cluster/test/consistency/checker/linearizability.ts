@@ -36,7 +36,9 @@ export function findUnexplained(
   for (const { operation, isEnd } of events) {
     if (isEnd) {
       const bit = inFlight.get(operation)?.bit ?? 0n
+      const skipped = operation.isOptional === true ? states.filter(({ done }) => (done & bit) === 0n) : []
       states = advance(states, bit, { inFlight: [...inFlight.values()], groups: [...indeterminate.values()] })
+      states = states.concat(skipped)
       if (states.length === 0) return operation
       inFlight.delete(operation)
       taken &= ~bit

@@ -188,6 +188,30 @@ for (const value of ['40', null]) {
   )
 }
 
+describe('the second version of a write', () => {
+  const judge = (rivalVersion: string, ...reads: Operation[]) => {
+    const operations = [put(3, 20, '40'), put(7, 9, 'rival'), ...reads]
+    const replicas = [
+      on(1, '40', 4, { version: '20' }),
+      on(3, 'rival', 8, { version: rivalVersion }),
+      on(1, '40', 14),
+    ]
+    return checkHistory(withExceptions({ operations, replicas, faults: [], shards }))
+  }
+  const read = (atMs: number, value: Value) => step(atMs, atMs + 1, { expects: { is: value } })
+
+  test('need not take effect if it arrives after a higher one', () => {
+    expect(judge('50', read(21, 'rival'))).toEqual([])
+  })
+  test('must take effect otherwise', () => {
+    expect(judge('30', read(21, 'rival'))).toHaveLength(1)
+  })
+  test('takes effect neither before its arrival nor after the acknowledgement', () => {
+    expect(judge('50', read(5, '40'), read(10, 'rival'), read(12, '40'))).toHaveLength(1)
+    expect(judge('50', read(21, 'rival'), read(23, '40'))).toHaveLength(1)
+  })
+})
+
 {
   const refusal = (version: string) => step(6, 7, { expects: { isNot: '40' }, version })
   const [write, once] = [put(0, 5, '40'), on(1, '40', 1, { version: '20' })]

@@ -163,7 +163,10 @@ function loneCopies(operation: Operation, history: SimulatedHistory): Value[] {
     .flatMap(({ writes = null }) => (isReadAfter(replicatedAtMs, writes, history) ? [] : [writes]))
 }
 
-/** Each further version of an unconditional write takes effect too, once it is stored. It also ends the ETag of the one before. */
+/**
+ * Each further version of an unconditional write takes effect too, once it is stored. It also ends the ETag of the one before. A version
+ * that arrives after a higher one need not take effect.
+ */
 function sentTwice(operation: Operation, history: SimulatedHistory): Operation[] {
   const { expects, writes, version: etagVersion = '', endMs } = operation
   if (expects !== undefined && 'isNot' in expects && expects.isNot !== null) {
@@ -177,11 +180,11 @@ function sentTwice(operation: Operation, history: SimulatedHistory): Operation[]
   const further = [...byVersion.keys()].sort().slice(1)
   return [
     operation,
-    ...further.map((version) => ({
-      ...operation,
-      label: `${operation.label} (sent again)`,
-      startMs: Math.min(...(byVersion.get(version) ?? []).map(({ fromMs }) => fromMs)),
-    })),
+    ...further.map((version) => {
+      const startMs = Math.min(...(byVersion.get(version) ?? []).map(({ fromMs }) => fromMs))
+      const isOptional = history.replicas.some((each) => each.version > version && each.fromMs < startMs)
+      return { ...operation, label: `${operation.label} (sent again)`, startMs, isOptional }
+    }),
   ].filter(({ startMs, isIndeterminate }) => isIndeterminate === true || startMs <= endMs)
 }
 
