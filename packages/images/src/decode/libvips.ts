@@ -31,6 +31,8 @@ sharp.concurrency(1)
 const missingShareMax = 0.5
 /** A TIFF has a channel for each saved selection. The default of sharp is 5. */
 const channelsMax = 16
+/** A WebP cannot be decoded in strips, so a larger one is reduced by its decoder. */
+const wholeWebpPixelsMax = 16_000_000
 
 export async function openWithLibvips(original: Buffer, limits: Limits): Promise<Source> {
   const still = firstFrameOfAvif(original)
@@ -69,9 +71,9 @@ export async function openWithLibvips(original: Buffer, limits: Limits): Promise
         limitInputChannels: channelsMax,
         limitInputPixels: limits.originalPixelsMax,
       })
-      // libwebp reduces by averaging, which is fast, but turns fine patterns into stripes. So the last halving is left to libvips.
-      const isAveraged =
-        metadata.format === 'webp' && !animated && stated === undefined && request.scale < 0.5
+      // libwebp reduces by averaging, which turns fine patterns into stripes. Even for a large WebP, libvips does the last halving.
+      const isLargeWebp = metadata.format === 'webp' && header.width * header.height > wholeWebpPixelsMax
+      const isAveraged = isLargeWebp && !animated && stated === undefined && request.scale < 0.5
       if (metadata.format === 'webp' && !isAveraged) image.resize({ fastShrinkOnLoad: false })
       if (isFloat && metadata.icc !== undefined) {
         const tiff = await asIntegers(reduce(image, header, request), metadata.icc, header)

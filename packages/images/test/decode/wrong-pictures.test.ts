@@ -30,10 +30,13 @@ test('a HEIC with 4:4:4 chroma and no scaling lists is decoded', async () => {
   expect((await renderPicture(picture('full-chroma.heic'))).contentType).toBe('image/png')
 })
 
-test('a fine pattern in a WebP becomes an even grey', async () => {
-  const { data } = await renderPicture(picture('stripes.webp'), { width: 480 })
-  expect((await sharp(data).stats()).channels[0]?.stdev).toBeLessThan(2)
-})
+test.each([400, 480, 560, 800])(
+  'a fine pattern in a WebP becomes an even grey at %i pixels',
+  async (width) => {
+    const { data } = await renderPicture(picture('stripes.webp'), { width })
+    expect((await sharp(data).stats()).channels[0]?.stdev).toBeLessThan(2)
+  },
+)
 
 test('only the variants of such files are outdated', async () => {
   const wrong = [
