@@ -6,12 +6,13 @@ import { jxlHeaderOf } from './containers/jxl-header.js'
 import { directoriesOf, tagOf } from './containers/tiff-structure.js'
 import type { Picture } from './job.js'
 import { sniff } from './sniff.js'
+import type { Variant } from './variant.js'
 
 /** The first bytes of an original that have its EXIF block, or its boxes. */
 export const judgedBytes = 131_072
 
 /** `start` has the first `judgedBytes` of the original. In doubt, the variant is outdated. */
-export async function isOutdated({ data }: Picture, start: Buffer): Promise<boolean> {
+export async function isOutdated({ data }: Picture, variant: Variant, start: Buffer): Promise<boolean> {
   const type = (await sniff(start)) ?? ''
   if (declaredFrames(start, type) > 1) return true
   switch (type) {
@@ -32,6 +33,21 @@ export async function isOutdated({ data }: Picture, start: Buffer): Promise<bool
       return !isStill && !data.includes('ANMF') && !data.includes('NETSCAPE2.0')
     }
     default:
-      return type === 'image/webp'
+      return type === 'image/webp' && variant.isFacts !== true && mayReduceWebp(variant, start)
   }
+}
+
+/** An animation counts too, because it may have the wrong speed. */
+function mayReduceWebp({ width = Infinity, height = Infinity, edits }: Variant, start: Buffer): boolean {
+  return edits !== undefined || Math.min(width, height) < longSideOfWebp(start) || start.includes('ANIM')
+}
+
+/** See RFC 9649. */
+function longSideOfWebp(start: Buffer): number {
+  if (start.length < 30) return Infinity
+  const kind = start.toString('latin1', 12, 16)
+  if (kind === 'VP8X') return 1 + Math.max(start.readUIntLE(24, 3), start.readUIntLE(27, 3))
+  if (kind === 'VP8 ') return Math.max(start.readUInt16LE(26) & 0x3fff, start.readUInt16LE(28) & 0x3fff)
+  const sides = start.readUInt32LE(21)
+  return 1 + Math.max(sides & 0x3fff, (sides >> 14) & 0x3fff)
 }

@@ -2,8 +2,11 @@
 import sharp from 'sharp'
 import { expect, test } from 'vitest'
 import { isOutdated } from '../../src/outdated.js'
+import type { Variant } from '../../src/variant.js'
 import { picture } from '../fixtures/altered-pictures.js'
 import { colourAt, distance, renderPicture } from '../fixtures/render-picture.js'
+
+const thumbnail = { width: 20 } as Variant
 
 test.each([
   ['float-with-profile.tif', 0.62, 0.5, [230, 170, 140]],
@@ -60,7 +63,27 @@ test('only the variants of such files are outdated', async () => {
   ]
   const outdated: string[] = []
   for (const name of [...wrong, ...right])
-    if (await isOutdated({ contentType: 'image/png', data: Buffer.alloc(0) }, picture(name)))
+    if (await isOutdated({ contentType: 'image/png', data: Buffer.alloc(0) }, thumbnail, picture(name)))
       outdated.push(name)
   expect(outdated).toEqual(wrong)
 })
+
+test.each([{}, { lossless: true }, { withExif: true }])(
+  'of a still WebP with %j, only reduced variants are outdated',
+  async (kind) => {
+    const image = sharp({ create: { width: 300, height: 200, channels: 3, background: 'red' } })
+    const original = await ('withExif' in kind ? image.withExif({}).webp() : image.webp(kind)).toBuffer()
+    const variants = [
+      {},
+      { width: 300 },
+      { isFacts: true },
+      { width: 299 },
+      { width: 300, height: 9 },
+      { edits: {} },
+    ]
+    const judged = variants.map((variant) =>
+      isOutdated({ contentType: 'image/png', data: Buffer.alloc(0) }, variant as Variant, original),
+    )
+    expect(await Promise.all(judged)).toEqual([false, false, false, true, true, true])
+  },
+)

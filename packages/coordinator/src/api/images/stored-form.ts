@@ -54,7 +54,7 @@ export async function findStored(
   if (current !== undefined || earlier === undefined || lacksEarlierMark(earlier, original)) return current
   const picture = { ...earlier, contentType: earlier.contentType.replace(/;.*/, '') }
   const start = await original.open({ start: 0, end: Math.min(original.photo.sizeBytes, judgedBytes) - 1 })
-  if (start === undefined || (await isOutdated(picture, await buffer(start)))) return undefined
+  if (start === undefined || (await isOutdated(picture, variant, await buffer(start)))) return undefined
   await core.variants.store(original, key, toStoredVariant(picture))
   return picture
 }
