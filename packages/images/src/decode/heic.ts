@@ -48,22 +48,24 @@ export async function openHeic(file: Buffer, limits: Limits): Promise<Source> {
       const channels = hasAlpha ? 4 : 3
       // Only a conversion gains from more than 8 bits.
       const isDeep = space !== undefined && metadata.depth === 'ushort'
-      const decode = () =>
-        withPixels({ original, hasAlpha, isDeep, limits }, request, (pixels, scaleMax) => ({
-          scaleMax,
-          size: { width: pixels.width, height: pixels.height },
-          premultiplied: pixels.isPremultiplied,
-          data: isDeep
-            ? samplesOf(pixels, channels)
-            : pixelsAsTiff(
-                { ...pixels, bits: 8, channels, icc: space === undefined ? icc : undefined },
-                pixels.rowAt,
-              ),
-        }))
+      const decoding = { original, hasAlpha, isDeep, limits }
+      const copy = (pixels: HeifPixels, scaleMax: number) => ({
+        scaleMax,
+        size: { width: pixels.width, height: pixels.height },
+        premultiplied: pixels.isPremultiplied,
+        data: isDeep
+          ? samplesOf(pixels, channels)
+          : pixelsAsTiff(
+              { ...pixels, bits: 8, channels, icc: space === undefined ? icc : undefined },
+              pixels.rowAt,
+            ),
+      })
       // The decode is most of the cost, so its result is kept for the next widths, which may be up to 1,920 pixels.
       const keeper = request.sharing?.keeper
-      const kept = keeper?.find<ReturnType<typeof decode>>(({ scaleMax }) => request.scale <= scaleMax)
-      const decoded = kept ?? decode()
+      const kept = keeper?.find<ReturnType<typeof copy>>(({ scaleMax }) => request.scale <= scaleMax)
+      const mayPreview = kept === undefined || request.prefersPreview === true
+      const preview = mayPreview ? withThumbnail(decoding, request, (pixels) => copy(pixels, 0)) : undefined
+      const decoded = preview ?? kept ?? withPixels(decoding, request, copy)
       if (decoded !== kept && decoded.scaleMax > 0) keeper?.keep(decoded, decoded.data.byteLength)
       const { size, data, premultiplied } = decoded
       const rest = { ...request, scale: (request.scale * width) / size.width }
@@ -81,9 +83,31 @@ interface Decoding {
   readonly limits: Limits
 }
 
+/** Undefined unless the file has a thumbnail that suffices. */
+function withThumbnail<Result>(
+  decoding: Decoding,
+  request: DecodeRequest,
+  use: (pixels: HeifPixels) => Result,
+): Result | undefined {
+  const { original, hasAlpha } = decoding
+  const thumbnails = hasAlpha || request.refusesPreview === true ? [] : matchingThumbnails(original)
+  if (thumbnails.length === 0) return undefined
+  try {
+    return withHeifImage(original, decoding, (primary) =>
+      thumbnails
+        .map((id) => primary.thumbnail(id))
+        .find((thumbnail) => suffices(thumbnail, primary, request))
+        ?.decode(use),
+    )
+  } catch {
+    // A damaged thumbnail is no reason to reject an image.
+    return undefined
+  }
+}
+
 /**
- * Decodes the least that the request needs: a thumbnail, reduced tiles, or the whole image. `scaleMax` is the largest scale of a variant
- * that can be made of the pixels, and 0 if they are not worth keeping.
+ * Decodes the least that the request needs: reduced tiles, or the whole image. `scaleMax` is the largest scale of a variant that can be
+ * made of the pixels, and 0 if they are not worth keeping.
  */
 function withPixels<Result>(
   decoding: Decoding,
@@ -91,21 +115,6 @@ function withPixels<Result>(
   use: (pixels: HeifPixels, scaleMax: number) => Result,
 ): Result {
   const { original, hasAlpha, isDeep, limits } = decoding
-  const thumbnails = hasAlpha || request.refusesPreview === true ? [] : matchingThumbnails(original)
-  try {
-    const previewed =
-      thumbnails.length === 0
-        ? undefined
-        : withHeifImage(original, decoding, (primary) =>
-            thumbnails
-              .map((id) => primary.thumbnail(id))
-              .find((thumbnail) => suffices(thumbnail, primary, request))
-              ?.decode((pixels) => use(pixels, 0)),
-          )
-    if (previewed !== undefined) return previewed
-  } catch {
-    // A damaged thumbnail is no reason to reject an image.
-  }
   return withHeifImage(original, decoding, (primary) => {
     const { width, height } = primary
     // The pixels exist twice.

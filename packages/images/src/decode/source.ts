@@ -14,6 +14,8 @@ export interface DecodeRequest {
   readonly isPlaceholder?: boolean
   /** The image itself must be decoded, even if its thumbnail is large enough. */
   readonly refusesPreview?: boolean | undefined
+  /** A thumbnail that is large enough is used even if better pixels are kept, so that the result does not depend on earlier jobs. */
+  readonly prefersPreview?: boolean
   /** Only for a Source with `keepsPixels`. `scale` is that of the largest variant of the photo that is waiting. */
   readonly sharing?: { readonly keeper: PixelKeeper; readonly scale: number } | undefined
 }

@@ -35,7 +35,10 @@ export async function focusOnFaces(
     keeper,
     scale: Math.max(shape.width / source.header.width, shape.height / source.header.height),
   }
-  const whole: Source = { ...source, decode: (request) => source.decode({ ...request, sharing }) }
+  const whole: Source = {
+    ...source,
+    decode: (request) => source.decode({ ...request, sharing, prefersPreview: true }),
+  }
   const faces =
     known.get(id) ?? (await detectFaces(await editFrames(whole, plan.editing as Editing, plan, limits), plan))
   if (photo?.version !== undefined) known.set(id, faces)

@@ -1,8 +1,14 @@
 import sharp from 'sharp'
 import { expect, test } from 'vitest'
+import { KeptPixels } from '../../src/child/kept-pixels.js'
+import { openSource } from '../../src/decode/open-source.js'
+import type { Source } from '../../src/decode/source.js'
 import type { Picture } from '../../src/job.js'
+import { focusOnFaces } from '../../src/render/focus-on-faces.js'
+import type { Variant } from '../../src/variant.js'
 import { picture } from '../fixtures/altered-pictures.js'
-import { colourAt, renderPicture } from '../fixtures/render-picture.js'
+import { heicGrid } from '../fixtures/heic-files.js'
+import { colourAt, limits, renderPicture } from '../fixtures/render-picture.js'
 
 /** A drawn face near the bottom right, where no crop would look without a detector. */
 const portrait = () =>
@@ -56,4 +62,24 @@ test('without a face, the crop keeps the top of an upright photo, unless the req
   expect(await colourAt(await renderPicture(original, { ...square, edits: { faces: {}, focus } }))).toEqual([
     0, 0, 255, 255,
   ])
+})
+
+test('the detector sees the same picture of a HEIC, whether or not a wide variant has left its pixels', async () => {
+  const thumbnail = { file: picture('blue-thumbnail.heic') }
+  const original = heicGrid({ width: 1_024, height: 768, tiles: [picture('red-tile.heic')], thumbnail })
+  const shape = { width: 600, height: 600 }
+  const output = { ...shape, fit: 'crop', edits: { faces: {} } } as Variant
+  const job = { original, output, limits, photo: { id: 'a.heic' } }
+  const keeper = new KeptPixels(() => undefined).keeperFor(job)
+  const source = await openSource(original, limits)
+  const seen: number[][] = []
+  const decode: Source['decode'] = async (request) => {
+    const image = await source.decode(request)
+    seen.push(await colourAt({ data: await image.clone().png().toBuffer() }))
+    return image
+  }
+  await focusOnFaces({ ...source, decode }, output, shape, job, keeper)
+  await source.decode({ animated: false, scale: 1, sharing: keeper && { keeper, scale: 1 } })
+  await focusOnFaces({ ...source, decode }, output, shape, job, keeper)
+  expect(seen).toEqual([seen[0], seen[0]])
 })
