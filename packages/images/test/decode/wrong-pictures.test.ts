@@ -73,7 +73,7 @@ test.each([{}, { lossless: true }, { withExif: true }])(
   async (kind) => {
     const image = sharp({ create: { width: 300, height: 200, channels: 3, background: 'red' } })
     const original = await ('withExif' in kind ? image.withExif({}).webp() : image.webp(kind)).toBuffer()
-    const variants = [
+    const variants: Partial<Variant>[] = [
       {},
       { width: 300 },
       { isFacts: true },
