@@ -98,7 +98,7 @@ export { ElapsedTime, SteadyClock, SuspendedTime, systemOriginMs, uptimeMs } fro
 export { collectGarbage, noteGarbage } from './collect-garbage.js'
 export { ThreadSlices } from './thread-slices.js'
 export { Throttle } from './throttle.js'
-export { ReusedBuffers } from './reused-buffers.js'
+export { ReusedBuffers, tryBorrow } from './reused-buffers.js'
 export { parseDuration, parseSize, withUnit } from './units.js'
 export {
   memoryGroups,

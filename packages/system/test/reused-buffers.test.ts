@@ -1,5 +1,5 @@
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { ReusedBuffers } from '../src/index.js'
+import { ReusedBuffers, tryBorrow } from '../src/index.js'
 
 test('released memory is reused for the next buffer of a similar size', () => {
   const buffers = new ReusedBuffers()
@@ -11,6 +11,19 @@ test('released memory is reused for the next buffer of a similar size', () => {
   expect(third.buffer).toBe(first.buffer)
   expect(third).toHaveLength(17_000)
   expect(second.equals(Buffer.alloc(20_000, 2))).toBe(true)
+})
+
+test('memory is reused only if nobody has borrowed it', () => {
+  expect(tryBorrow(new ReusedBuffers().take(20_000))).toBeUndefined()
+  const buffers = new ReusedBuffers({ isReadOnly: true })
+  const [returned, kept] = [buffers.take(20_000), buffers.take(20_000)]
+  tryBorrow(returned)?.()
+  tryBorrow(kept)?.()
+  tryBorrow(kept.subarray(10))
+  buffers.giveBack(returned)
+  buffers.giveBack(kept)
+  expect(buffers.take(20_000).buffer).toBe(returned.buffer)
+  expect(buffers.take(20_000).buffer).not.toBe(kept.buffer)
 })
 
 test('a pool keeps its memory while it is used, and lets go of it afterwards', () => {

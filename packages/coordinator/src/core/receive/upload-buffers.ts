@@ -8,7 +8,7 @@ export class UploadBuffers {
   readonly #lent = new WeakSet<ArrayBufferLike>()
 
   constructor(freeBytesMax: number) {
-    this.#reused = new ReusedBuffers({ freeBytesMax, freeMax: 64 })
+    this.#reused = new ReusedBuffers({ freeBytesMax, freeMax: 64, isReadOnly: true })
   }
 
   /** It may have old bytes. Undefined if the process is out of memory. */
@@ -30,7 +30,7 @@ export class UploadBuffers {
 
   /**
    * Call it when the write has ended. For each node, the body has then been received, copied into a batch, or withdrawn from the queue
-   * for batches, or else the connection is closed. Memory that did not come from take() is ignored.
+   * for batches, or else the connection is closed. A store of this process may have borrowed it. Memory that did not come from take() is ignored.
    */
   giveBack(bytes: Buffer): void {
     if (this.#lent.delete(bytes.buffer)) this.#reused.giveBack(bytes)

@@ -1,5 +1,5 @@
-// Serves direct batches and plain PUTs whose body is in memory, as the fast path does. The body is copied into a reused buffer: a write
-// may outlive its call, and the caller then reuses its memory.
+// Serves direct batches and plain PUTs whose body is in memory, as the fast path does. A write may outlive its call, and the caller then
+// reuses its memory. So the body is borrowed, or else copied into a reused buffer.
 import {
   batchBytesMax,
   batchHeadTarget,
@@ -8,7 +8,7 @@ import {
   metadataOfUpload,
 } from '@backpack/protocol'
 import type { DirectCall } from '@backpack/store-client'
-import { ReusedBuffers } from '@backpack/system'
+import { ReusedBuffers, tryBorrow } from '@backpack/system'
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import type { Stored } from '../../engine/blob/blob-writer.js'
 import { BodySums } from '../../engine/blob/incoming/body-sums.js'
@@ -28,6 +28,13 @@ import { ordinaryNameIn, type Respond } from './direct-reads.js'
 export interface DirectWritesContext extends BatchContext {
   readonly route: (call: DirectCall) => void
   readonly respond: Respond
+}
+
+/** `release` is called when the store has written the bytes. */
+interface PutMemory {
+  readonly buffer: Buffer
+  readonly isFilled: boolean
+  readonly release: () => void
 }
 
 const noRawHeaders: readonly string[] = []
@@ -63,7 +70,7 @@ export class DirectWrites {
         { contentType: headers['content-type'] ?? '', own },
         permit.checksum,
       )
-      void this.#servePut(call, name, this.#buffers.take(sizeBytes), put)
+      void this.#servePut(call, name, this.#memoryFor(pieces, sizeBytes), put)
       return true
     }
     if (sizeBytes > batchBytesMax) return false
@@ -75,6 +82,14 @@ export class DirectWrites {
     }
     void this.#serveBatch(call, { target, permit, fence, buffer: copyBody(call, buffer) }, release)
     return true
+  }
+
+  #memoryFor(pieces: readonly Buffer[], sizeBytes: number): PutMemory {
+    const whole = sizeBytes > wholeChecksumBytesMax ? joinedInPlace(pieces) : undefined
+    const release = whole && tryBorrow(whole)
+    if (whole !== undefined && release !== undefined) return { buffer: whole, isFilled: true, release }
+    const buffer = this.#buffers.take(sizeBytes)
+    return { buffer, isFilled: false, release: () => this.#buffers.giveBack(buffer) }
   }
 
   #permitOf(call: DirectCall): Permit | undefined {
@@ -104,13 +119,14 @@ export class DirectWrites {
     onTaken?.()
   }
 
-  async #servePut(call: DirectCall, name: string, buffer: Buffer, put: PutOptions): Promise<void> {
+  async #servePut(call: DirectCall, name: string, memory: PutMemory, put: PutOptions): Promise<void> {
     const { store, respond } = this.#context
+    const { buffer, release } = memory
     let stored: Stored
     try {
       stored = await (buffer.length <= wholeChecksumBytesMax
         ? putSmall(store, name, copyBody(call, buffer), put)
-        : store.put(name, () => copyLargeBody(call, buffer), {
+        : store.put(name, () => sumLargeBody(call, memory), {
             ...put,
             sizeBytes: buffer.length,
             client: directClient,
@@ -119,7 +135,7 @@ export class DirectWrites {
       this.#fail(call, error as Error)
       return
     }
-    this.#buffers.giveBack(buffer)
+    release()
     const headers = createdHeadersOf(stored, put)
     if (headers === undefined) this.#context.route(call)
     else respond(call, 201, headers)
@@ -167,14 +183,26 @@ function copyBody({ body }: DirectCall, buffer: Buffer): Buffer {
   return buffer
 }
 
+/** Undefined unless the pieces follow each other in memory. */
+function joinedInPlace(pieces: readonly Buffer[]): Buffer | undefined {
+  const { buffer: memory, byteOffset: start } = pieces[0] as Buffer
+  let end = start
+  for (const piece of pieces) {
+    if (piece.buffer !== memory || piece.byteOffset !== end) return undefined
+    end += piece.length
+  }
+  return Buffer.from(memory, start, end - start)
+}
+
 /** Lets other requests run between the pieces. Throws ABORTED. */
-async function copyLargeBody(call: DirectCall, buffer: Buffer): Promise<SummedBody> {
+async function sumLargeBody(call: DirectCall, { buffer, isFilled }: PutMemory): Promise<SummedBody> {
   const sums = new BodySums()
   let at = 0
   for (const piece of call.body?.pieces ?? []) {
     if (at > 0) await nextTurn()
     if (call.isOver) throw new StoreError('ABORTED', 'The client disconnected')
-    sums.add(buffer.subarray(at, (at += piece.copy(buffer, at))))
+    if (!isFilled) piece.copy(buffer, at)
+    sums.add(buffer.subarray(at, (at += piece.length)))
     call.noteProgress(true)
   }
   return new SummedBody(buffer, sums.finish())
