@@ -10,7 +10,7 @@ export const coordinatorLimits = {
   memoryBodyBytesMax: mebibyte,
   /** So is an upload up to this size, while memory is plenty. If it takes longer than this, it moves to a spool file. */
   quickBodyBytesMax: 16 * mebibyte,
-  quickBodyMs: 1_000,
+  quickBodyMs: 5_000,
   /**
    * The limit for all bodies in memory together. Beyond this, small ones go to spool files, too. Large ones get half of it, which holds
    * the ten parts of 8 MiB that boto3 and the AWS CLI send at once. The default is lower if the machine has less than 3 GiB.
