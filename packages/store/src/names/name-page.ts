@@ -179,7 +179,7 @@ async function scan(
     const lastKey = batch[limit - 1]?.[0]
     if (lastKey === undefined) return
     const mayGrow = skipped === undefined || visits * smallFolderNamesMax >= limit
-    batchNames = mayGrow ? Math.min(batchNamesMax, 4 * batchNames) : batchNamesInFolders
+    batchNames = mayGrow ? Math.min(batchNamesMax, 16 * batchNames) : batchNamesInFolders
     next = skipped === undefined ? `${lastKey.slice(1)}\0` : behind(skipped)
   }
 }

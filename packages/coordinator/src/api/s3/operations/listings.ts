@@ -5,7 +5,7 @@ import type { ApiResponse } from '../../common/messages.js'
 import { encodePath, type Target, wholeNumberIn } from '../../common/target.js'
 import { bucketOf, type Call } from '../call.js'
 import { listingXml } from '../listing-xml.js'
-import { documentResponse, documentStart, element, fields, xmlResponse, xmlTime } from '../xml.js'
+import { documentResponse, documentStart, element, fields, xmlResponse, xmlText, xmlTime } from '../xml.js'
 import { owner, ownerFields } from './fixed-responses.js'
 
 const entriesMax = 1_000
@@ -86,9 +86,10 @@ class Listing {
   }
 
   folders({ prefixes }: { readonly prefixes: readonly string[] }): string {
-    return prefixes
-      .map((prefix) => element('CommonPrefixes', fields({ Prefix: this.encode(prefix) })))
-      .join('')
+    let xml = ''
+    for (const prefix of prefixes)
+      xml += `<CommonPrefixes><Prefix>${xmlText(this.encode(prefix) as string)}</Prefix></CommonPrefixes>`
+    return xml
   }
 }
 
