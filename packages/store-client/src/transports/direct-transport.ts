@@ -1,11 +1,11 @@
 // The transport to a store of this process. A request is a method call: no socket, no HTTP syntax and no signature. The store runs it
 // through the same handlers as a request from its port.
 import { type Fence, trimHeaderValue } from '@backpack/protocol'
-import { ReusedBuffers } from '@backpack/system'
 import {
   bodyBuffers,
   isSendableHeader,
   type RequestController,
+  type ResponseChunk,
   type ResponseHead,
   type Transport,
   type TransportBody,
@@ -41,7 +41,7 @@ export interface DirectCall {
   onOver: () => void
   /** For TransportBody.outgoing(). */
   noteProgress(isWaiting: boolean): void
-  /** Returns memory for the whole body, which then needs no copy. The store must not use it after write(). */
+  /** Returns memory for the body or for its next chunk, which then needs no copy. The store must not use it after write(). */
   takeMemory(bytes: number): Buffer
   /** `body` is what a single write() is going to get. */
   writeHead(status: number, headers: Readonly<Record<string, string | string[]>>, body?: Buffer): void
@@ -103,7 +103,6 @@ export class DirectTransport implements Transport {
 /** A small first chunk gets room for a head before it. */
 const joinedBytesMax = 128 * 1024
 const headRoomBytes = 2048
-const chunkBuffers = new ReusedBuffers({ freeBytesMax: 8 * 1024 * 1024, freeMax: 16 })
 const noop = () => undefined
 
 class Call implements DirectCall, RequestController {
@@ -119,7 +118,7 @@ class Call implements DirectCall, RequestController {
   #head: ResponseHead | undefined
   /** The handler's buffer for the body. */
   #destination: Buffer | undefined
-  /** What takeMemory() has returned. */
+  /** What takeMemory() has returned, until it is written. */
   #memory: Buffer | undefined
   #sentBytes = 0
   /** Set while the handler has paused the response. */
@@ -169,11 +168,13 @@ class Call implements DirectCall, RequestController {
       this.fail(new Error('The store sent more than it had announced'))
       return true
     }
+    const isOwn = bytes.buffer === this.#memory?.buffer
+    if (isOwn) this.#memory = undefined
     if (this.#destination === bytes) return true
-    this.#destination?.set(bytes, at)
-    const isTaken = this.#destination !== undefined || this.#offer(bytes, onTaken)
-    if (bytes === this.#head?.body) bodyBuffers.giveBack(bytes)
-    if (!isTaken) return false
+    if (this.#destination !== undefined) {
+      this.#destination.set(bytes, at)
+      if (isOwn) bodyBuffers.giveBack(bytes)
+    } else if (!this.#offer(isOwn ? chunkInPlace(bytes) : this.#copyOf(bytes), onTaken)) return false
     if (this.#sentBytes < bodyBytes) this.#handler.onProgress(true)
     return true
   }
@@ -182,16 +183,21 @@ class Call implements DirectCall, RequestController {
    * The handler gets a copy, because a client's socket may still be sending it after the call has failed. Such memory is never reused,
    * while the store needs its own back.
    */
-  #offer(bytes: Buffer, onTaken: () => void): boolean {
+  #copyOf(bytes: Buffer): ResponseChunk {
     const start = this.#sentBytes === bytes.length && bytes.length <= joinedBytesMax ? headRoomBytes : 0
-    const memory = chunkBuffers.take(start + bytes.length)
+    const memory = bodyBuffers.take(start + bytes.length)
     memory.set(bytes, start)
-    if (this.#handler.onData({ memory, start, end: memory.length, isReused: true })) {
-      if (!this.isOver) chunkBuffers.giveBack(memory)
+    return { memory, start, end: memory.length, isReused: true }
+  }
+
+  #offer(chunk: ResponseChunk, onTaken: () => void): boolean {
+    const { memory } = chunk
+    if (this.#handler.onData(chunk)) {
+      if (!this.isOver) bodyBuffers.giveBack(memory)
       return true
     }
     this.#onTaken = () => {
-      chunkBuffers.giveBack(memory)
+      bodyBuffers.giveBack(memory)
       onTaken()
     }
     return false
@@ -233,6 +239,11 @@ class Call implements DirectCall, RequestController {
     this.#destination = undefined
     this.#calls.delete(this)
   }
+}
+
+/** The handler may write a head into the memory before the bytes. */
+function chunkInPlace({ buffer, byteOffset: start, length }: Buffer): ResponseChunk {
+  return { memory: Buffer.from(buffer, 0, start + length), start, end: start + length, isReused: true }
 }
 
 /** Undefined if HTTP could not carry one of them. */

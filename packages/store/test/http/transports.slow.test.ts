@@ -1,6 +1,7 @@
 // One contract for the store client against a real store, whether it connects to the port or calls the store in its own process.
 import { attributeHeaders, crc32, formatChecksum, noVersion, Secret, uncached } from '@backpack/protocol'
 import { HttpNodeClient, StoredVariants, StoreFences, StoreRequests } from '@backpack/store-client'
+import { ReusedBuffers } from '@backpack/system'
 import { SimulatedDisks } from '@backpack/test-cluster/simulated-disks'
 import { until } from '@backpack/test-cluster/until'
 import { randomBytes, randomUUID } from 'node:crypto'
@@ -8,6 +9,7 @@ import { Readable } from 'node:stream'
 import { buffer } from 'node:stream/consumers'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { slotsPerStore } from '../../src/engine/disk/thread-share.js'
+import { CallResponse } from '../../src/http/direct/call-streams.js'
 import { memoryLog, runDaemon, type RunOptions } from '../helpers/daemon.js'
 import { FaultyDisk } from '../helpers/faulty-disk.js'
 import { flipBit, volumePath } from '../helpers/volume-on-disk.js'
@@ -143,6 +145,19 @@ describe.each(['socket', 'direct'])('over the %s transport', (transport) => {
       }
     },
   )
+
+  test('serves the reads of a bucket without the routes', async () => {
+    const { daemon, get } = await start()
+    const routed = vi.spyOn(CallResponse.prototype, 'writeHead')
+    for (const [at, data] of [small, unchunked, large].entries()) {
+      await daemon.store.put(`${inBucket.slice(1)}${at}`, data)
+      for (const _ of ['cold', 'recent'])
+        expect((await buffer((await get(inBucket + at)).body)).equals(data)).toBe(true)
+    }
+    const range = await get(`${inBucket}2`, { Range: 'bytes=262000-' })
+    expect((await buffer(range.body)).equals(large.subarray(262_000))).toBe(true)
+    expect(routed).not.toHaveBeenCalled()
+  })
 
   test('gives each of many concurrent readers its own photo', async () => {
     const { put, read } = await start()
@@ -361,6 +376,25 @@ describe.each(['socket', 'direct'])('over the %s transport', (transport) => {
     // The write may have been completed or not, but never with other bytes.
     await put('/a', data)
     expect((await daemon.store.get('a'))?.data.equals(data)).toBe(true)
+  })
+
+  test('keeps a pooled body intact if its caller gives up during the write', async () => {
+    const { disk, hold, reached, release } = heldDisk()
+    const { daemon, put } = await start({ storeOptions: { files: disk } })
+    await put('/other', large)
+    hold()
+    const pool = new ReusedBuffers({ isReadOnly: true })
+    const own = pool.take(large.length).fill(large)
+    const abort = new AbortController()
+    const aborted = put('/a', own, { signal: abort.signal }).catch((error: unknown) => error)
+    await reached()
+    abort.abort()
+    await aborted
+    pool.giveBack(own)
+    pool.take(large.length).fill(0)
+    release()
+    await put('/a', large)
+    expect((await daemon.store.get('a'))?.data.equals(large)).toBe(true)
   })
 
   test.each(sizes)('shares no memory with a caller that has read $sizeBytes bytes', async ({ data }) => {

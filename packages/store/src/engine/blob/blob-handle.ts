@@ -145,7 +145,10 @@ export class BlobHandle {
     if (data !== undefined) return data.subarray(range.start, range.end + 1)
     const chunk = await this.#verified((volume) => {
       const { entry, needle, recent } = this.#found
-      const read = recent === true ? this.#hot?.readChunk : this.#readerOf?.(this.#found)
+      const { start, lengthBytes } = chunkAt(needle.header, range.start)
+      const isPart = range.start > start || range.end + 1 < start + lengthBytes
+      const cold = this.#readerOf?.(this.#found) ?? (isPart ? this.#hot?.readRangeChunk : undefined)
+      const read = recent === true ? this.#hot?.readChunk : cold
       return readChunk(volume, { entry, needle, range, into, read })
     })
     this.#noteRead(chunk.length)

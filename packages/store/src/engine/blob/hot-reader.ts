@@ -48,6 +48,8 @@ export class HotReader {
   #recentPlaces = new WeakMap<VolumeFile, Set<number>>()
   /** By number, the pages that readSmall() has read or is reading. Each tells whether that has succeeded. */
   #recentPages = new WeakMap<DiskFile, Map<number, Promise<boolean>>>()
+  /** The positions of the chunks that readRangeChunk() has read. */
+  #recentChunks = new WeakMap<DiskFile, Set<number>>()
   #recentPlaceCount = 0
   #bytesSinceForgotten = 0
   #forgetAfterBytes = freeMemoryBytes() / 2
@@ -109,11 +111,21 @@ export class HotReader {
     }
   }
 
-  /** Reads a chunk of a recent blob in an event loop iteration without another large read. After a short read, use the normal path. */
+  /** Reads a chunk of a recent blob in an event loop iteration that has room for it. After a short read, use the normal path. */
   readonly readChunk = (file: DiskFile, into: Buffer, position: number): Promise<number> =>
     new Promise((resolve) => {
-      scheduleLargeRead(() => resolve(this.#readSync(file, into, position)))
+      scheduleLargeRead(() => resolve(this.#readSync(file, into, position)), into.length)
     })
+
+  /** Like readFully(), for a chunk of which a range needs a part. The next ranges in that chunk do not need the thread pool. */
+  readonly readRangeChunk = async (file: DiskFile, into: Buffer, position: number): Promise<number> => {
+    const isRecent = this.#recentChunks.get(file)?.has(position) === true
+    if (isRecent && (await this.readChunk(file, into, position)) === into.length) return into.length
+    const read = await readFully(file, into, position)
+    this.#countPlace(read)
+    this.#recentChunks.set(file, (this.#recentChunks.get(file) ?? new Set<number>()).add(position))
+    return read
+  }
 
   /** Like readFully(), for needles that the key map does not know. Of several reads within a page, only the first needs the thread pool. */
   readonly readSmall = async (file: DiskFile, into: Buffer, position: number): Promise<number> => {
@@ -287,6 +299,7 @@ export class HotReader {
   #forgetPlaces(): void {
     this.#recentPlaces = new WeakMap()
     this.#recentPages = new WeakMap()
+    this.#recentChunks = new WeakMap()
     this.#recentPlaceCount = 0
   }
 

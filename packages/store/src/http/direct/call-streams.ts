@@ -132,7 +132,7 @@ export class CallResponse extends Writable {
 }
 
 /** For a caller that has paused the response. It gets as long as the slowest reader that the port accepts. */
-function failIfStalled(call: DirectCall, waitingBytes: number, limits: HttpLimits): NodeJS.Timeout {
+export function failIfStalled(call: DirectCall, waitingBytes: number, limits: HttpLimits): NodeJS.Timeout {
   const waitMs = limits.stalledMs + (waitingBytes / limits.answerBytesPerSecondMin) * 1000
   return setTimeout(() => call.fail(new Error('The response was not read in time')), waitMs).unref()
 }

@@ -50,6 +50,7 @@ export class DirectCalls implements DirectStore {
       response: new FastPathResponse(limits.keepAliveMs),
       route: (call: DirectCall) => this.#route(call),
       respond: this.#respond,
+      count: (call: DirectCall, status: number) => this.#count(call, status),
     }
     this.#takeQuery = (call) => reader !== undefined && takeQuery(shared, call)
     this.#reads = reader && new DirectReads({ ...shared, reader })

@@ -1,23 +1,16 @@
-// Serves a direct GET or HEAD of a small, live blob as the fast path does, and a GET of a blob or a range of up to 256 KiB.
-// Everything else, including every error, is left to the routes.
-import {
-  type ByteRange,
-  type Fence,
-  fenceHeader,
-  formatContentRange,
-  parseFence,
-  parseRange,
-} from '@backpack/protocol'
+// Serves a direct GET or HEAD of a small, live blob as the fast path does, and a GET of a blob of up to 256 KiB or with chunks.
+// Everything else, including every error before the first byte, is left to the routes.
+import { fenceHeader, parseFence, protocolHeader } from '@backpack/protocol'
 import type { DirectCall } from '@backpack/store-client'
-import { isPlain, type NamePlace } from '../../engine/blob/hot-chunks.js'
+import type { NamePlace } from '../../engine/blob/hot-chunks.js'
 import { type HotReader, hotNeedleBytesMax } from '../../engine/blob/hot-reader.js'
 import { scheduleLargeRead } from '../../engine/disk/long-reads.js'
 import type { TableEntry } from '../../engine/key-map/table-segments.js'
-import { chunkBytes } from '../../engine/volume/needle-format.js'
-import type { Store } from '../../store.js'
 import { admitRequest } from '../admit-request.js'
 import { decodeTarget, isReservedTarget } from '../blob-target.js'
-import { type FastPathNeedle, type FastPathResponse, headRoomBytes } from '../fast-path/fast-path-response.js'
+import { type FastPathNeedle, headRoomBytes } from '../fast-path/fast-path-response.js'
+import { otherProtocolOf } from '../request-protocol.js'
+import { type DirectDownloadContext, tryDownload } from './direct-download.js'
 
 /** Sends a whole response, and adds its Content-Length. The memory of the body is free afterwards. */
 export type Respond = (
@@ -27,11 +20,8 @@ export type Respond = (
   body?: Buffer,
 ) => void
 
-export interface DirectReadsContext {
-  readonly store: Store
+export interface DirectReadsContext extends DirectDownloadContext {
   readonly reader: HotReader
-  readonly response: FastPathResponse
-  readonly route: (call: DirectCall) => void
   readonly respond: Respond
 }
 
@@ -49,7 +39,7 @@ export class DirectReads {
 
   /** Returns false if the routes must take the call. */
   take(call: DirectCall): boolean {
-    if (call.headers['range'] !== undefined) return this.#takeRange(call)
+    if (call.headers['range'] !== undefined) return this.#takeChunked(call)
     const { reader } = this.#context
     const text = this.#mayServe(call) ? ordinaryNameIn(call.target) : undefined
     if (text === undefined) return false
@@ -59,7 +49,7 @@ export class DirectReads {
     const header = reader.read(name, place, scratch, headRoomBytes)
     if (header !== undefined) this.#send(call, { bytes: scratch, header }, startedAtMs)
     else if (reader.fitsIn(name, hotNeedleBytesMax)) void this.#serveCold(call, name, startedAtMs)
-    else if (call.method !== 'GET' || !reader.fitsIn(name, needleBytesMax)) return false
+    else if (call.method !== 'GET' || !reader.fitsIn(name, needleBytesMax)) return this.#takeChunked(call)
     else {
       const recent = this.#findWhole(place)
       if (recent === undefined) void this.#serveCold(call, name, startedAtMs)
@@ -68,41 +58,12 @@ export class DirectReads {
     return true
   }
 
-  #takeRange(call: DirectCall): boolean {
-    const { store, reader, route } = this.#context
-    const { range: text, 'if-match': _, ...headers } = call.headers
-    const range = parseRange(text)
-    if (range === undefined || 'last' in range) return false
-    const { start, end = Number.POSITIVE_INFINITY } = range
-    if (call.method !== 'GET' || end - start >= needleBytesMax || !this.#mayServe({ headers })) return false
-    const name = ordinaryNameIn(call.target)
-    if (name === undefined || !reader.isChunked(Buffer.from(name))) return false
-    const chunk = store.downloads.tryLend(chunkBytes)
-    if (chunk === undefined) return false
-    void this.#serveRange(call, name, { start, end }, chunk)
-      .catch(() => route(call))
-      .finally(() => store.downloads.takeBack(chunk))
-    return true
-  }
-
-  async #serveRange(call: DirectCall, name: string, range: ByteRange, chunk: Buffer): Promise<void> {
-    const { store, response, respond, route } = this.#context
-    const { start, end } = range
-    const startedAtMs = performance.now()
-    const blob = await store.openBlob(name, { withData: false, isAbandoned: () => call.isOver })
-    // A blob without chunks may have replaced it.
-    if (blob === undefined || blob.partBytes(0) > chunkBytes) return route(call)
-    const { info, needle } = blob
-    const isWanted = (call.headers['if-match'] ?? info.etag) === info.etag && end < info.sizeBytes
-    if (!isWanted || !isPlain(needle.bytes, 0, needle.header)) return route(call)
-    store.lineage.requireVerified(info.location)
-    const body = call.takeMemory(headRoomBytes + end + 1 - start).subarray(headRoomBytes)
-    for (let at = start; at <= end;)
-      at += (await blob.readInto({ start: at, end }, chunk)).copy(body, at - start)
-    const headers = response.headersOf(needle.bytes, 0, needle.header)
-    headers['content-range'] = formatContentRange(range, info.sizeBytes)
-    store.gets.add(body.length, performance.now() - startedAtMs)
-    respond(call, 206, headers, body)
+  #takeChunked(call: DirectCall): boolean {
+    const { range: _range, 'if-match': _match, ...headers } = call.headers
+    const name =
+      call.method === 'GET' && this.#mayServe({ headers }) ? ordinaryNameIn(call.target) : undefined
+    if (name === undefined || !this.#context.reader.isChunked(Buffer.from(name))) return false
+    return tryDownload(this.#context, call, name)
   }
 
   #findWhole(name: NamePlace): TableEntry | undefined {
@@ -121,11 +82,11 @@ export class DirectReads {
   }
 
   #mayServe({ headers }: Pick<DirectCall, 'headers'>): boolean {
-    let fence: Fence | undefined
-    for (const name in headers) {
-      fence = name === fenceHeader ? parseFence(headers[name] as string) : undefined
-      if (fence === undefined) return false
-    }
+    for (const name in headers) if (name !== fenceHeader && name !== protocolHeader) return false
+    const text = headers[fenceHeader]
+    const fence = text === undefined ? undefined : parseFence(text)
+    if (text !== undefined && fence === undefined) return false
+    if (otherProtocolOf((name) => headers[name]) !== undefined) return false
     return admitRequest(this.#context.store, 'read', fence) === 'admitted'
   }
 
