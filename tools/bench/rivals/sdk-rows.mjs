@@ -28,6 +28,8 @@ import { indexDelayMs, untilQuiet, withFreshServers } from './rows.mjs'
  */
 
 const loadMsMax = 300_000
+/** How many requests warm a server up. */
+const warmUps = { cheap: 15_000, other: 1_500 }
 const small = { bytes: 20_000, atOnce: 8, countMax: 10_000 }
 const photo = { bytes: 3_000_000, atOnce: 8, countMax: 80 }
 const video = { bytes: 100_000_000, atOnce: 1, countMax: 3 }
@@ -158,6 +160,7 @@ async function measureRow(context, all, row) {
       const words = ['bucket', 'object-acls', bucket, '--yes', '--file', join(folder, 'data')]
       await runProgram(process.execPath, [programIn(workspaceRoot), ...words], loadMsMax)
     }
+  for (const contender of Object.values(contenders)) await warmUp(contender, load)
   const measured = await interleave(contenders, { runs: context.runs, warmUp: true }, (contender, round) =>
     measureRun(context, contender, load, round),
   )
@@ -181,10 +184,8 @@ async function measureRow(context, all, row) {
 }
 
 /** @param {Context} context @param {Contender} contender @param {SdkRow & { path: string }} row @param {number} round */
-async function measureRun({ say, seconds: runSeconds }, contender, row, round) {
+async function measureRun({ say, seconds }, contender, row, round) {
   const { pids, label, role } = contender
-  // The first round warms up, and Node compiles code only when it has run often.
-  const seconds = round === 0 && role === 'ours' ? 4 * runSeconds : runSeconds
   const names = row.countMax * (row.entries ?? 1)
   const first = (row.stored ?? 0) + round * names
   if (row.operation === 'delete') await fill(contender, row, first, names)
@@ -210,6 +211,30 @@ async function measureRun({ say, seconds: runSeconds }, contender, row, round) {
   }
   say(`  ${label}: ${done.requests} operations, ${Math.round(run.cpuUs)} µs each`)
   return run
+}
+
+/** The operations that a server has been warmed up with. @type {WeakMap<Contender, Set<string>>} */
+const warmed = new WeakMap()
+
+/**
+ * Node optimizes a function only after thousands of calls, which a busy machine does not reach in a round. Large bodies would take too
+ * long, so small ones stand in for them.
+ * @param {Contender} contender @param {SdkRow & { path: string, folder: string }} row
+ */
+async function warmUp(contender, row) {
+  const operation = /^(?:slow|parts)$/.test(row.operation) ? 'put' : row.operation
+  const done = warmed.get(contender) ?? new Set()
+  if (contender.role !== 'ours' || operation === 'delete' || done.has(operation)) return
+  warmed.set(contender, done.add(operation))
+  let load = { ...row, operation }
+  if (operation !== 'range' && operation !== 'folders') {
+    load = { ...load, bytes: small.bytes, path: `${row.path}.small`, folder: `${row.folder}.small` }
+    writeFileSync(load.path, randomBytes(small.bytes))
+    await fill(contender, load, 0, row.stored)
+  }
+  const countMax = /^(?:put|create|get|head|range)$/.test(operation) ? warmUps.cheap : warmUps.other
+  const size = { first: row.stored ?? 0, countMax, atOnce: 8, seconds: loadMsMax / 1000 }
+  await clients.js.run({ ...load, ...accessOf(contender), ...size })
 }
 
 /** @param {Contender} contender @param {SdkRow & { path: string }} row @param {number} first */
