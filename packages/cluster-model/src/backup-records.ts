@@ -54,6 +54,10 @@ const recordSchema = z.object({
   generations: z.number().optional(),
   /** The target keeps only the latest state, although nobody has chosen that. */
   lacksKeep: z.boolean().optional(),
+  /** How long the target keeps a generation, if it keeps any. */
+  keepsMs: z.number().optional(),
+  /** The owner has chosen that, so an erasure period does not shorten it. */
+  isKeepChosen: z.boolean().optional(),
   /** How many objects have vanished from the server, and are only in generations that the target holds for them. */
   vanishedObjects: z.number().optional(),
   /** 0: never. */

@@ -27,6 +27,8 @@ export interface LimitedKey {
   readonly noDelete: boolean
   /** It may upload, and nothing else. */
   readonly writeOnly?: boolean | undefined
+  /** It may erase the objects and folders strictly below its prefix. */
+  readonly mayErase?: boolean | undefined
   readonly expiresAtMs?: number | undefined
 }
 

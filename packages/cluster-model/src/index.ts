@@ -42,12 +42,18 @@ export { operatorAccessOf } from './public-grants.js'
 export { readIgnoredAcls, recordIgnoredAcl } from './ignored-acls.js'
 export {
   adoptRetention,
+  enableErasure,
   lowerEmptied,
   readRetention,
   recordEmptied,
   setRetention,
 } from './edit/edit-retention.js'
-export { changeRetention, describeShortening, type RetentionChange } from './edit/plans/retention.js'
+export {
+  changeRetention,
+  describeShortening,
+  type RetentionChange,
+  withErasureEnabled,
+} from './edit/plans/retention.js'
 export { normalKeyOf, refuseLeadingSlash } from './leading-slashes.js'
 export { asNamedBucket, readRemovedBuckets, type RemovedBucket } from './removed-buckets.js'
 export { confirmEdits } from './watch/confirm-edits.js'

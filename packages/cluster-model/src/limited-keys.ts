@@ -13,6 +13,7 @@ const storedSchema = z.strictObject({
   prefix: z.string().default(''),
   noDelete: z.boolean().default(false),
   writeOnly: z.boolean().optional(),
+  mayErase: z.boolean().optional(),
   expiresAtMs: z.int().min(0).max(8.64e15).optional(),
 })
 
@@ -55,12 +56,14 @@ export function describeKeyLimits({
   prefix,
   noDelete,
   writeOnly,
+  mayErase,
   expiresAtMs,
 }: Omit<LimitedKey, 'user' | 'token' | 'write'>): string[] {
   return [
     prefix !== '' && `prefix ${JSON.stringify(prefix)}`,
     noDelete && 'no delete',
     writeOnly === true && 'write only',
+    mayErase === true && 'may erase',
     expiresAtMs !== undefined && `until ${formatTime(expiresAtMs)}`,
   ].filter((limit) => limit !== false)
 }

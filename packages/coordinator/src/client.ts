@@ -1,5 +1,6 @@
 export { ClusterError } from '@backpack/protocol'
 export type { FolderUsage, Usage } from '@backpack/console/folder-usage'
+export { erase, type EraseOptions, type ErasureReceipt } from './client/erase.js'
 export { folderUsage, type FolderUsageOptions } from './client/folder-usage.js'
 export {
   type Fetched,

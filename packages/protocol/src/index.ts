@@ -291,6 +291,7 @@ export {
   type EffectiveRetention,
   effectiveRetention,
   emptiedAtMs,
+  erasesWithinMs,
   hasPeriod,
   fullyEmptiedAtMs,
   type GarbageThreshold,
@@ -302,3 +303,9 @@ export {
   retentionTarget,
 } from './retention.js'
 export { isInSample } from './names/name-sample.js'
+export {
+  defaultErasureMs,
+  erasedBeforeIn,
+  erasureRecordsFor,
+  isErasureRecord,
+} from './names/erasure-records.js'

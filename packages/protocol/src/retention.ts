@@ -34,8 +34,8 @@ export interface GarbageThreshold {
 }
 
 export interface Retention extends RetentionPeriods {
-  /** Format 1 has no `thresholds`. */
-  readonly format: 1 | 2
+  /** Format 1 has no `thresholds`, and only format 3 has `erasureMs`. */
+  readonly format: 1 | 2 | 3
   /** Chosen when the setting is first written. It tells the settings of different clusters apart. */
   readonly origin: string
   /** Grows with every change. A store never replaces a setting with one of a lower revision. */
@@ -45,6 +45,8 @@ export interface Retention extends RetentionPeriods {
   readonly emptied: Readonly<Record<string, number>>
   /** The latest time among the entries that were pruned from `emptied`. */
   readonly prunedMs?: number | undefined
+  /** @internal Set by the first erasure of an object or a folder. Its bytes are overwritten within this time. */
+  readonly erasureMs?: number | undefined
   /** @internal By namespace, for each trash that was last emptied with `--min-garbage`. */
   readonly thresholds?: Readonly<Record<string, GarbageThreshold>> | undefined
 }
@@ -77,6 +79,14 @@ export function effectiveRetention(
     guaranteedMs,
     eraseAfterMs: Number.isFinite(eraseAfterMs) ? eraseAfterMs : undefined,
   }
+}
+
+/** The shorter of the two deadlines for erasing. Undefined if nothing is ever erased. */
+export function erasesWithinMs(
+  periods: Pick<Retention, 'eraseAfterMs' | 'erasureMs'> | undefined,
+): number | undefined {
+  const { eraseAfterMs, erasureMs } = periods ?? {}
+  return eraseAfterMs === undefined ? erasureMs : Math.min(eraseAfterMs, erasureMs ?? eraseAfterMs)
 }
 
 /** Whether there is a period to honour. */

@@ -59,6 +59,8 @@ export interface NameHistory {
   readonly versions: readonly StoredVersion[]
   /** If versions were left out: they are older than this one, and newer than the first one after `sinceMs`. */
   readonly gapBefore?: string | undefined
+  /** The version of the latest erasure record that covers the name. */
+  readonly erasedBefore?: string | undefined
 }
 
 /** The last line of a page. */

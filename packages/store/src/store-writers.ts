@@ -21,7 +21,7 @@ import { LeaseGrants } from './replication/lease-grants.js'
 import { StoreChanges } from './changes/store-changes.js'
 import { isShortOf } from './engine/disk/space-guard.js'
 import { DeletionTimes } from './engine/volume/deletion-times.js'
-import { erasureTimes } from './maintenance/erase/erasure-times.js'
+import { erasureRulesOf } from './maintenance/erase/erasure-times.js'
 import type { KeyMap } from './engine/key-map/key-map.js'
 import { NameIndex } from './names/name-index.js'
 import type { StoreContext } from './open-context.js'
@@ -136,8 +136,10 @@ export class StoreWriters {
     const { all: writers } = this
     const remover = new VolumeRemover({ volumes, keyMap, liveness, finder, writers, indexes })
     const emptiedMsMax = () => {
-      const { eraseAfterMs = Number.POSITIVE_INFINITY, keepDeletedMs: keptMs } = context.retention
-      return erasureTimes({ eraseAfterMs, keepDeletedMs: keptMs }).emptiedMsMax
+      const { ofPeriod, ofRecords } = erasureRulesOf(retention)
+      return Math.min(
+        ...[ofPeriod, ofRecords].map((times) => times?.emptiedMsMax ?? Number.POSITIVE_INFINITY),
+      )
     }
     this.#retired = new RetiredVolumes({
       volumes,

@@ -7,12 +7,13 @@ const timeMs = z.int().min(0).max(8.64e15)
 
 /** Strict, because a version that ignored a field might drop what it should keep. */
 export const retentionSchema: z.ZodType<Retention> = z.strictObject({
-  format: z.literal([1, 2]),
+  format: z.literal([1, 2, 3]),
   origin: z.string().regex(/^[0-9a-f]{16}$/, 'must be 16 hex digits'),
   revision: z.int().min(1).max(8.64e15),
   keepDeletedMs: z.int().min(1).optional(),
   yields: z.boolean(),
   eraseAfterMs: z.int().min(1).optional(),
+  erasureMs: z.int().min(1).optional(),
   emptied: z.record(namespace, timeMs),
   prunedMs: timeMs.optional(),
   thresholds: z

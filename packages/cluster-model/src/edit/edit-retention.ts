@@ -7,6 +7,7 @@ import { editBy } from './apply-edit.js'
 import type { EditPlan } from './plans/edit-plan.js'
 import {
   planAdoptRetention,
+  planEnableErasure,
   planLowerEmptied,
   planRecordEmptied,
   planSetRetention,
@@ -21,6 +22,8 @@ export const recordEmptied = editRetentionBy(planRecordEmptied)
 
 /** Corrects the times at which a trash was emptied, if they are in the future. */
 export const lowerEmptied = editRetentionBy(planLowerEmptied)
+
+export const enableErasure = editRetentionBy(planEnableErasure)
 
 /** Call it with the setting of a store that has refused the configuration's as older. */
 export const adoptRetention = editRetentionBy(planAdoptRetention)

@@ -3,7 +3,7 @@ import { type FolderUsage, type ListedSizes, sumFolders } from '@backpack/consol
 import { childrenOf, ClusterError, parseXmlDocument, type XmlElement } from '@backpack/protocol'
 import { parseOptions } from '@backpack/system'
 import * as z from 'zod'
-import { accessSchema, type BucketAccess, getFromBucket, type ParsedAccess } from './s3-connection.js'
+import { accessSchema, type BucketAccess, requestBucket, type ParsedAccess } from './s3-connection.js'
 
 /** A page has 1,000 keys of up to 1,024 bytes, and encoding can triple them. */
 const pageBytesMax = 4 * 1024 * 1024
@@ -39,7 +39,7 @@ async function* listSizes(
   let token: string | undefined
   do {
     const query = { 'continuation-token': token, 'encoding-type': 'url', 'list-type': '2', prefix }
-    const text = await (await getFromBucket(access, { query })).text(pageBytesMax)
+    const text = await (await requestBucket(access, { query })).text(pageBytesMax)
     const page = await parseXmlDocument(Buffer.from(text), 'ListBucketResult', noListing)
     yield childrenOf(page, 'Contents').map((each) => ({
       key: decodeURIComponent(textOf(each, 'Key')?.replaceAll('+', ' ') ?? ''),

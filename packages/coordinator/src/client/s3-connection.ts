@@ -1,4 +1,4 @@
-// Signed GET requests to the S3 port of Backpack, for the functions of the client.
+// Signed requests without a body to the S3 port of Backpack, for the functions of the client.
 import {
   bucketNameRule,
   childrenOf,
@@ -55,15 +55,16 @@ export const accessSchema = z.strictObject({
 export type ParsedAccess = z.output<typeof accessSchema>
 
 interface Wanted {
+  readonly method?: 'GET' | 'POST'
   readonly key?: string
   readonly query?: Readonly<Record<string, string | undefined>>
   readonly headers?: Readonly<Record<string, string>>
 }
 
 /** Resolves for a status of 2xx. Throws GATEWAY_AWAY, REQUEST_REFUSED, and the reason of the signal. */
-export async function getFromBucket(
+export async function requestBucket(
   { endpoint, credentials, region, bucket, signal }: ParsedAccess,
-  { key, query = {}, headers = {} }: Wanted,
+  { method = 'GET', key, query = {}, headers = {} }: Wanted,
 ): Promise<ResponseReader> {
   signal?.throwIfAborted()
   const path = [bucket, ...(key?.split('/') ?? [])].map(percentEncode).join('/')
@@ -76,9 +77,9 @@ export async function getFromBucket(
     secret: new Secret(credentials.secretAccessKey),
     token: undefined,
   }
-  const signed = signRequest({ endpoint, region, key: signer }, { method: 'GET', target, headers })
+  const signed = signRequest({ endpoint, region, key: signer }, { method, target, headers })
   const send = endpoint.protocol === 'https:' ? requestHttps : requestHttp
-  const request = send(endpoint, { path: target, headers: { ...headers, ...signed }, signal })
+  const request = send(endpoint, { method, path: target, headers: { ...headers, ...signed }, signal })
   request.on('error', () => undefined).end()
   let reader: ResponseReader
   try {

@@ -19,7 +19,7 @@ import * as z from 'zod'
 import {
   accessSchema,
   type BucketAccess,
-  getFromBucket,
+  requestBucket,
   type ParsedAccess,
   refusal,
   type ResponseReader,
@@ -93,7 +93,7 @@ type Options = z.output<typeof optionsSchema>
 /** The ids of the shards of a bucket, for processes that scan one each. Throws like scanBucket(), but does not retry. */
 export async function bucketShards(options: BucketAccess): Promise<string[]> {
   const access = parseOptions(accessSchema, options, ClusterError)
-  const reader = await getFromBucket(access, { query: { scan: 'shards' } })
+  const reader = await requestBucket(access, { query: { scan: 'shards' } })
   const json = parseJson(await reader.text(recordsBytesMax))
   const parsed = z.object({ shards: z.array(z.string()) }).safeParse(json)
   if (!parsed.success) throw noScan(access)
@@ -116,7 +116,7 @@ export async function* scanBucket(
   while (true) {
     let reader: ResponseReader | undefined
     try {
-      reader = await getFromBucket(options, { query: { cursor, prefix, scan: '', shard } })
+      reader = await requestBucket(options, { query: { cursor, prefix, scan: '', shard } })
       if (reader.response.headers['content-type'] !== scanArchiveType) throw noScan(options)
       hasConnected = true
       for await (const entry of entriesIn(reader, options)) {
@@ -242,7 +242,7 @@ async function* readLarge(
       try {
         const archived = download === undefined ? await body.at(start) : undefined
         if (archived !== undefined) return archived
-        download ??= await getFromBucket(options, {
+        download ??= await requestBucket(options, {
           key,
           headers: { 'if-match': etag, range: `bytes=${start}-` },
         })

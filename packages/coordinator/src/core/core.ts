@@ -9,7 +9,7 @@ import {
   type RemovedBucket,
   type ServerNode,
 } from '@backpack/cluster-model'
-import { type ReadEnd, type StoredVariant } from '@backpack/store-client'
+import type { ReadEnd } from '@backpack/store-client'
 import type { Departures, Requester } from '@backpack/http-server'
 import { ClusterError, msOfVersion } from '@backpack/protocol'
 import type { DaemonLog } from '@backpack/system'
@@ -31,6 +31,13 @@ import { loopbackNetworks, TrustedProxies } from './trusted-proxies.js'
 import { abortRuleOf, type Expiration, expirationOf } from './bucket/lifecycle/expiration.js'
 import { listTrash } from './history/trash/list-trash.js'
 import { type BucketRemoval, removeIfEmpty } from './bucket/remove-bucket.js'
+import {
+  eraseObjects,
+  type ErasureOptions,
+  type ErasurePlan,
+  type ErasureReceipt,
+  planErasure,
+} from './history/erase-objects.js'
 import { type BucketSize, describeSize } from './bucket/usage/describe-size.js'
 import type { BucketUsage } from './bucket/usage/saved-usage.js'
 import type { BucketBody } from './bucket/objects/upload-to-bucket.js'
@@ -39,13 +46,12 @@ import { metadataOfPhoto, type LinePage } from './bucket/objects/photo-of.js'
 import { EventGuard } from './bucket/objects/event-guard.js'
 import { writeObject } from './bucket/objects/write-object.js'
 import type { VersionTimes } from './clock/version-times.js'
-import type { CoreContext, ImageInspector, UploadWatcher } from './core-context.js'
+import type { CoreContext } from './core-context.js'
 import { type CoreShard, ShardBlobs } from './core-shard.js'
-import type { GenerationPlanner } from './generation-record.js'
 import type { CoordinatorLimits } from './limits.js'
 import { readReplicas, type ForwardAttempt, type ShardBlob } from './read/read-replicas.js'
 import { inspectReplicas, locateBlob, type Holder, type ReplicaState } from './read/locate-blob.js'
-import { findOriginal, readVariant, storeVariant, type Original, type OriginalAddress } from './variants.js'
+import { findOriginal, readVariant, storeVariant, type Variants } from './variants.js'
 import type { UploadReceiver } from './receive/receive-upload.js'
 import type { ServedCounts } from './served-counts.js'
 import { deliverRetention, type UndeliveredStore } from './history/trash/deliver-retention.js'
@@ -178,6 +184,10 @@ export interface CoreBucket extends Omit<Bucket<BucketBody, InternalOptions>, 'g
   abortRuleOf(name: string): string | undefined
   /** The options with which a multipart upload was begun. Throws UPLOAD_UNKNOWN. */
   uploadOptions(upload: UploadAddress): Promise<PhotoOptions & InternalOptions>
+  /** See planErasure(). */
+  planErasure(options: ErasureOptions): Promise<ErasurePlan>
+  /** See eraseObjects(). */
+  erase(options: Parameters<typeof eraseObjects>[1]): Promise<ErasureReceipt>
   /** See readHistory(). */
   history(options: HistoryOptions): Promise<History>
   /** See readEarlier(). */
@@ -211,28 +221,6 @@ export interface Replicas {
   readonly inspect: (blob: ShardBlob) => Promise<ReplicaState[]>
   /** Requests the statistics of one node. Throws NODE_AWAY and NODE_REFUSED. */
   readonly stats: (node: ServerNode) => Promise<unknown>
-}
-
-/** Image variants are stored on the nodes of their original, under a key that the adapter chooses. */
-export interface Variants {
-  /** With `variantKey`, the same request fetches that variant as `prefetched`. Throws BLOB_MISSING (details.deleted) and NODES_AWAY. */
-  readonly findOriginal: (address: OriginalAddress, variantKey?: string) => Promise<Original>
-  /** The first stored variant for which `accept` returns a value. Undefined if no reachable node has one. Skips the node of `prefetched`. */
-  readonly read: <Accepted>(
-    original: Original,
-    key: string,
-    accept: (stored: StoredVariant) => Accepted | undefined,
-  ) => Promise<Accepted | undefined>
-  /** Returns whether any node has stored it. */
-  readonly store: (original: Original, key: string, variant: StoredVariant) => Promise<boolean>
-  /** The watcher gets every upload of a photo from now on. */
-  readonly watchUploads: (watcher: UploadWatcher, role?: 'bucketWatcher') => void
-  /** The inspector gets the uploads to buckets that accept only images. */
-  readonly inspectUploads: (inspector: ImageInspector) => void
-  /** The planner gets the calls of planGeneration(). */
-  readonly planWith: (planner: GenerationPlanner) => void
-  /** Throws NOT_CONFIGURED without a planner. */
-  readonly planGeneration: GenerationPlanner
 }
 
 export type BodyReceiver = Pick<
@@ -416,6 +404,15 @@ class BucketPhotos implements CoreBucket {
 
   listTrash(options?: TrashOptions) {
     return listTrash(this.#scope, options)
+  }
+
+  async planErasure(options: ErasureOptions) {
+    const { highestVersion: _, ...plan } = await planErasure(this.#scope, options)
+    return plan
+  }
+
+  erase(options: Parameters<typeof eraseObjects>[1]) {
+    return eraseObjects(this.#scope, options)
   }
 
   history(options: HistoryOptions) {

@@ -4,6 +4,8 @@ import { bucketOfName, type ServerNode, type Shard } from '@backpack/cluster-mod
 import { namespaceInName, ClusterError } from '@backpack/protocol'
 import type { NodeBlob, StoredVariant } from '@backpack/store-client'
 import { within } from '@backpack/system'
+import type { ImageInspector, UploadWatcher } from './core-context.js'
+import type { GenerationPlanner } from './generation-record.js'
 import { orderNodes } from './nodes/node-order.js'
 import { tryNode } from './nodes/node-health.js'
 import type { Readable } from 'node:stream'
@@ -17,6 +19,28 @@ import type { BucketReadContext } from './bucket/objects/bucket-scope.js'
 
 /** A client waits for its new variant while that is stored, and the disk may have begun to hang. */
 const storeMsMax = 3_000
+
+/** Image variants are stored on the nodes of their original, under a key that the adapter chooses. */
+export interface Variants {
+  /** With `variantKey`, the same request fetches that variant as `prefetched`. Throws BLOB_MISSING (details.deleted) and NODES_AWAY. */
+  readonly findOriginal: (address: OriginalAddress, variantKey?: string) => Promise<Original>
+  /** The first stored variant for which `accept` returns a value. Undefined if no reachable node has one. Skips the node of `prefetched`. */
+  readonly read: <Accepted>(
+    original: Original,
+    key: string,
+    accept: (stored: StoredVariant) => Accepted | undefined,
+  ) => Promise<Accepted | undefined>
+  /** Returns whether any node has stored it. */
+  readonly store: (original: Original, key: string, variant: StoredVariant) => Promise<boolean>
+  /** The watcher gets every upload of a photo from now on. */
+  readonly watchUploads: (watcher: UploadWatcher, role?: 'bucketWatcher') => void
+  /** The inspector gets the uploads to buckets that accept only images. */
+  readonly inspectUploads: (inspector: ImageInspector) => void
+  /** The planner gets the calls of planGeneration(). */
+  readonly planWith: (planner: GenerationPlanner) => void
+  /** Throws NOT_CONFIGURED without a planner. */
+  readonly planGeneration: GenerationPlanner
+}
 
 export interface OriginalAddress {
   /** The name used on the stores. */

@@ -24,7 +24,8 @@ interface KeyDescription {
   readonly limits?: KeyLimits
 }
 
-export interface KeyLimits extends Pick<LimitedKey, 'prefix' | 'noDelete' | 'writeOnly' | 'expiresAtMs'> {
+export interface KeyLimits
+  extends Pick<LimitedKey, 'prefix' | 'noDelete' | 'writeOnly' | 'mayErase' | 'expiresAtMs'> {
   readonly metrics: boolean
 }
 
@@ -63,10 +64,10 @@ function collectKeys({ adminAccess, metricsKeys, buckets, shards }: ClusterSnaps
   // An earlier version may have given the name to an ordinary key too.
   const limited = new Map<string, KeyDescription>()
   const limitedOf = (
-    { user: accessKey, prefix, noDelete, writeOnly, expiresAtMs }: LimitedKey,
+    { user: accessKey, prefix, noDelete, writeOnly, mayErase, expiresAtMs }: LimitedKey,
     metrics: boolean,
   ) => {
-    const limits = { prefix, noDelete, writeOnly, expiresAtMs, metrics }
+    const limits = { prefix, noDelete, writeOnly, mayErase, expiresAtMs, metrics }
     const key = limited.get(accessKey) ?? { accessKey, admin: false, buckets: [], shards: [], limits }
     limited.set(accessKey, key)
     return key

@@ -10,8 +10,8 @@ export const storedNameBytesMax = 1_152
 /** Names of these characters stay as they are, and most names are such. encodeURIComponent() takes much longer to find that out. */
 const unchanged = /^[\w./-]*$/
 /** The letter in the name. */
-const letters = { photo: 'b', upload: 'u', part: 'p' } as const
-const namespacePattern = /^-\/[bup]\/([a-z0-9][a-z0-9.-]{1,61}[a-z0-9])\/(?!$)/
+const letters = { photo: 'b', upload: 'u', part: 'p', erasure: 'e' } as const
+const namespacePattern = /^-\/[bupe]\/([a-z0-9][a-z0-9.-]{1,61}[a-z0-9])\/(?!$)/
 const bucketPattern = /^(?!.*(?:\.\.|\.-|-\.))(?!\d+(?:\.\d+){3}$)[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]$/
 /** A namespace has at most 63 characters. */
 const namespaceStemMax = 49
@@ -136,7 +136,7 @@ export function isNamespaceFor(bucketName: string, namespace: string): boolean {
   )
 }
 
-/** The name prefix of a bucket's photos, of its multipart uploads, or of their parts. */
+/** The name prefix of a bucket's photos, of its multipart uploads, of their parts, or of its erasure records. */
 export function namespaceOf(bucket: { readonly namespace: string }, kind: NamespaceKind): string {
   return `-/${letters[kind]}/${bucket.namespace}/`
 }

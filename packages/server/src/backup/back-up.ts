@@ -17,6 +17,7 @@ import { type Generation, generationOf, readEarlierGenerations } from './generat
 import { defaultKeep, type Keep, keepsHistory, periodMsOf } from './keep-policy.js'
 import { type BackupContents, readManifest, spareManifest, writeManifest } from './manifest.js'
 import { saveMarks } from './mark-files.js'
+import { findOldestDeletion } from './names/oldest-deletion.js'
 import { NameIndex } from './names/name-index.js'
 import type { Target } from './open-target.js'
 import { Pruner } from './prune.js'
@@ -29,6 +30,8 @@ import { SegmentFiles } from './volumes/segment-files.js'
 import { readClockHistory } from './store-facts.js'
 import { type DamagedGeneration, type Verification, Verifier } from './verifier.js'
 import { verifyBudgetOf } from './verify-budget.js'
+
+const dayMs = 86_400_000
 
 export interface BackupOptions {
   readonly directory: string
@@ -94,6 +97,8 @@ interface Run extends BackupOptions {
   readonly verifier: Verifier
   readonly split: SplitRun
   readonly previous: BackupContents | undefined
+  /** The erasure period, if it limits the generations. */
+  readonly eraseAfterMs: number | undefined
 }
 
 export async function backUp(target: Target, options: BackupOptions): Promise<BackupResult> {
@@ -128,7 +133,7 @@ async function backUpOnce(target: Target, options: BackupOptions): Promise<Check
     // Another run may have finished before the lock was taken.
     const found = await readTarget({ source, target }, options)
     const previous = found?.contents
-    const keep = chooseKeep({ source, previous }, options)
+    const { keep, eraseAfterMs } = chooseKeep({ source, previous }, options)
     const space = new TargetSpace({
       target,
       claim,
@@ -150,6 +155,8 @@ async function backUpOnce(target: Target, options: BackupOptions): Promise<Check
       force,
       release,
       dueUntilMs,
+      erasedUntilMs:
+        eraseAfterMs && dueUntilMs(Math.max(0, eraseAfterMs - untilNextRunMs(previous, eraseAfterMs))),
       onNote,
     })
     const verifier = await Verifier.open(segments, recordOf({ source, target })?.damage?.files)
@@ -157,6 +164,7 @@ async function backUpOnce(target: Target, options: BackupOptions): Promise<Check
     const run: Run = {
       ...options,
       keep,
+      eraseAfterMs,
       target,
       source,
       space,
@@ -220,24 +228,48 @@ async function readTarget(run: Pick<Run, 'source' | 'target'>, options: BackupOp
   return manifest
 }
 
-/** Erasure relies on a target that keeps only the latest state. So only a new target of a server that does not erase has the default. */
+/** An erasure period limits the generations, unless the owner has chosen them. */
 function chooseKeep(
   { source, previous }: { source: Source; previous: BackupContents | undefined },
   { keep: given, onNote }: BackupOptions,
-): Keep | undefined {
-  const erases =
-    source.erases === true || localStoresOf(source).some((path) => readDeadline(path) !== undefined)
-  const wanted = given ?? (previous === undefined ? defaultKeep : previous.keep)
-  const keep = erases && wanted?.isChosen !== true ? undefined : wanted
+): { keep: Keep | undefined; eraseAfterMs: number | undefined } {
+  const periodsMs = [source.eraseAfterMs, ...localStoresOf(source).map(readDeadline)].filter(
+    (ms) => ms !== undefined,
+  )
+  const erases = periodsMs.length > 0
+  const keep = given ?? previous?.keep ?? (previous === undefined || erases ? defaultKeep : undefined)
   if (keep === undefined)
     onNote(
-      `The target keeps only the latest state${erases ? ', because the source has --erase-after' : ''}, so deletions reach it with the next run. To keep history, pass --keep 7d,4w once`,
+      'The target keeps only the latest state, so deletions reach it with the next run. To keep history, pass --keep 7d,4w once',
     )
   if (erases && given !== undefined && keepsHistory(given))
     onNote(
-      `Erased photos now survive in the backup for ${periodMsOf(given) / 86_400_000} days longer, or more if it does not run every day`,
+      `Erased photos now survive in the backup for ${periodMsOf(given) / dayMs} days longer, or more if it does not run every day`,
     )
-  return keep
+  return { keep, eraseAfterMs: erases && keep?.isChosen !== true ? Math.min(...periodsMs) : undefined }
+}
+
+/** Only a run can end a generation, so the last one before the deadline must. The next run may take as long to come as this one did. */
+function untilNextRunMs(previous: BackupContents | undefined, eraseAfterMs: number): number {
+  const sincePreviousMs = previous === undefined ? 0 : Date.now() - Date.parse(previous.createdAt)
+  return Math.max(sincePreviousMs, Math.min(dayMs, eraseAfterMs / 4))
+}
+
+/** Finds the oldest deletion of each generation that would stay, once. */
+async function dateDeletions(run: Run & LossContext, createdAtMs: number): Promise<void> {
+  const { pruner, index, onNote } = run
+  for (const { contents } of pruner.keptBeside(createdAtMs)) {
+    if (contents === undefined || contents.oldestDeletionMs !== undefined) continue
+    const dated = generationOf({ ...contents, oldestDeletionMs: await findOldestDeletion(index, contents) })
+    await writeGeneration(run, dated)
+    pruner.replace(dated)
+  }
+  const kept = pruner.keptBeside(createdAtMs)
+  for (const generation of pruner.earlier)
+    if (pruner.mustBeErased(generation) && !kept.includes(generation))
+      onNote(
+        `The generation of ${formatLocalTime(generation.createdAtMs)} ends, because --erase-after applies to its photos`,
+      )
 }
 
 function recordOf({ source, target }: Pick<Run, 'source' | 'target'>): BackupRecord | undefined {
@@ -295,6 +327,7 @@ async function copyAndCommit(run: Run): Promise<Committed> {
   const retired = indexed.retired && releasedIfWanted(run, generationOf(indexed.retired))
   await segments.sync()
   if (retired !== undefined && pruner.retire(retired, createdAtMs)) await writeGeneration(run, retired)
+  if (run.eraseAfterMs !== undefined) await dateDeletions(context, createdAtMs)
   for (const generation of reviewed) pruner.replace(generation)
   const kept = pruner.keptBeside(createdAtMs)
   const contents = { ...indexed.contents, marks, earlierCount: kept.length }

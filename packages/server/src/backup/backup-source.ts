@@ -46,8 +46,8 @@ export interface Source {
   /** Stays the same when disks are replaced, and after a takeover. */
   readonly serverId?: string | undefined
   readonly startOptions?: string | undefined
-  /** Whether the server has `--erase-after`. */
-  readonly erases?: boolean | undefined
+  /** The `--erase-after` of the server. */
+  readonly eraseAfterMs?: number | undefined
   /** What earlier runs have recorded in the server. */
   readonly records?: readonly BackupRecord[] | undefined
   /** The namespaces of the buckets that were removed, as far as they have a record. */
@@ -139,7 +139,7 @@ export async function readSource(directory: string): Promise<Source> {
     for (const { namespace } of buckets.values()) removedNamespaces.delete(namespace)
     const model = { ...(await readModelNodes(tree)), ...(await readCarriedRecords(tree, 'restore')) }
     return {
-      erases: snapshot.retention?.eraseAfterMs !== undefined,
+      eraseAfterMs: snapshot.retention?.eraseAfterMs,
       records: await readOwnBackupRecords(tree),
       removedNamespaces,
       aclIds: [...buckets.values()].flatMap(({ objectAcls }) => objectAcls?.id ?? []).join(),

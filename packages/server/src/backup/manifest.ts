@@ -104,6 +104,7 @@ const contentsSchema = z.object({
   vanished: z
     .object({ objects: count, sizeBytes: count, buckets: z.array(z.string()), indexes: indexesSchema })
     .optional(),
+  oldestDeletionMs: count.optional(),
   earlierCount: count.optional(),
   split: splitSchema.optional(),
 })

@@ -16,6 +16,8 @@ export interface PruneOptions {
   readonly release: boolean
   /** What is dated until the result is at least this old, also by the time that has really passed on the server. */
   readonly dueUntilMs: (periodMs: number) => number
+  /** With an erasure period: a generation ends if it has the bytes of a photo that was deleted until this time. */
+  readonly erasedUntilMs?: number | undefined
   readonly onNote: (note: string) => void
 }
 
@@ -49,6 +51,10 @@ export class Pruner {
   /** The generations with objects that have vanished from the server. They stay until these are back, or the owner releases them. */
   get held(): Generation[] {
     return this.#earlier.filter(isHeld)
+  }
+
+  mustBeErased({ createdAtMs, contents }: Generation): boolean {
+    return (contents?.oldestDeletionMs ?? createdAtMs) <= (this.#options.erasedUntilMs ?? -1)
   }
 
   /** For a generation whose manifest has changed. */
@@ -123,10 +129,11 @@ export class Pruner {
     return this.removeUnused(inUse)
   }
 
-  #keptAmong(earlier: readonly Generation[], latestMs: number): Generation[] {
+  #keptAmong(all: readonly Generation[], latestMs: number): Generation[] {
     const { keep, force, dueUntilMs } = this.#options
-    if (this.keepsAll) return [...earlier]
-    if (!keepsHistory(keep)) return earlier.filter(isHeld)
+    if (this.keepsAll) return [...all]
+    if (!keepsHistory(keep)) return all.filter(isHeld)
+    const earlier = all.filter((generation) => isHeld(generation) || !this.mustBeErased(generation))
     const choose = (candidates: readonly Generation[]) => {
       const states = [{ createdAtMs: latestMs }, ...candidates]
       return [...chooseKept(states, keep), ...chooseYoung(states, keep, dueUntilMs)]

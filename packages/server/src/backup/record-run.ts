@@ -11,6 +11,7 @@ import { dataFiles } from '../directory/data-directory.js'
 import { openServerTree } from '../directory/server-tree.js'
 import type { BackupResult, Committed } from './back-up.js'
 import type { Generation } from './generations.js'
+import { keepsHistory, periodMsOf } from './keep-policy.js'
 
 type Fields = Omit<BackupRecord, 'target'>
 
@@ -59,6 +60,8 @@ export function fieldsOfCommit({ contents, generations, held, isAllNew }: Commit
     generations,
     isUncertain: contents.isUncertain,
     lacksKeep: contents.keep === undefined,
+    keepsMs: keepsHistory(contents.keep) ? periodMsOf(contents.keep) : undefined,
+    isKeepChosen: contents.keep?.isChosen || undefined,
     vanishedObjects: countVanished(held) || undefined,
     ...(isAllNew && { verifiedAtMs: succeededAtMs, isSampled: undefined, verificationFailedAtMs: undefined }),
   }

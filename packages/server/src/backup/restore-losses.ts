@@ -116,13 +116,16 @@ function ifDamaged(error: unknown): undefined {
   return undefined
 }
 
-/** The names whose newest needle is a loss marker. Opening the store would take memory for all names. */
-async function readMarkedNames(directory: string): Promise<string[]> {
+/** Reads the index logs. Opening the store would take memory for all names. */
+export async function* restoredNeedles(directory: string): ReturnType<typeof loggedNeedles> {
   const folder = volumesDirectory(directory)
-  const logs = (await readdir(folder)).filter((name) => name.endsWith('.index'))
-  async function* needles() {
-    for (const log of logs) yield* loggedNeedles(join(folder, log), nodeDiskFiles)
-  }
+  for (const log of await readdir(folder))
+    if (log.endsWith('.index')) yield* loggedNeedles(join(folder, log), nodeDiskFiles)
+}
+
+/** The names whose newest needle is a loss marker. */
+async function readMarkedNames(directory: string): Promise<string[]> {
+  const needles = () => restoredNeedles(directory)
   const marked = new Map<string, bigint>()
   const versionOf = (name: Buffer) => marked.get(name.toString()) ?? 0n
   for await (const { name, kind, version } of needles())

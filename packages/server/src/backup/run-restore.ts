@@ -44,6 +44,7 @@ import {
 import { restoreMarks } from './mark-files.js'
 import { type Target, targetShape, withTarget } from './open-target.js'
 import { planRestore } from './plan-restore.js'
+import { modelWithErasures, readErasures, restoreErasures } from './restore-erasures.js'
 import { oneAtATime, readingInTurns, restoreInParallel } from './restore-in-parallel.js'
 import { describeLosses, type RestoredLosses, restoreLosses } from './restore-losses.js'
 import { findUnfinished, placeStores, removeAllButVolumes } from './restore-places.js'
@@ -128,6 +129,7 @@ async function restore(
   const marker = await readManifest(directoryFiles(directory))
   const { contents, choice, note } = planRestore(generations, { at: options.atText, atMs, marker })
   const { createdAt, isSingleStore } = contents
+  const erasures = await readErasures(target.files, generations, signal)
   const disks = options.disk.map((disk) => resolve(disk))
   if (isSingleStore && disks.length > 0) throw usageError('disk: the backup is that of a single store')
   checkDisks(disks, [directory])
@@ -140,6 +142,12 @@ async function restore(
   const earlier = generations.slice(generations.findIndex((each) => each.contents === contents) + 1)
   const problems = [
     ...ofManifests,
+    ...(erasures.size > 0 &&
+    generations.slice(0, -earlier.length - 1).some((each) => each.contents === undefined)
+      ? [
+          'A later generation is damaged, so the restore may bring back objects that were erased. Repeat the latest erasures',
+        ]
+      : []),
     ...describeHeld(earlier),
     ...describeMoves(contents),
     ...contents.gaps.map(
@@ -210,6 +218,7 @@ async function restore(
         history: contents.damage.length === 0 && shard.history ? { ...shard.history, backupMs } : undefined,
         onBytes: (bytes) => progress.advance(bytes / 2),
       })
+      await restoreErasures(path, erasures)
       const damage = { lost: [...lost, ...lostVersionsOf(shard)], broken }
       losses.push(await restoreLosses(path, damage, { segments, contents }))
       stores[at] = { shardId: shard.id, directory: name, storeUuid }
@@ -224,7 +233,7 @@ async function restore(
     await writeImageSettings(directory, inherited)
     if (!isSingleStore)
       await writeModelForStores({
-        source: contents.model,
+        source: modelWithErasures(contents, erasures),
         target: join(directory, dataFiles.model),
         stores,
         startOptions: inherited && JSON.stringify(inherited),

@@ -53,7 +53,7 @@ export const backpackCluster: ProgramOfCommands = {
     },
     {
       heading: 'Manage space and the trash',
-      names: ['stats', 'du', 'trash', 'retention', 'compact'],
+      names: ['stats', 'du', 'trash', 'retention', 'compact', 'erase'],
       isRare: true,
     },
     { heading: 'Investigate', names: ['alarm', 'audit', 'lost', 'why'], isRare: true },

@@ -74,7 +74,7 @@ export const backpack: ProgramOfCommands = {
     { heading: 'Back up and undo', names: ['backup', 'restore', 'undelete', 'rewind'] },
     {
       heading: 'Manage space and the trash',
-      names: ['du', 'grow', 'trash', 'retention', 'compact', 'erased', 'shard'],
+      names: ['du', 'grow', 'trash', 'retention', 'compact', 'erase', 'erased', 'shard'],
       isRare: true,
     },
     {

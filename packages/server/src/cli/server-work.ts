@@ -76,6 +76,7 @@ export const serverWork = {
   import: async () => (await import('../admin/run/import.js')).runImport,
   export: async () => (await import('../admin/run/export.js')).runExport,
   list: async () => (await import('../admin/run/list.js')).runList,
+  erase: async () => (await import('../admin/run/erase.js')).runErase,
   du: async () => (await import('../admin/run/du.js')).runDu,
   get: async () => (await import('../admin/run/read-object.js')).runGetObject,
   info: async () => (await import('../admin/run/read-object.js')).runObjectInfo,

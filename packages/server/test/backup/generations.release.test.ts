@@ -158,15 +158,15 @@ test('a target of 1.2.0 keeps one state until it gets --keep', async () => {
   })
 })
 
-test('a server that erases keeps one state, and --keep says how much longer erased photos survive', async () => {
+test('a short erasure period leaves one state, and --keep says how much longer erased photos survive', async () => {
   const machine = new Machine()
   await machine.put(photos(3))
-  await machine.backUp(daysAgo(2))
-  expect((await machine.backUp(daysAgo(1))).generations).toBe(2)
+  await machine.backUp(daysAgo(3))
+  expect((await machine.backUp(daysAgo(2))).generations).toBe(2)
   await runHosted('backpack', ['retention', '--erase-after', '24h', '--yes', '--file', machine.directory])
   expect(await machine.backUp(daysAgo(1))).toMatchObject({
     generations: 1,
-    notes: [expect.stringContaining('--erase-after')],
+    notes: expect.arrayContaining([expect.stringContaining('--erase-after')]) as unknown,
   })
   expect(await machine.backUp({ args: ['--keep', '3d,1w'] })).toMatchObject({
     generations: 2,

@@ -1,5 +1,6 @@
 // @module-tag redis
 // @module-tag zookeeper
+import { enableErasure } from '@backpack/cluster-model'
 import type { Core } from '@backpack/coordinator/core'
 import { runHosted } from '@backpack/test-cluster/command-host'
 import { readProcedures } from '@backpack/test-cluster/page-commands'
@@ -8,6 +9,7 @@ import { sharedServers } from '@backpack/test-cluster/shared-servers'
 import { cpSync, readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
+import { openServerTree } from '../../src/directory/server-tree.js'
 import { filesBelow, unmount } from '../backup/machine.js'
 import { Replica } from '../takeover/servers.js'
 import { clusterOn, secret, type TestMachine } from './machines.js'
@@ -100,6 +102,27 @@ test('a promoted machine serves with restrictions, until the other one returns a
   })
   for (const machine of [one, two]) await machine.untilOnDisk(['dog', 'eel'])
   expect(await two.run(...rewind)).toMatchObject({ code: 0 })
+})
+
+test('an erased folder leaves the disk of a machine that was off', async () => {
+  const { one, two } = await twoMachines()
+  await one.put('user/secret')
+  await putInParts(one, '/photos/user/parts', 'photo user/secret in parts')
+  const disksWithIt = () =>
+    [one, two].filter(({ disk }) =>
+      filesBelow(disk).some((path) => readFileSync(path).includes('photo user/')),
+    )
+  await expect.poll(() => disksWithIt().length).toBe(2)
+  {
+    await using tree = await openServerTree(join(one.directory, 'cluster.json'))
+    await enableErasure(tree, 4_000)
+  }
+  await two.stop()
+  expect(await one.run('erase', 'photos/user/', '--yes')).toMatchObject({ code: 0 })
+  await two.start()
+  expect(await two.client.get('/photos/user/secret')).not.toBe('photo user/secret')
+  await expect.poll(() => disksWithIt().length, { interval: 200 }).toBe(0)
+  expect(await two.client.keys('photos')).toEqual(['cat'])
 })
 
 test('while the other machine is off, a complete copy of a disk serves, and an older one can be promoted', async () => {

@@ -18,7 +18,7 @@ import type { StoreNode, PutNodeOptions } from '../node-client.js'
 /** For larger photos, the overhead of a separate request is negligible. */
 export const batchedBytesMax = 256 * 1024
 /** Excludes a store's reserved names, and characters that are invalid in a request target. */
-const pathPattern = /^\/(?!-\/(?![bup]\/)|stats)[!"$-~]{1,3072}$/
+const pathPattern = /^\/(?!-\/(?![bupe]\/)|stats)[!"$-~]{1,3072}$/
 const typePattern = /^[ -~]{0,255}$/
 const checksumPattern = /^[0-9a-f]{8}$/
 const nothing = Buffer.alloc(0)

@@ -18,7 +18,7 @@ export type DiskVerdict = 'busy' | 'stalled' | 'outrun'
 export type DiskWatch = (node: StoreNode, sentAtMs: number) => DiskVerdict | undefined
 
 /** The targets for which a store reads or writes volumes or its name index. */
-export const diskTargetPattern = /^\/(?!-\/)|^\/-\/(?:[bup]\/|blobs|names|sizes\/)/
+export const diskTargetPattern = /^\/(?!-\/)|^\/-\/(?:[bupe]\/|blobs|names|sizes\/)/
 
 export function diskSlowError(node: StoreNode, verdict: DiskVerdict): ClusterError {
   const details = { nodeId: node.id, code: 'DISK_SLOW', isOutrun: verdict === 'outrun' }

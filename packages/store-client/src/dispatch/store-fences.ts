@@ -22,7 +22,7 @@ const statsSchema = z.object({
     model: z.int().min(0),
   }),
 })
-const inBucket = /^\/-\/(?:undelete\/-\/)?[bup]\//
+const inBucket = /^\/-\/(?:undelete\/-\/)?[bupe]\//
 const aboutBuckets = /^\/-\/(?:names\?|history[/?]|stats$)/
 /** A write is sent again if it shared the fence of a batch, and again if the store's clock was not as estimated. */
 const sendsMax = 3

@@ -49,6 +49,7 @@ const nameSchema = z.object({
     }),
   ),
   gapBefore: version.optional(),
+  erasedBefore: version.optional(),
 }) satisfies z.ZodType<NameHistory>
 const endSchema = z.object({
   next: z.string().optional(),

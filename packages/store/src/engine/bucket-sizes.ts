@@ -87,7 +87,7 @@ export class BucketSizes {
       figures.set(scope.namespace, own)
       if (prefix.startsWith('-/b/')) own.splice(0, 2, needles, bytes)
       else if (prefix.startsWith('-/p/')) own[2] = bytes
-      else own[3] = needles
+      else if (prefix.startsWith('-/u/')) own[3] = needles
     }
     return Object.fromEntries(figures)
   }

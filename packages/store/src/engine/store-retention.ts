@@ -3,6 +3,7 @@ import {
   type EffectiveRetention,
   effectiveRetention,
   emptiedAtMs,
+  erasesWithinMs,
   type Retention,
   type RetentionPeriods,
 } from '@backpack/protocol'
@@ -69,6 +70,11 @@ export class StoreRetention implements EffectiveRetention {
 
   get eraseAfterMs(): number | undefined {
     return this.#effective.eraseAfterMs
+  }
+
+  /** @internal The shorter of `eraseAfterMs` and the deadline of erasure records. */
+  get erasesWithinMs(): number | undefined {
+    return erasesWithinMs({ eraseAfterMs: this.eraseAfterMs, erasureMs: this.#setting?.erasureMs })
   }
 
   /** The cluster's setting, without the store's options. Each change makes a new object. */

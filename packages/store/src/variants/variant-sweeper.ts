@@ -81,10 +81,10 @@ export class VariantSweeper {
   /** The job exists from the first erasure period on, and rests while there is none. */
   #scheduleErasure(): void {
     const { retention } = this.#context
-    if (retention.eraseAfterMs === undefined) return
+    if (retention.erasesWithinMs === undefined) return
     // A photo that is restored gets a new version, so its variants need not wait for that.
     const waitMs = () => {
-      const { eraseAfterMs } = retention
+      const { erasesWithinMs: eraseAfterMs } = retention
       if (eraseAfterMs === undefined) return undefined
       const pacedMs = (this.#ring.usage.count / countPerRun) * hourMs
       return Math.max(erasureTimes({ eraseAfterMs }).everyMs, Math.min(pacedMs, eraseAfterMs / 8))
@@ -134,7 +134,7 @@ export class VariantSweeper {
   async #compact(options: CompactOptions, isAutomatic: boolean): Promise<number> {
     const { garbageRatioMin = 0.25, dryRun = false, bytesPerSecondMax = Number.POSITIVE_INFINITY } = options
     const signal = anySignal([this.#closing.signal, options.signal ?? this.#closing.signal])
-    const { eraseAfterMs = Number.POSITIVE_INFINITY } = this.#context.retention
+    const { erasesWithinMs: eraseAfterMs = Number.POSITIVE_INFINITY } = this.#context.retention
     let regainedBytes = 0
     const search = { signal, share: isAutomatic ? this.#context.disk.time.maintenance : undefined }
     await this.#ring.loaded
@@ -253,7 +253,7 @@ export class VariantSweeper {
     await this.#ring.loaded
     const startedAtMs = performance.now()
     const deadlineMs = () =>
-      startedAtMs + Math.max(erasureMsMin, (retention.eraseAfterMs ?? Number.POSITIVE_INFINITY) / 4)
+      startedAtMs + Math.max(erasureMsMin, (retention.erasesWithinMs ?? Number.POSITIVE_INFINITY) / 4)
     const erase = (isChosen: RecordFilter) =>
       this.#forEach(this.#ring.volumes.toReversed(), signal, (variants) =>
         this.#erase(variants, {

@@ -101,7 +101,7 @@ test('without a cluster secret, no request shortens the --keep-deleted of the st
   expect(await offer(url, setting(1, { eraseAfterMs: 1_000 }))).toBe(403)
   expect(await offer(url, setting(1, { emptied: { photos: 1 } }))).toBe(403)
   for (const invalid of [
-    { ...setting(1), format: 3 },
+    { ...setting(1), format: 4 },
     { ...setting(1), unknown: 1 },
     setting(0),
     'text',

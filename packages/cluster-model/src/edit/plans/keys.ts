@@ -36,6 +36,8 @@ export interface CreateKeyRequest {
   readonly noDelete?: boolean | undefined
   /** It may upload, and nothing else. */
   readonly writeOnly?: boolean | undefined
+  /** Only together with a prefix that is a folder. */
+  readonly mayErase?: boolean | undefined
   readonly expiresAtMs?: number | undefined
   /** It has no buckets, and reads only metrics. */
   readonly metrics?: boolean | undefined
@@ -111,6 +113,9 @@ function limitedEntryOf(request: CreateKeyRequest): StoredLimitedKey | undefined
     metrics = false,
     readOnly = false,
   } = request
+  const { mayErase = false } = request
+  if (mayErase && (prefix?.endsWith('/') !== true || readOnly || writeOnly || noDelete))
+    refuse('A key that erases needs a folder as its prefix, such as users/, and the right to delete')
   if (prefix === undefined && expiresAtMs === undefined && !noDelete && !writeOnly && !metrics)
     return undefined
   if (writeOnly && readOnly) refuse('A key cannot be both read-only and write-only')
@@ -136,16 +141,25 @@ function limitedEntryOf(request: CreateKeyRequest): StoredLimitedKey | undefined
         prefix,
         noDelete: noDelete || undefined,
         ...(writeOnly && { format: 2, writeOnly }),
+        ...(mayErase && { format: 2, mayErase }),
       }
 }
 
-function describeLimits({ prefix, noDelete, writeOnly, expiresAtMs, metrics }: CreateKeyRequest): string[] {
+function describeLimits({
+  prefix,
+  noDelete,
+  writeOnly,
+  mayErase,
+  expiresAtMs,
+  metrics,
+}: CreateKeyRequest): string[] {
   return [
     metrics === true
       ? 'It may only read /-/metrics'
       : `It works for S3${writeOnly === true ? '' : ', variants and scans'}, but not in the console`,
     prefix !== undefined && `It may use only the objects whose keys begin with ${JSON.stringify(prefix)}`,
     writeOnly === true && 'It may only upload',
+    mayErase === true && 'It may erase the objects and folders below that prefix for good',
     noDelete === true && 'It may not delete, overwrite or change objects',
     expiresAtMs !== undefined && `It expires at ${formatTime(expiresAtMs)}`,
   ].filter((line) => line !== false)

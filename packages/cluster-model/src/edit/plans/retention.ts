@@ -1,5 +1,6 @@
 // Plans the changes of the retention setting. Pure, except that the first setting gets a random origin.
 import {
+  defaultErasureMs,
   defaultRetention,
   describePeriod,
   describeRetention,
@@ -120,6 +121,25 @@ export function planRecordEmptied(
   return { writes: [writeOf(revise(present, fields, nowMs))], ...report }
 }
 
+/** Makes the stores look for erasure records from now on. The records themselves are not in the configuration. */
+export function planEnableErasure(
+  present: Retention | undefined,
+  erasureMs: number,
+  nowMs: number,
+): EditPlan {
+  const writes = present?.erasureMs === undefined ? [writeOf(revise(present, { erasureMs }, nowMs))] : []
+  return { writes, done: [], warnings: [] }
+}
+
+/** The same for the text of the znode in a saved configuration. */
+export function withErasureEnabled(text: string | undefined): string {
+  const present =
+    text === undefined ? undefined : retentionCodec.decode(treePaths.retention, Buffer.from(text))
+  return retentionCodec
+    .encode(revise(present, { erasureMs: present?.erasureMs ?? defaultErasureMs }, Date.now()))
+    .toString()
+}
+
 /** Replaces the times after `afterMs`, which come from a clock that was ahead. */
 export function planLowerEmptied(
   present: Retention | undefined,
@@ -191,7 +211,8 @@ export function planAdoptRetention(present: Retention | undefined, held: Retenti
 function revise(present: Retention | undefined, fields: Partial<Retention>, nowMs: number): Retention {
   const base = present ?? { origin: randomBytes(8).toString('hex'), yields: false, emptied: {} }
   const revision = Math.max(nowMs, (present?.revision ?? 0) + 1)
-  const parsed = retentionSchema.safeParse({ ...base, ...fields, format: 2, revision })
+  const format = (fields.erasureMs ?? present?.erasureMs) === undefined ? 2 : 3
+  const parsed = retentionSchema.safeParse({ ...base, ...fields, format, revision })
   if (parsed.success) return parsed.data
   refuse(...parsed.error.issues.map(({ path, message }) => `Retention ${path.join('.')}: ${message}`))
 }

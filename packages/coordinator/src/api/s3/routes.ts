@@ -23,6 +23,7 @@ import {
   getPublicAccessBlock,
   headBucket,
 } from './operations/fixed-responses.js'
+import { erase } from './operations/erase.js'
 import { getObject } from './operations/get-object.js'
 import { deleteBucketLifecycle, getBucketLifecycle, putBucketLifecycle } from './operations/lifecycle.js'
 import { listMultipartUploads, listObjects, listObjectVersions } from './operations/listings.js'
@@ -122,6 +123,7 @@ const ofObject = routes({
   'PUT uploadId': limited('create', [uploadOrCopy(uploadPart, uploadPartCopy), 'write', 'upload']),
   'POST uploads': limited('create', [createMultipartUpload, 'write']),
   'POST uploadId': limited('create', [completeMultipartUpload, 'write', 'document']),
+  'POST erase': limited('change', [erase, 'write']),
   DELETE: limited('change', [deleteObject, 'write']),
   'DELETE uploadId': limited('create', [abortMultipartUpload, 'write']),
   'GET tagging': limited('read', [getObjectTagging, 'list']),

@@ -248,7 +248,7 @@ export const alarmKinds = {
     severity: 'warning',
   },
   ERASURE_LATE: {
-    meaning: 'Deleted objects may not be erased within the period of --erase-after',
+    meaning: 'Deleted objects may not be erased in time',
     severity: 'warning',
   },
   TIME_IN_FUTURE: {

@@ -1,4 +1,5 @@
-// An event has the metadata and the placeholder of its photo. So under an erasure period, delivered events must leave the files of the queue.
+// An event has the metadata and the placeholder of its photo. So wherever photos are erased, delivered events must leave the files of the queue.
+import { erasesWithinMs } from '@backpack/protocol'
 import type { PeriodicJob } from '@backpack/system'
 import type { CoreContext } from '../core-context.js'
 
@@ -21,7 +22,7 @@ export function startEventErasure({
     failure: 'delivered events cannot be erased from the queue',
     waitMs: () => lookEveryMs,
     async run() {
-      const { eraseAfterMs } = watch.snapshot.retention ?? {}
+      const eraseAfterMs = erasesWithinMs(watch.snapshot.retention)
       if (eraseAfterMs === undefined || !leadership.isLeader) return 'idle'
       const intervalMs = Math.min(eraseAfterMs / purgesPerPeriod, job.status.failing ? retryMs : Infinity)
       if (performance.now() - triedAtMs < intervalMs) return 'skipped'

@@ -1,7 +1,7 @@
 // Delivers queued events. Every coordinator that may lead runs one, and the leases of the queue divide the work among them. An event leaves
 // the queue only when its receiver has accepted it, or when its target was removed. See docs/design/formats/events.md.
 import { type Claim, type EventQueue, type QueuedEvent, treePaths } from '@backpack/cluster-model'
-import { ClusterError, messageOf } from '@backpack/protocol'
+import { ClusterError, erasesWithinMs, messageOf } from '@backpack/protocol'
 import { retryAfterMsOf, WebhookConnections, WebhookError } from '@backpack/store-client'
 import { backoffMs, type PeriodicJob, within } from '@backpack/system'
 import { setMaxListeners } from 'node:events'
@@ -77,7 +77,7 @@ export class EventSender {
     const { watch, tree } = this.#context
     this.#settings = new Map(targetsIn(watch).map((setting) => [setting.id, setting]))
     if (this.#settings.size > 0) return this.#start()
-    if (this.#job !== undefined || watch.snapshot.retention?.eraseAfterMs === undefined) return
+    if (this.#job !== undefined || erasesWithinMs(watch.snapshot.retention) === undefined) return
     // The queue may still have the events of a target that was removed. A Redis that never had events is left alone.
     if (watch.snapshot.setup === 'server') return this.#start()
     tree.get(treePaths.eventTargets).then(

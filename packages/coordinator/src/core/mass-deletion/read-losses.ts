@@ -135,7 +135,13 @@ async function readSample(
   find: FindUnfetched,
 ): Promise<Losses> {
   const countsUnchanged = selection.untilMs === undefined
-  const history = await readHistory(scope, { ...selection, sinceMs, countsUnchanged, signal })
+  const history = await readHistory(scope, {
+    ...selection,
+    sinceMs,
+    countsUnchanged,
+    includesErased: true,
+    signal,
+  })
   const bucket = bucketOf(scope)
   const tally = new LossTally({ sinceMs, nowMs, rule }, selection.sample)
   let onlyInOrigin = 0

@@ -7,7 +7,14 @@ import {
   type Shard,
   shardCopiesOf,
 } from '@backpack/cluster-model'
-import { codeOf, messageOf, namespaceInName, pathOfName, versionBefore } from '@backpack/protocol'
+import {
+  codeOf,
+  isErasureRecord,
+  messageOf,
+  namespaceInName,
+  pathOfName,
+  versionBefore,
+} from '@backpack/protocol'
 import { foundIfLost, type HeadResult, lossPages, type NodeClient } from '@backpack/store-client'
 import { ThreadSlices } from '@backpack/system'
 import pMap from 'p-map'
@@ -130,6 +137,8 @@ class Comparison {
   ): Promise<void> {
     const listed = new FingerprintSet()
     const apply = async (needle: NamedVersion) => {
+      // Every shard has its own.
+      if (isErasureRecord(needle.name)) return
       const targets = targetsOf(namespaceInName(needle.name) ?? '')
       await Promise.all(
         targets.map((target) => this.#tryNode(target, () => this.#dropIfOlder(target, needle, shard))),

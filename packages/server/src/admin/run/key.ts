@@ -30,6 +30,7 @@ const createSchema = nameSchema.extend({
   bucket: z.preprocess((given) => [given ?? []].flat(), z.array(z.string().min(1, 'needs a value'))),
   readOnly: z.boolean(),
   writeOnly: z.boolean().default(false),
+  erase: z.boolean().default(false),
   admin: z.boolean(),
   prefix: z.string().transform(prefixOfFolder).optional(),
   delete: z.boolean().default(true),
@@ -45,6 +46,7 @@ export async function runKeyCreate(given: unknown, signal: AbortSignal): Promise
   const limits = {
     prefix,
     writeOnly,
+    mayErase: args.erase,
     noDelete: !args.delete,
     metrics,
     expiresAtMs: expires && Date.now() + expires,

@@ -1,10 +1,12 @@
 // `retention`: shows the setting, or changes it and waits until the stores have it.
 import {
+  type BackupRecord,
   changeRetention,
   type ClusterWatch,
   describeShortening,
   nameOfStore,
   processActor,
+  readBackupRecords,
   readRetention,
   type RetentionChange,
   setRetention,
@@ -18,7 +20,13 @@ import {
   printLine,
   showName,
 } from '@backpack/command-line'
-import { defaultRetention, effectiveRetention, messageOf, type Retention } from '@backpack/protocol'
+import {
+  defaultRetention,
+  describePeriod,
+  effectiveRetention,
+  messageOf,
+  type Retention,
+} from '@backpack/protocol'
 import { countOf, formatBytes, pollUntil } from '@backpack/system'
 import * as z from 'zod'
 import { type ClusterArguments } from '../cluster-options.js'
@@ -68,8 +76,16 @@ export async function runRetention(given: unknown, signal: AbortSignal): Promise
       return
     }
     const { dryRun } = args
-    const loss = await describeLoss(args, { present: await readRetention(tree), change }, signal)
-    const unasked = await requireConsent(loss === undefined ? [] : [loss], args, signal)
+    const [present, backups] = [await readRetention(tree), await readBackupRecords(tree)]
+    const losses = [
+      await describeLoss(args, { present, change }, signal),
+      describeShorterBackups(backups, present, change),
+    ]
+    const unasked = await requireConsent(
+      losses.filter((loss) => loss !== undefined),
+      args,
+      signal,
+    )
     const report = await setRetention(tree, change, { dryRun, signal, actor: processActor('command') })
     const warnings = dryRun ? [] : await awaitStores(server, await readRetention(tree), signal)
     printReport({ ...report, warnings: [...unasked, ...report.warnings, ...warnings] }, args)
@@ -112,6 +128,26 @@ async function describeLoss(
     return `${shortening}. The trash could not be counted`
   }
   return `${shortening}: at present ${countOf(versions, 'version')}, ${formatBytes(sizeBytes)}`
+}
+
+/** A sentence without a full stop, if the erasure period would end generations that a target keeps now. */
+function describeShorterBackups(
+  backups: readonly BackupRecord[],
+  present: Retention | undefined,
+  change: RetentionChange,
+): string | undefined {
+  // A generation has the trash of its time, and the bytes that are not overwritten yet.
+  const lastsMs = (setting: Retention | undefined) => {
+    const { eraseAfterMs = Infinity, keepDeletedMs = 0 } = effectiveRetention(setting)
+    return Math.min(eraseAfterMs / 2, eraseAfterMs - keepDeletedMs)
+  }
+  const afterMs = lastsMs(changeRetention(present, change, 0))
+  const targets = backups.flatMap(({ target, keepsMs, isKeepChosen, generations = 1 }) => {
+    const keptMs = keepsMs ?? (generations > 1 ? Infinity : 0)
+    return isKeepChosen !== true && afterMs < Math.min(keptMs, lastsMs(present)) ? target : []
+  })
+  if (targets.length === 0) return undefined
+  return `This shortens the history of the backups in ${targets.join(', ')}: a generation may end after ${describePeriod(Math.floor(afterMs))}`
 }
 
 async function queryRetention(

@@ -47,6 +47,7 @@ const schema = z.object({
   deleteNewer: z.boolean(),
   restoreNewer: z.boolean().default(false),
   includeUncertain: z.boolean(),
+  includeErased: z.boolean().default(false),
   verify: z.boolean().default(false),
   as: z.string().min(1, 'needs a name').optional(),
   fromBackup: pathArgument.optional(),
@@ -66,6 +67,8 @@ export async function runRewind(given: unknown, signal: AbortSignal): Promise<nu
   if (fromBackup === undefined && args.verify) throw usageError('verify: only with --from-backup')
   if (args.deleteNewer && args.restoreNewer)
     throw usageError('Give --delete-newer or --restore-newer, not both.')
+  if (args.includeErased && args.folder.prefix === '')
+    throw usageError('include-erased: name the folder or the object, so that no other erasure is undone')
   const work = async (server: Server) => {
     const core = await server.core()
     // After a clock that was ahead, `trash list` shows times in the future.
@@ -142,6 +145,7 @@ async function planAndRewind(
     deleteNewer,
     restoreNewer,
     includeUncertain,
+    includeErased: args.includeErased,
     signal,
     onLeftPrivate: (object: LeftPrivate) => void leftPrivate.push(object),
   }
@@ -327,6 +331,7 @@ function repeatText(args: RewindArguments): string {
     ...(deleteNewer ? ['--delete-newer'] : []),
     ...(restoreNewer ? ['--restore-newer'] : []),
     ...(includeUncertain ? ['--include-uncertain'] : []),
+    ...(args.includeErased ? ['--include-erased'] : []),
     ...(verify ? ['--verify'] : []),
     ...(as === undefined ? [] : ['--as', as]),
     ...(fromBackup === undefined ? [] : ['--from-backup', fromBackup, ...targetWords(args)]),

@@ -265,8 +265,8 @@ async function* readData(
   yield last
 }
 
-/** A rewind only reads the target. What it has to rebuild of the index stays in memory. */
-function writingToMemory(files: BackupFiles): BackupFiles {
+/** A rewind or a restore only reads the target. What it has to rebuild of the index stays in memory. */
+export function writingToMemory(files: BackupFiles): BackupFiles {
   const held = new Map<string, Buffer>()
   return {
     ...files,

@@ -149,18 +149,20 @@ export const erasedCommand: Command = {
   positionals: {
     directory: {
       type: 'string',
-      describe: 'BUCKET/KEY, or the data directory of a server or a store, which may be running',
+      describe:
+        'BUCKET/KEY, BUCKET/FOLDER/, or the data directory of a server or a store, which may be running',
     },
     name: { type: 'string', describe: 'After a directory: BUCKET/KEY, the name of a blob, or its URL' },
   },
   options: { ...fileOption, ...jsonOption },
   examples: [
     ['$0 erased photos/cat.jpg', 'Look for old bytes on every disk of the server in ./data'],
+    ['$0 erased photos/users/1/', 'Verify the erasure of a folder'],
     ['$0 erased ./store cat.jpg', 'Look in a single store'],
     ['$0 erased ./store cat.jpg --json', 'Print JSON, with every location'],
   ],
   epilogue: [
-    'The command reads every location on the disk that has held a blob of this name, or one of its parts. `--erase-after` overwrites these locations within the given time. The name itself remains until compaction removes the volume.',
+    'The command reads every location on the disk that has held a blob of this name, or one of its parts. `backpack erase` and `--erase-after` overwrite these locations within their deadlines. The name itself remains until compaction removes the volume.',
     '',
     'Exit code 0: no data remains, or only the current blob. 1: old data remains, a disk or a damaged part of a volume may contain some, or the name begins with no known bucket.',
   ].join('\n'),

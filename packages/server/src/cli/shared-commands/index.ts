@@ -11,6 +11,7 @@ import { aclCommand } from './acl.js'
 import { auditCommand } from './audit.js'
 import { bucketCommands } from './bucket.js'
 import { duCommand } from './du.js'
+import { eraseCommand } from './erase.js'
 import { generateCommand } from './generate.js'
 import { keyCommands } from './key.js'
 import { repairCommand } from './repair.js'
@@ -29,6 +30,7 @@ export const commonCommands: readonly (SharedCommand | SharedGroup)[] = [
   keyCommands,
   aclCommand,
   duCommand,
+  eraseCommand,
   trashCommands,
   rewindCommand,
   generateCommand,

@@ -34,6 +34,11 @@ const createCommand: SharedCommand = {
       describe: 'With --no-delete, the key can add objects, but not delete, overwrite or change them',
     },
     'write-only': { type: 'boolean', default: false, describe: 'Allow the key only to upload' },
+    erase: {
+      type: 'boolean',
+      default: false,
+      describe: 'Allow the key to erase the objects and folders below its --prefix for good',
+    },
     expires: { type: 'string', describe: 'How long the key is valid, such as 90d or 12h' },
     metrics: { type: 'boolean', default: false, describe: 'Allow the key only to read /-/metrics' },
     ...askingEditOptions,

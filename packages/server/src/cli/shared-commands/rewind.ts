@@ -35,6 +35,11 @@ export const rewindCommand: SharedCommand = {
       describe:
         'Where the history does not cover that time, restore the newest surviving version from before it',
     },
+    'include-erased': {
+      type: 'boolean',
+      default: false,
+      describe: 'Also restore what `erase` has erased, while the disks or the backup have it',
+    },
     as: {
       type: 'string',
       describe:
@@ -57,7 +62,7 @@ export const rewindCommand: SharedCommand = {
   },
   optionGroups: {
     'The rewind': ['to', 'yes', 'as'],
-    'Which objects to change': ['delete-newer', 'restore-newer', 'include-uncertain'],
+    'Which objects to change': ['delete-newer', 'restore-newer', 'include-uncertain', 'include-erased'],
     'From a backup': ['from-backup', 'verify', 's3-endpoint', 's3-region', 'backup-key-file'],
   },
   examples: [

@@ -3,6 +3,7 @@ import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { silentLog } from '@backpack/system'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
+import { erase } from '../../../../coordinator/src/client.js'
 import { openServer } from '../../../src/start/open-server.js'
 import { defaultBucket } from '../../../src/start/set-up-access.js'
 
@@ -31,7 +32,7 @@ async function setUp() {
     await expect.poll(check, { interval: 500 }).toContain(text)
     return [...(await check()).matchAll(/`backpack ([^`]*)`/g)].map(([, words = '']) => words.split(' '))
   }
-  return { bucket, each, backpack, check, untilAlarm }
+  return { server, bucket, each, backpack, check, untilAlarm }
 }
 
 test('the command of the alarm undoes a mass deletion, which ends the alarm', async () => {
@@ -66,4 +67,29 @@ test('after a dismissal only further deletions count, and an emptied trash ends 
   })
   expect((await backpack('trash', 'empty', 'photos', '--yes')).stderr).not.toContain('rror')
   await expect.poll(check, { interval: 500 }).toBe('')
+})
+
+test('erasures count towards the alarm, which then stops the erasures of a key', async () => {
+  const { server, bucket, each, backpack, untilAlarm } = await setUp()
+  const { port } = await server.coordinator.listenS3({ host: '127.0.0.1', port: 0 })
+  const created = await backpack(
+    'key',
+    'create',
+    'app',
+    '--bucket=photos',
+    '--prefix=users/',
+    '--erase',
+    '--json',
+  )
+  const { secretKey } = JSON.parse(created.stdout) as { secretKey: string }
+  const credentials = { accessKeyId: 'app', secretAccessKey: secretKey }
+  const eraseUser = (user: number) =>
+    erase({ endpoint: `http://127.0.0.1:${port}`, bucket: 'photos', credentials, key: `users/${user}/` })
+  await each(names.slice(0, 200), (name) => bucket.put(`users/1/${name}`, Buffer.from(name)))
+  await bucket.put('users/2/cat', Buffer.from('cat'))
+  expect(await eraseUser(1)).toMatchObject({ objects: 200 })
+  const [, dismiss = []] = await untilAlarm('200 of the 721')
+  await expect(eraseUser(2)).rejects.toThrow('MASS_DELETION')
+  await runHosted('backpack', dismiss)
+  expect(await eraseUser(2)).toMatchObject({ objects: 1 })
 })

@@ -93,6 +93,7 @@ export const table: Readonly<Record<string, Entry>> = {
     { ...command('backpack list photos/FOLDER --long'), name: 'a folder' },
     { ...command('backpack list photos --delimiter /'), name: 'the top folders' },
   ),
+  'backpack erase': changes(command('backpack erase photos/FOLDER')),
   'backpack du': changes(command('backpack du photos/FOLDER')),
   'backpack import': changes(tasks.withNewPhoto('backpack import new photos --file data')),
   'backpack export': changes(command('backpack export photos exported --prefix FOLDER --file data')),

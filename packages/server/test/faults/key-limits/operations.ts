@@ -7,7 +7,16 @@ import type { Credentials } from '../../start/s3-client.js'
 
 /** 'no limits': an ordinary key of the bucket. 'no limits, write': such a key that may write. */
 export type Need =
-  'any key' | 'visit' | 'read' | 'create' | 'change' | 'no limits' | 'no limits, write' | 'admin' | 'metrics'
+  | 'any key'
+  | 'visit'
+  | 'read'
+  | 'create'
+  | 'change'
+  | 'erase'
+  | 'no limits'
+  | 'no limits, write'
+  | 'admin'
+  | 'metrics'
 
 /** What the owner has prepared in the folder under test. */
 export interface Subject {
@@ -199,6 +208,7 @@ export const operations: readonly Operation[] = [
   })),
   op('object DELETE tagging', 'change', ({ stored }) => ({ path: `/photos/${stored}?tagging` })),
   op('object DELETE', 'change', ({ stored }) => ({ path: `/photos/${stored}` })),
+  op('object POST erase', 'erase', ({ stored }) => ({ path: `/photos/${stored}?erase` })),
   op('object POST uploads', 'create', ({ free }) => ({ path: `/photos/${free}?uploads` })),
   op(
     'object POST uploads',

@@ -18,6 +18,7 @@ const kinds = {
   'prefix-reader': '--bucket=photos --prefix=own/ --read-only',
   'no-delete': '--bucket=photos --no-delete',
   'write-only': '--bucket=photos --prefix=own/ --write-only',
+  erasing: '--bucket=photos --prefix=own/ --erase',
   expiring: '--bucket=photos --expires=90d',
   'all-limits': '--bucket=photos --prefix=own/ --no-delete --expires=90d',
   expired: '--bucket=photos --expires=5s',
@@ -46,6 +47,7 @@ function isAllowed(kind: Kind, { need, variant = '' }: Operation, folder: string
     read: reaches,
     create: reaches && writes,
     change: reaches && writes && !has('--no-delete'),
+    erase: reaches && has('--erase'),
     'no limits': !isLimited(kind),
     'no limits, write': !isLimited(kind) && writes,
     admin: false,
@@ -167,7 +169,7 @@ export async function findDifferences(
   }
 
   const cases = operations.flatMap((operation) => {
-    const hasSubject = ['read', 'create', 'change'].includes(operation.need)
+    const hasSubject = ['read', 'create', 'change', 'erase'].includes(operation.need)
     const folders = hasSubject ? ['own/', random.pick(foreignFolders)] : ['own/']
     const tried = (Object.keys(kinds) as Kind[]).filter(
       (kind) => operation.forOrdinary !== false || isLimited(kind),

@@ -51,11 +51,15 @@ export async function searchErased(given: unknown, places: Places, signal: Abort
   const meant = new MeantNames(name, places.stripping)
   const progress = new Progress({ label: 'searching volumes', enabled: !json })
   let volumes = 0
-  const { needles, unknownBytes, unownedBytes, ...found } = await findObject(places.directories, meant, {
-    signal,
-    onVolumes: (count) => progress.setTotal((volumes += count)),
-    onVolume: () => progress.advance(),
-  }).finally(() => progress.stop())
+  const { needles, unknownBytes, unownedBytes, erasedBefore, ...found } = await findObject(
+    places.directories,
+    meant,
+    {
+      signal,
+      onVolumes: (count) => progress.setTotal((volumes += count)),
+      onVolume: () => progress.advance(),
+    },
+  ).finally(() => progress.stop())
   const namespaces = [...found.namespaces, ...(places.namespaces ?? [])]
   // Where there are buckets, a name that matches nothing may only have the wrong form.
   const understood =
@@ -64,8 +68,17 @@ export async function searchErased(given: unknown, places: Places, signal: Abort
   // New tags change a version, but not its time.
   const presentMs = needles.flatMap(({ state, version }) => (state === 'present' ? versionMs(version) : []))
   const logged = (await places.findInEvents?.(meant)) ?? []
-  const events = logged.filter((version) => !presentMs.includes(versionMs(BigInt(`0x${version}`)))).length
+  const isLater = (version: bigint) => meant.isFolder && erasedBefore !== undefined && version > erasedBefore
+  const events = logged
+    .map((version) => BigInt(`0x${version}`))
+    .filter((version) => !isLater(version) && !presentMs.includes(versionMs(version))).length
   const doubts = [
+    (meant.isFolder
+      ? presentMs.length > 0
+      : erasedBefore !== undefined && presentMs.some((ms) => ms < versionMs(erasedBefore))) &&
+      (erasedBefore === undefined
+        ? 'The folder has objects, and was never erased. To erase it, run `backpack erase`.'
+        : 'Some objects are older than their erasure, and still exist. Repeat `backpack erase`.'),
     events > 0 &&
       `Its metadata is left in ${countOf(events, 'event')}. A server with an erasure period removes an event after its delivery. \`backpack bucket notify BUCKET --failed\` lists the events that are refused.`,
     old.length > 0 && adviceFor(old),
@@ -74,7 +87,7 @@ export async function searchErased(given: unknown, places: Places, signal: Abort
     unownedBytes > 0 &&
       `${formatCount(unownedBytes)} bytes are parts of multipart uploads that no longer name their object, so they may belong to this one.`,
     !understood &&
-      'This proves nothing, because it is not the name of one object in a known bucket. Give it as BUCKET/KEY, as its URL, or as SHARD:NAME if it is outside of buckets.',
+      'This proves nothing, because it is not the name of one object or folder in a known bucket. Give it as BUCKET/KEY or BUCKET/FOLDER/, as its URL, or as SHARD:NAME if it is outside of buckets.',
     ...places.unread.map((place) =>
       !isAbsolute(place)
         ? `The ${/^https?:/.test(place) ? 'replica' : 'disk'} ${showName(place)} was not examined. Run this command on its machine too.`
@@ -94,6 +107,7 @@ export async function searchErased(given: unknown, places: Places, signal: Abort
       unread,
       needles: needles.map(toPlain),
     })
+  else if (meant.isFolder) printSummary(needles, doubts)
   else print(name, needles, doubts)
   return erased ? exitCodes.done : exitCodes.failed
 }
@@ -105,6 +119,15 @@ function toPlain({ version, goneByMs, start: _start, ...needle }: NeedleOnDisk):
 
 function storedAt(version: bigint): string {
   return new Date(versionMs(version)).toISOString()
+}
+
+/** A folder may have very many needles. The JSON lists them. */
+function printSummary(needles: readonly NeedleOnDisk[], doubts: readonly string[]): void {
+  printLine(
+    `The disks have ${countOf(new Set(needles.map(({ name }) => name)).size, 'name')} of this folder, without those since its erasure.`,
+  )
+  for (const line of doubts.length > 0 ? doubts : ['None of their data remains on the disks.'])
+    printLine(line)
 }
 
 function print(name: string, needles: readonly NeedleOnDisk[], doubts: readonly string[]): void {
@@ -139,7 +162,7 @@ function adviceFor(old: readonly NeedleOnDisk[]): string {
   const times = old.map(({ goneByMs }) => goneByMs)
   const what = `Old bytes are left in ${countOf(old.length, 'place')}.`
   if (old.some(({ name, goneByMs }) => goneByMs === undefined && name.startsWith('-/')))
-    return `${what} With \`backpack retention --erase-after 24h\`, they are overwritten within this time.`
+    return `${what} After \`backpack erase\`, they are overwritten within a day.`
   if (times.includes(undefined)) {
     return `${what} Serve the directory with --erase-after 24h, and they are overwritten within this time.`
   }

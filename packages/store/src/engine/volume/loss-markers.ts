@@ -1,5 +1,6 @@
 // A loss marker is a needle without data that stands for a lost version. It outranks every older needle of its name, so none of them is
 // served, and any intact copy of its version outranks it. See docs/design/formats/losses.md.
+import { isErasureRecord } from '@backpack/protocol'
 import { hasExpired } from './blob-metadata.js'
 import type { IndexRecord } from './index-format.js'
 import { type NeedleFields, needleKinds } from './needle-format.js'
@@ -12,7 +13,7 @@ export function isLossMarker({ kind }: { readonly kind: number }): boolean {
   return kind === needleKinds.lost
 }
 
-/** The needle that takes the place of a lost one. A tombstone has no data to lose, so it is simply written again. */
+/** The needle that takes the place of a lost one. A tombstone or an erasure record has no data to lose, so it is simply written again. */
 export function substituteFor(lost: LostNeedle): NeedleFields & { readonly data: readonly Buffer[] } {
   const { name, version, tombstone, expirySeconds } = lost
   return {
@@ -20,7 +21,7 @@ export function substituteFor(lost: LostNeedle): NeedleFields & { readonly data:
     version,
     tombstone,
     expirySeconds,
-    kind: tombstone ? needleKinds.blob : needleKinds.lost,
+    kind: tombstone || isErasureRecord(name.toString()) ? needleKinds.blob : needleKinds.lost,
     contentType: nothing,
     metadata: nothing,
     dataLength: 0,

@@ -3,7 +3,7 @@ import { noteProgress, type PeriodicJob, Throttle } from '@backpack/system'
 import { isHeld } from '../compact/hold.js'
 import type { MaintenanceContext } from '../maintenance-context.js'
 import type { Volume } from '../../engine/volume/volume.js'
-import { type ErasureTimes, erasureTimes } from './erasure-times.js'
+import type { ErasureRules, ErasureTimes } from './erasure-times.js'
 import { VolumeErasure } from './volume-erasure.js'
 
 const bytesPerSecondMax = 32 * 1024 * 1024
@@ -13,24 +13,22 @@ const firstPassAfterMs = 1_000
 export class Eraser {
   readonly #context: MaintenanceContext
   readonly #eraseAfterMs: number
-  readonly #times: ErasureTimes
+  readonly #rules: ErasureRules
+  readonly #everyMs: number
   readonly #throttle = new Throttle(bytesPerSecondMax)
   readonly #erasures = new WeakMap<Volume, VolumeErasure>()
   readonly #job: PeriodicJob
   readonly #startedAtMs = performance.now()
 
-  constructor(
-    context: MaintenanceContext,
-    periods: { eraseAfterMs: number; keepDeletedMs: number | undefined },
-  ) {
+  constructor(context: MaintenanceContext, rules: ErasureRules, eraseAfterMs: number) {
     this.#context = context
-    this.#eraseAfterMs = periods.eraseAfterMs
-    this.#times = erasureTimes(periods)
-    const { everyMs } = this.#times
+    this.#eraseAfterMs = eraseAfterMs
+    this.#rules = rules
+    this.#everyMs = Math.min(...[rules.ofPeriod, rules.ofRecords].map((times) => times?.everyMs ?? Infinity))
     this.#job = context.jobs.start({
       name: 'erasure',
       failure: 'erasing ended early, and will be retried',
-      waitMs: () => everyMs,
+      waitMs: () => this.#everyMs,
       run: () => this.#run(),
     })
     this.#job.runWithin(firstPassAfterMs)
@@ -45,7 +43,7 @@ export class Eraser {
   async #run(): Promise<'skipped' | void> {
     const { deletionTimes, volumes, keyMap, retention } = this.#context
     // The periods may have grown while the store was stopped. The promised time leaves room to wait for one interval.
-    if (retention.isAwaited && performance.now() - this.#startedAtMs < this.#times.everyMs) {
+    if (retention.isAwaited && performance.now() - this.#startedAtMs < this.#everyMs) {
       this.#job.runWithin(firstPassAfterMs)
       return 'skipped'
     }
@@ -57,16 +55,19 @@ export class Eraser {
 
   async #pass(): Promise<void> {
     const { volumes, trashHolds, options } = this.#context
-    const { ageMs, heldAgeMs, moveAgeMs } = this.#times
+    const { ofPeriod, ofRecords } = this.#rules
     for (const volume of volumes.all()) {
       try {
         const erasure = this.#erasureOf(volume)
         if (!erasure.isDue) continue
         noteProgress(this.#job.signal)
+        // A backup or a rewind needs all needles to stay in place. Erasure waits for it, though not beyond the promised time.
+        const isWaiting = trashHolds.isHeld || (await isHeld(options.path))
+        const timesOf = (times: ErasureTimes | undefined) =>
+          times && isWaiting ? { ...times, ageMs: times.heldAgeMs } : times
         const { mustMove, needles, bytes } = await erasure.run({
-          // A backup or a rewind needs all needles to stay in place. Erasure waits for it, though not beyond the promised time.
-          ageMs: trashHolds.isHeld || (await isHeld(options.path)) ? heldAgeMs : ageMs,
-          moveAgeMs,
+          ofPeriod: timesOf(ofPeriod),
+          ofRecords: timesOf(ofRecords),
         })
         if (needles > 0) options.log.info({ volumeId: volume.id, needles, bytes }, 'deleted blobs erased')
         if (mustMove) await this.#move(volume)

@@ -1,4 +1,5 @@
 // Decides when the bytes of a needle are overwritten. Pure.
+import type { StoreRetention } from '../../engine/store-retention.js'
 import { versionMs } from '../../engine/volume/blob-version.js'
 
 /** The maximum interval between two passes. */
@@ -34,6 +35,29 @@ export function erasureTimes({
     moveAgeMs: keepDeletedMs + leftMs / 4,
     emptiedMsMax: leftMs / 2,
     everyMs,
+  }
+}
+
+/** The two reasons to overwrite a replaced needle. */
+export interface ErasureRules {
+  /** With an erasure period. The ages count from the replacement of any needle. */
+  readonly ofPeriod: ErasureTimes | undefined
+  /** Once the cluster has erased an object or a folder. The ages count from the record that covers the needle. */
+  readonly ofRecords: ErasureTimes | undefined
+}
+
+export function erasureRulesOf({
+  eraseAfterMs,
+  keepDeletedMs,
+  setting,
+}: Pick<StoreRetention, 'eraseAfterMs' | 'keepDeletedMs' | 'setting'>): ErasureRules {
+  const { erasureMs } = setting ?? {}
+  return {
+    ofPeriod: eraseAfterMs === undefined ? undefined : erasureTimes({ eraseAfterMs, keepDeletedMs }),
+    ofRecords:
+      erasureMs === undefined
+        ? undefined
+        : erasureTimes({ eraseAfterMs: erasureMs, keepDeletedMs: erasureMs / 2 }),
   }
 }
 

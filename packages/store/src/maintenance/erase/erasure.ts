@@ -3,6 +3,7 @@ import { Sequence } from '@backpack/system'
 import type { MaintenanceContext } from '../maintenance-context.js'
 import { writeDeadline } from './deadline-file.js'
 import { Eraser } from './eraser.js'
+import { erasureRulesOf } from './erasure-times.js'
 
 export class Erasure {
   readonly #context: MaintenanceContext
@@ -27,14 +28,15 @@ export class Erasure {
   /** An eraser has computed when each volume is due, so other periods need a new one. The old one is interrupted at once. */
   #follow(): void {
     const { retention, options } = this.#context
-    const { eraseAfterMs, keepDeletedMs } = retention
-    const periods = eraseAfterMs === undefined ? 'none' : `${eraseAfterMs} ${keepDeletedMs}`
+    const { eraseAfterMs, erasesWithinMs: withinMs } = retention
+    const rules = erasureRulesOf(retention)
+    const periods = JSON.stringify(rules)
     if (periods === this.#periods) return
     const isFirst = this.#periods === undefined
     this.#periods = periods
     const start = () => {
-      if (eraseAfterMs !== undefined && periods === this.#periods)
-        this.#eraser ??= new Eraser(this.#context, { eraseAfterMs, keepDeletedMs })
+      if (withinMs !== undefined && periods === this.#periods)
+        this.#eraser ??= new Eraser(this.#context, rules, eraseAfterMs ?? withinMs)
     }
     const stopped = this.#stop()
     if (isFirst) start()

@@ -1,7 +1,8 @@
 // Finds what the disks have of an object: its own needles, and the parts of its multipart uploads. A part has only the ID of its upload in its
 // name. The record of the upload, its markers and its list tell whose it is; see docs/design/formats/buckets.md.
-import { namespaceInName } from '@backpack/protocol'
+import { defaultErasureMs, isErasureRecord, namespaceInName } from '@backpack/protocol'
 import * as z from 'zod'
+import { versionMs } from '../../engine/volume/blob-version.js'
 import { type FindOptions, findNames, type NameOnDisk, type NeedleOnDisk } from './find-name.js'
 import type { MeantNames } from './meant-names.js'
 
@@ -15,6 +16,8 @@ export interface ObjectOnDisk extends NameOnDisk {
   readonly unownedBytes: number
   /** The namespaces of all buckets that have needles on these disks. */
   readonly namespaces: readonly string[]
+  /** The version of the latest erasure of it. For a folder, `needles` has only what is older. */
+  readonly erasedBefore: bigint | undefined
 }
 
 /** Throws like findNames(). */
@@ -23,6 +26,24 @@ export async function findObject(
   meant: MeantNames,
   options: FindOptions,
 ): Promise<ObjectOnDisk> {
+  const found = await findNeedles(directories, meant, options)
+  const records = found.needles.filter(({ name }) => isErasureRecord(name)).map(({ version }) => version)
+  const erasedBefore = records.sort((one, other) => (one < other ? -1 : 1)).at(-1)
+  const needles = found.needles.flatMap((needle): NeedleOnDisk | [] => {
+    if (isErasureRecord(needle.name)) return []
+    if (erasedBefore === undefined) return needle
+    if (needle.version >= erasedBefore) return meant.isFolder ? [] : needle
+    const goneByMs = Math.min(needle.goneByMs ?? Infinity, versionMs(erasedBefore) + defaultErasureMs)
+    return needle.state === 'old' ? { ...needle, goneByMs } : needle
+  })
+  return { ...found, needles, erasedBefore }
+}
+
+async function findNeedles(
+  directories: readonly string[],
+  meant: MeantNames,
+  options: FindOptions,
+): Promise<Omit<ObjectOnDisk, 'erasedBefore'>> {
   const namespaces = new Set<string>()
   /** By the ID of an upload: whether it is one of this object. */
   const isOwn = new Map<string, boolean>()
@@ -33,6 +54,7 @@ export async function findObject(
       const namespace = namespaceInName(name)
       if (namespace === undefined) return meant.matches(name)
       namespaces.add(namespace)
+      if (isErasureRecord(name)) return meant.isErasedBy(name)
       const [, , key, uploadId] = recordPattern.exec(name) ?? []
       if (key !== undefined && uploadId !== undefined) isOwn.set(uploadId, meant.matchesKey(namespace, key))
       return meant.matches(name)

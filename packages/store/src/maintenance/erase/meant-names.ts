@@ -1,6 +1,12 @@
 // Which stored names somebody may mean. People know an object by its URL, or by its bucket and key, and type that on another system than the
 // one that stored it. Pure.
-import { isBucketName, isNamespaceFor, namespaceInName } from '@backpack/protocol'
+import {
+  erasureRecordsFor,
+  isBucketName,
+  isNamespaceFor,
+  namespaceInName,
+  namespaceOf,
+} from '@backpack/protocol'
 
 export class MeantNames {
   /** As given, percent-decoded, without the host, and with composed or decomposed accents. */
@@ -8,9 +14,12 @@ export class MeantNames {
   /** What is left of the spellings without a bucket or shard in front. */
   readonly #keys: readonly { readonly bucket: string; readonly key: string }[]
   readonly #inShards: readonly string[]
+  /** Whether it means every object in a folder of a bucket. */
+  readonly isFolder: boolean
 
   /** `stripping` names the buckets that strip leading slashes. */
   constructor(text: string, stripping: readonly string[] = []) {
+    this.isFolder = text.endsWith('/')
     const path = text.replace(/^(?:https?:\/\/[^/]*|s3:\/)\//, '')
     const paths = [text, path.replace(/^\//, '')].flatMap((each) => [each, each.replace(/[?#].*/s, '')])
     const plain = paths.flatMap((each) => [each, decoded(each), decoded(each.replaceAll('+', ' '))])
@@ -37,19 +46,33 @@ export class MeantNames {
     return (
       this.#spellings.has(key) ||
       this.#spellings.has(`-/b/${namespace}/${key}`) ||
-      this.#keys.some((each) => each.key === key && isNamespaceFor(each.bucket, namespace))
+      this.#keys.some(
+        (each) =>
+          (this.isFolder ? key.startsWith(each.key) : key === each.key) &&
+          isNamespaceFor(each.bucket, namespace),
+      )
     )
   }
 
-  /** Whether the text names one object in a shard, or in a bucket with one of these namespaces. A folder or a pattern does not. */
+  /** Whether this is an erasure record that covers all that is meant. */
+  isErasedBy(record: string): boolean {
+    const namespace = namespaceInName(record) ?? ''
+    const covers = (key: string) =>
+      erasureRecordsFor(namespaceOf({ namespace }, 'photo') + key).includes(record)
+    return this.#keys.some(({ bucket, key }) => isNamespaceFor(bucket, namespace) && covers(key))
+  }
+
+  /** Whether the text names one object in a shard, or an object or a folder in a bucket with one of these namespaces. A pattern does not. */
   namesObjectIn(namespaces: readonly string[], shards: readonly string[] | undefined): boolean {
     const [text = ''] = this.#spellings
-    if (text.endsWith('/') || text.includes('*')) return false
+    if (text.includes('*')) return false
     const isInShard =
-      this.#inShards.length > 0 && (shards?.some((id) => new RegExp(`(?:^|/)${id}:`).test(text)) ?? true)
+      !this.isFolder &&
+      this.#inShards.length > 0 &&
+      (shards?.some((id) => new RegExp(`(?:^|/)${id}:`).test(text)) ?? true)
     const isNamed = (namespace: string) =>
       this.#keys.some(({ bucket }) => isNamespaceFor(bucket, namespace)) ||
-      [...this.#spellings].some((each) => namespaceInName(each) === namespace)
+      (!this.isFolder && [...this.#spellings].some((each) => namespaceInName(each) === namespace))
     return isInShard || namespaces.some(isNamed)
   }
 }

@@ -7,13 +7,14 @@ import type { PresentNeedle, BlobFinder } from '../../engine/blob/blob-finder.js
 import { indexedNeedles, standsAt } from '../../engine/index-scan/current-needles.js'
 import type { MaintenanceContext } from '../maintenance-context.js'
 import type { StoreClock } from '../../engine/store-clock.js'
-import { compareRank } from '../../engine/volume/blob-version.js'
+import { compareRank, versionMs } from '../../engine/volume/blob-version.js'
 import { type IndexCursor, type IndexRecord, isErased } from '../../engine/volume/index-format.js'
 import { damagedLogError } from '../../engine/volume/index-log-reader.js'
 import { needleKinds } from '../../engine/volume/needle-format.js'
 import type { Volume } from '../../engine/volume/volume.js'
 import { indexFileName } from '../../engine/volume/volume-file.js'
-import { deletedAtMs, type ErasureTimes } from './erasure-times.js'
+import { erasuresOf, possibleErasuresOf } from './erasure-records.js'
+import { deletedAtMs, type ErasureRules, type ErasureTimes } from './erasure-times.js'
 import { NeedleOverwriter } from './needle-overwriter.js'
 import { isSamePlace } from '../../engine/volume/needle-location.js'
 import { holdsPresentBlob } from '../../engine/blob/present-in-damage.js'
@@ -30,6 +31,8 @@ const publishedWithinMs = 60_000
 const pageBytes = 4096
 /** The bound of the history rises in steps of this length, because each step is a synced write. */
 const boundStepMs = 3_600_000
+/** A new erasure record may cover needles in any volume, so each is searched in one of this many passes. */
+const passesPerSearch = 3
 
 export interface ErasureContext extends MaintenanceContext {
   readonly throttle: Throttle
@@ -56,6 +59,8 @@ export class VolumeErasure {
   readonly #done = new Set<number>()
   /** By offset: when garbage that is dated in the future was first seen, as in performance.now(). */
   readonly #seenAtMs = new Map<number, number>()
+  /** By offset: when a needle was first seen to have an erasure record, as in performance.now(). */
+  readonly #coveredAtMs = new Map<number, number>()
   #doneBytes = 0
   #recordAtMs = Number.POSITIVE_INFINITY
   #isCut = false
@@ -84,13 +89,16 @@ export class VolumeErasure {
    * Erases what has been garbage for `ageMs`, or requests a move when it has been for `moveAgeMs`. Throws the errors of the key map
    * and the disk, and the reason of the signal.
    */
-  async run({ ageMs, moveAgeMs }: Pick<ErasureTimes, 'ageMs' | 'moveAgeMs'>): Promise<ErasureResult> {
+  async run({ ofPeriod, ofRecords }: ErasureRules): Promise<ErasureResult> {
     const { file } = this.#volume
     if (!file.acquire()) return { needles: 0, bytes: 0, mustMove: false }
     this.#scannedAtMs = performance.now()
     this.#scannedBytes = file.committedBytes
     this.#dueAtMs = Number.NEGATIVE_INFINITY
-    const round = new Round(this.#overwriter.isPossible ? ageMs : moveAgeMs, this.#context)
+    const ageOf = (times: ErasureTimes | undefined) =>
+      this.#overwriter.isPossible ? times?.ageMs : times?.moveAgeMs
+    const round = new Round(ageOf(ofPeriod), ageOf(ofRecords), this.#context)
+    if (ofRecords !== undefined) round.wait(Date.now() + (passesPerSearch - 0.5) * ofRecords.everyMs)
     try {
       await this.#eraseAll(round)
       if (this.#overwriter.isWritable) await this.#eraseDamage(round)
@@ -106,7 +114,7 @@ export class VolumeErasure {
   }
 
   async #eraseAll(round: Round): Promise<void> {
-    const { keyMap, volumes, signal, deletionTimes } = this.#context
+    const { keyMap, finder, volumes, signal, deletionTimes } = this.#context
     const throwIfStopped = () => signal.throwIfAborted()
     const context = { keyMap, damaged: volumes.damaged, throwIfStopped, acceptsDamagedLog: true }
     const slices = new ThreadSlices()
@@ -119,7 +127,13 @@ export class VolumeErasure {
         const entry = present[at]
         const isCurrent = entry !== undefined && standsAt(cursor, entry)
         if (isCurrent) deletionTimes.forget(cursor)
-        return round.isCandidate(cursor, { isCurrent, deletedAtMs: deletionTimes.get(cursor) })
+        const mayBeCovered = () =>
+          !isCurrent &&
+          round.recordAgeMs !== undefined &&
+          possibleErasuresOf(finder, cursor.bytes.toString('utf8', cursor.nameStart, cursor.nameEnd)).length >
+            0
+        return round.isCandidate(cursor, { isCurrent, deletedAtMs: deletionTimes.get(cursor) }) ||
+          mayBeCovered()
           ? [cursor.record()]
           : []
       })
@@ -174,7 +188,7 @@ export class VolumeErasure {
 
   /** Returns whether the needle is an erased one now. */
   async #begin(needle: IndexRecord, round: Round): Promise<boolean> {
-    const { finder, volumes, holding, deleteVersion, deletionTimes, clock, history } = this.#context
+    const { finder, volumes, holding, deleteVersion, clock } = this.#context
     const { name, offsetBytes, version } = needle
     const place = { volumeId: this.#volume.id, offsetBytes }
     if (clock.hasCertainlyExpired(needle.expirySeconds)) {
@@ -189,20 +203,43 @@ export class VolumeErasure {
         // A power cut would bring the older one back.
         const syncedBytes = volumes.get(present.entry.volumeId)?.file.syncedBytes ?? 0
         if (present.entry.offsetBytes >= syncedBytes) return round.wait(Date.now())
-        const sinceMs = deletionTimes.note(place, deletedAtMs(needle, present.rank, clock.latestMs))
-        const datedMs = deletedAtMs(needle, present.rank, Number.POSITIVE_INFINITY)
-        const seenAtMs =
-          this.#seenAtMs.get(offsetBytes) ?? (sinceMs > clock.passedMs ? performance.now() : undefined)
-        if (seenAtMs !== undefined) this.#seenAtMs.set(offsetBytes, seenAtMs)
-        if (!round.isOld(sinceMs) && !round.isReallyOld([sinceMs, datedMs], seenAtMs)) return false
-        this.#seenAtMs.delete(offsetBytes)
-        // The history loses nothing if the tombstone of an expired blob has its version.
-        if (present.rank.version !== version) await history.noteDropped(round.boundFor(sinceMs))
+        if (!(await this.#isRecordDue(needle, round)) && !(await this.#isPeriodOver(needle, present, round)))
+          return false
+        for (const times of [this.#seenAtMs, this.#coveredAtMs]) times.delete(offsetBytes)
       }
       if (!this.#overwriter.isPossible) return round.move()
       await this.#overwriter.begin(needle)
       return true
     })
+  }
+
+  /** The time since it was first seen counts too, because a clock may have been ahead, and a repeated erasure replaces the record. */
+  async #isRecordDue({ name, version, offsetBytes }: IndexRecord, round: Round): Promise<boolean> {
+    const { finder, clock } = this.#context
+    const ageMs = round.recordAgeMs
+    if (ageMs === undefined) return false
+    const record = (await erasuresOf(finder, name.toString('utf8'))).find((each) => each > version)
+    if (record === undefined) return false
+    const seenForMs = performance.now() - this.#coveredAtMs.getOrInsert(offsetBytes, performance.now())
+    const leftMs = ageMs - Math.max(seenForMs, clock.passedMs - versionMs(record))
+    return leftMs <= 0 || round.wait(Date.now() + leftMs)
+  }
+
+  /** If so, the history of the store begins later from now on. An erasure record leaves the history of other names complete. */
+  async #isPeriodOver(needle: IndexRecord, present: PresentNeedle, round: Round): Promise<boolean> {
+    const { deletionTimes, clock, history } = this.#context
+    const { offsetBytes, version } = needle
+    if (!round.hasPeriod) return false
+    const place = { volumeId: this.#volume.id, offsetBytes }
+    const sinceMs = deletionTimes.note(place, deletedAtMs(needle, present.rank, clock.latestMs))
+    const datedMs = deletedAtMs(needle, present.rank, Number.POSITIVE_INFINITY)
+    const seenAtMs =
+      this.#seenAtMs.get(offsetBytes) ?? (sinceMs > clock.passedMs ? performance.now() : undefined)
+    if (seenAtMs !== undefined) this.#seenAtMs.set(offsetBytes, seenAtMs)
+    if (!round.isOld(sinceMs) && !round.isReallyOld([sinceMs, datedMs], seenAtMs)) return false
+    // The history loses nothing if the tombstone of an expired blob has its version.
+    if (present.rank.version !== version) await history.noteDropped(round.boundFor(sinceMs))
+    return true
   }
 
   async #finish(needles: readonly IndexRecord[], round: Round): Promise<void> {
@@ -240,6 +277,9 @@ export class VolumeErasure {
 
 /** What one run finds in its volume. */
 class Round implements ErasureResult {
+  readonly hasPeriod: boolean
+  /** Undefined unless the store looks for erasure records. */
+  readonly recordAgeMs: number | undefined
   readonly #ageMs: number
   readonly #clock: StoreClock
   /** What had been garbage for long enough when the round began. */
@@ -251,7 +291,14 @@ class Round implements ErasureResult {
   mustMove = false
   dueAtMs = Number.POSITIVE_INFINITY
 
-  constructor(ageMs: number, { clock, eraseAfterMs }: Pick<ErasureContext, 'clock' | 'eraseAfterMs'>) {
+  constructor(
+    periodAgeMs: number | undefined,
+    recordAgeMs: number | undefined,
+    { clock, eraseAfterMs }: Pick<ErasureContext, 'clock' | 'eraseAfterMs'>,
+  ) {
+    const ageMs = periodAgeMs ?? Number.POSITIVE_INFINITY
+    this.hasPeriod = periodAgeMs !== undefined
+    this.recordAgeMs = recordAgeMs
     this.#clock = clock
     const isDoubtful = Date.now() > clock.passedMs || clock.history.hasJumpedWithin(2 * eraseAfterMs)
     this.#jumpedWithinMs = isDoubtful ? 2 * eraseAfterMs : undefined
@@ -266,6 +313,7 @@ class Round implements ErasureResult {
   ): boolean {
     const { expirySeconds, versionMs } = cursor
     if (isCurrent && expirySeconds === 0) return false
+    if (!this.hasPeriod) return isErased(cursor)
     if (this.#clock.hasCertainlyExpired(expirySeconds) || isErased(cursor)) return true
     if (isCurrent) return this.wait(expirySeconds * 1000)
     if (this.#jumpedWithinMs !== undefined) return true

@@ -9,11 +9,12 @@ import type { VolumeSet } from '../../engine/volume/volume-set.js'
 import { hasExpired } from '../../engine/volume/blob-metadata.js'
 import { type KnownNeedle, timeOf } from '../../changes/known-needle.js'
 import type { ChangedName } from '../../changes/name-records.js'
+import { erasuresOf } from '../erase/erasure-records.js'
 import { formatHint } from './location-hint.js'
 
 export interface DescribeContext {
   readonly volumes: VolumeSet
-  readonly finder: Pick<BlobFinder, 'hot'>
+  readonly finder: Pick<BlobFinder, 'hot' | 'isUnknown' | 'present'>
   readonly sinceMs: number
   /** When the scan began. */
   readonly scannedAtMs: number
@@ -52,7 +53,13 @@ export async function describeName(
     break
   }
   const gap = gapBefore === undefined ? undefined : formatVersion(gapBefore)
-  return { name, versions, gapBefore: gap }
+  const erased = (await erasuresOf(finder, name)).at(-1)
+  return {
+    name,
+    versions,
+    gapBefore: gap,
+    erasedBefore: erased === undefined ? undefined : formatVersion(erased),
+  }
 }
 
 /** Takes the locations of one version. Undefined if none has an intact header. */

@@ -23,7 +23,7 @@ export interface DeletedVersions {
   readonly versions: readonly DeletedVersion[]
   /** For how long the store keeps them. Undefined: only until their space is needed. */
   readonly keepDeletedMs: number | undefined
-  /** @internal Older versions were in the trash when that was emptied. Another store that has missed this version cannot know that. */
+  /** @internal Older versions are erased, or were in the trash when that was emptied. Another store that has missed this version cannot know that. */
   readonly emptiedBefore?: bigint | undefined
 }
 

@@ -13,6 +13,7 @@ import {
   refuseOlder,
   versionMax,
 } from '../../engine/blob/put-rules.js'
+import { erasuresOf } from '../erase/erasure-records.js'
 import { draftOf } from '../compact/move-needle.js'
 import type { StoreRetention } from '../../engine/store-retention.js'
 import { StoreError } from '../../errors.js'
@@ -123,14 +124,16 @@ export class Undeleter {
   ): Promise<{ earlier: EarlierVersion[]; emptiedBefore: bigint | undefined }> {
     const emptiedAtMs = this.#context.retention.emptiedAtMs(namespaceInName(name.toString('utf8')))
     const records = await this.#context.changes.needlesOf(name.toString('utf8'))
-    const earlier = earlierVersions(records)
+    const erasedBefore = (await erasuresOf(this.#context.finder, name.toString('utf8'))).at(-1) ?? 0n
+    const earlier = earlierVersions(records.filter(({ version }) => version >= erasedBefore))
       .filter(
         ({ record, replacedAtMs = Number.POSITIVE_INFINITY }) =>
           record.version >= from && record.version <= to && replacedAtMs > emptiedAtMs,
       )
       .slice(0, needlesPerNameMax)
-    const newestThen = records.find(({ version }) => versionMs(version) <= emptiedAtMs)
-    return { earlier, emptiedBefore: emptiedAtMs > 0 ? newestThen?.version : undefined }
+    const newestThen =
+      records.find(({ version }) => emptiedAtMs > 0 && versionMs(version) <= emptiedAtMs)?.version ?? 0n
+    return { earlier, emptiedBefore: (newestThen > erasedBefore ? newestThen : erasedBefore) || undefined }
   }
 
   /** Call it while the name is locked. Undefined: what was found is out of date. */

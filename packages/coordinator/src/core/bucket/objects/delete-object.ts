@@ -11,6 +11,7 @@ import { noVersion, pathOfName } from '@backpack/protocol'
 import { ConditionalWrite } from '../../consistency/conditional-write.js'
 import { bucketOf } from '../../consistency/current-bucket.js'
 import { findName, existingIn, type NameLookup, type Needle } from '../../consistency/find-name.js'
+import { requireEveryShard } from '../../consistency/query-shards.js'
 import { UnconditionalWrite } from '../../consistency/unconditional-write.js'
 import { type BeforeSend, WriteDeadline } from '../../consistency/write-deadline.js'
 import { writeTombstones } from '../../delete/handle-delete.js'
@@ -122,6 +123,25 @@ function tombstonePlaceOf(
   const responded = new Set(responses.map(({ node }) => node.id))
   const shard = shards.find(({ nodes }) => nodes.some(({ id }) => !responded.has(id)))
   return shard && { shard, version: origin === undefined ? noVersion : fetchedVersionOf(origin) }
+}
+
+/**
+ * Writes a tombstone with this very version, which removes every earlier write and loses to every later one. Takes the stored name.
+ * Returns the lookup before it, or undefined if the name has a later write. Throws like a conditional delete.
+ */
+export async function deleteAsOf(
+  scope: BucketWriteScope,
+  name: string,
+  version: string,
+): Promise<NameLookup | undefined> {
+  const lookup = await findName(scope, name, 'write')
+  requireEveryShard(lookup)
+  const shard = lookup.newest?.shard ?? bucketOf(scope).shards[0]
+  if (shard === undefined || (lookup.newest?.version ?? '') > version) return undefined
+  const plan = { version, expected: version, noteUnsent: () => undefined }
+  await writeTombstones(scope.context, shard, { path: pathOfName(name), newerThan: version, plan })
+  await removeOlderCopies(scope, name, { shardId: shard.id, version })
+  return lookup
 }
 
 /** Deletes a blob that the caller has found, such as a part, in that shard only. Returns the version of the tombstone. Throws like handleDelete(). */

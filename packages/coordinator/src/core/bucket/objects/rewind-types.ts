@@ -11,6 +11,8 @@ export interface RewindOptions {
   readonly restoreNewer?: boolean | undefined
   /** Whether an object that would be `unknown` gets its newest surviving version from before that time. Default: no. */
   readonly includeUncertain?: boolean | undefined
+  /** @internal Whether erased versions return too, while their bytes exist. It is for the owner's command. */
+  readonly includeErased?: boolean | undefined
   readonly signal?: AbortSignal | undefined
   /** Called once for each object that is not `unchanged`, in no particular order. rewind() calls it when the outcome is final. */
   readonly onObject?: ((object: RewindObject) => void) | undefined

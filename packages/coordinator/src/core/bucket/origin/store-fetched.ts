@@ -3,15 +3,17 @@ import { type BucketOrigin, hasKeptOrigin } from '@backpack/cluster-model'
 import { ClusterError, codeOf, crc32, messageOf } from '@backpack/protocol'
 import type { AdaptedMetadata, SourceItem } from '@backpack/transfer'
 import { bucketOf } from '../../consistency/current-bucket.js'
-import { findName } from '../../consistency/find-name.js'
+import { findName, isLive } from '../../consistency/find-name.js'
 import { aclToStore, type ObjectAttributes, publicAcl } from '../../object-attributes.js'
 import { arrivesPublic, fetchedVersionOf, setsAcls } from '../../origin-reader.js'
+import { eraseName } from '../erase/erase-name.js'
+import { findErasure } from '../erase/erasure-records.js'
 import { putInParts } from '../multipart/put-in-parts.js'
 import { partsMax } from '../multipart/upload-parts.js'
 import { checkAnnounced } from '../objects/admit-image.js'
 import { type BucketWriteScope, storedNameOf } from '../objects/bucket-scope.js'
 import type { InternalOptions, ListedPhoto, PhotoOptions } from '../objects/bucket.js'
-import { listedPhotoOf, metadataOfPhoto } from '../objects/photo-of.js'
+import { listedPhotoOf, metadataOfPhoto, pointerIn } from '../objects/photo-of.js'
 import { removeOlderCopies } from '../objects/remove-replaced.js'
 import { type BucketBlob, uploadToBucket } from '../objects/upload-to-bucket.js'
 import { storableMetadata } from './storable-metadata.js'
@@ -63,6 +65,7 @@ export async function storeFetched(
 ): Promise<string | undefined> {
   const { sizeBytes, expiresAtMs } = item
   if (expiresAtMs !== undefined && expiresAtMs <= Date.now()) return 'It has expired'
+  if (await deleteIfErased(scope, origin, item.name)) return undefined
   const { contentType, headers, attributes, note } = metadataOfItem(scope, item)
   const oversize = oversizeOf(scope, item)
   if (oversize !== undefined) throw originAway(new Error(oversize))
@@ -80,6 +83,8 @@ export async function storeFetched(
         getsEtag: true,
         needsAdmission: true,
       })
+    // An erasure that began during the download has not seen this name.
+    await deleteIfErased(scope, origin, item.name)
     if (note !== undefined)
       scope.context.log.warn(
         { bucket: scope.bucketName, key: item.name, reason: note },
@@ -90,6 +95,21 @@ export async function storeFetched(
     if (codesOfRefusal.has(codeOf(error))) return messageOf(error)
     throw ['LENGTH_MISMATCH', 'HEADERS_INVALID'].includes(codeOf(error) ?? '') ? originAway(error) : error
   }
+}
+
+/** An erased object that is only in the origin gets its tombstone when it would be fetched. Returns whether it is such an object. */
+async function deleteIfErased(
+  scope: BucketWriteScope,
+  origin: BucketOrigin,
+  objectName: string,
+): Promise<boolean> {
+  const name = storedNameOf(scope, objectName)
+  const version = await findErasure(scope, name)
+  if (version < fetchedVersionOf(origin)) return false
+  const { newest } = await findName(scope, name, 'write')
+  const uploadId = isLive(newest) && newest.version < version ? pointerIn(newest.blob)?.uploadId : undefined
+  await eraseName(scope, name, { version, uploadIds: uploadId === undefined ? [] : [uploadId] })
+  return true
 }
 
 async function storeBlob(

@@ -22,6 +22,7 @@ export function auditedRewind(
     deleteNewer,
     restoreNewer: restoreNewer || undefined,
     includeUncertain,
+    includeErased: options.includeErased || undefined,
     fromBackup: from && true,
   }
   return withAudit(

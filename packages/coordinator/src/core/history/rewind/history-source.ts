@@ -29,13 +29,17 @@ export interface ChooseVersion {
 
 export function historySource(
   scope: BucketWriteScope,
-  options: Pick<RewindOptions, 'prefix' | 'toMs' | 'includeUncertain' | 'signal'>,
+  options: Pick<RewindOptions, 'prefix' | 'toMs' | 'includeUncertain' | 'includeErased' | 'signal'>,
   choose?: ChooseVersion,
 ): RewindSource {
   const { prefix, toMs, signal } = options
   return {
     async changes() {
-      const selection = { isTrashOnly: choose?.isTrashOnly, countsUnchanged: choose === undefined }
+      const selection = {
+        isTrashOnly: choose?.isTrashOnly,
+        countsUnchanged: choose === undefined,
+        includesErased: options.includeErased,
+      }
       const history = await readHistory(scope, { ...selection, prefix, sinceMs: toMs, signal })
       return {
         get completeSinceMs() {

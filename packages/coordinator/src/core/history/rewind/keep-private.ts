@@ -73,7 +73,7 @@ export async function laterStatesFinder(
   scope: BucketWriteScope,
   options: HistoryOptions,
 ): Promise<(name: string) => Promise<LaterStates | undefined>> {
-  const history = await readHistory(scope, options)
+  const history = await readHistory(scope, { ...options, includesErased: true })
   const objects = history[Symbol.asyncIterator]()
   let next = await objects.next()
   return async (name) => {

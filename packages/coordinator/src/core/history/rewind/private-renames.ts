@@ -51,7 +51,11 @@ export class PrivateRenames {
     this.#sinceMs = sinceMs
     this.#extraMs = Math.max(renameMsMax, 4 * this.#extraMs)
     let names = 0
-    for await (const { versions } of await readHistory(this.#scope, { sinceMs, signal: this.#signal })) {
+    for await (const { versions } of await readHistory(this.#scope, {
+      sinceMs,
+      includesErased: true,
+      signal: this.#signal,
+    })) {
       if (++names > this.#namesMax || this.#arrivalsMs.size >= contentsMax) return
       const photos = versions.flatMap(({ photo }) => (photo ? [[contentOf(photo), photo] as const] : []))
       const newest = new Map(photos.toReversed())

@@ -1,19 +1,16 @@
 // The writes of a rewind for one object. Each is conditional on the version that the rewind has seen.
-import { ClusterError, codeOf, messageOf, pathOfName } from '@backpack/protocol'
-import { bucketOf } from '../../consistency/current-bucket.js'
+import { ClusterError, codeOf, messageOf } from '@backpack/protocol'
 import { findName, isLive, existingIn, type NameLookup } from '../../consistency/find-name.js'
 import { requireEveryShard } from '../../consistency/query-shards.js'
 import { attributesOfCopy, s3ListedAtMs } from '../../object-attributes.js'
 import { markCompleted } from '../../bucket/multipart/upload-markers.js'
 import { type BucketWriteScope, storedNameOf } from '../../bucket/objects/bucket-scope.js'
 import type { PhotoBody } from '../../bucket/objects/bucket.js'
-import { deleteObject } from '../../bucket/objects/delete-object.js'
+import { deleteAsOf, deleteObject } from '../../bucket/objects/delete-object.js'
 import { metadataOfPhoto, type PartsPointer, photoOf, pointerHeader } from '../../bucket/objects/photo-of.js'
 import type { BucketReceipt } from '../../bucket/objects/upload-to-bucket.js'
 import { writeConditionally } from '../../bucket/objects/write-object.js'
-import { removeOlderCopies } from '../../bucket/objects/remove-replaced.js'
 import { codesOfRefusal } from '../../bucket/origin/store-fetched.js'
-import { writeTombstones } from '../../delete/handle-delete.js'
 import { gone } from '../versions/deleted-versions.js'
 import { isRewoundTo } from './decide-object.js'
 import { resemblesOrigin } from './origin-blob.js'
@@ -100,14 +97,7 @@ export async function restoreDeletion(
   objectName: string,
   version: string,
 ): Promise<void> {
-  const name = storedNameOf(scope, objectName)
-  const lookup = await findName(scope, name, 'write')
-  requireEveryShard(lookup)
-  const shard = lookup.newest?.shard ?? bucketOf(scope).shards[0]
-  if (shard === undefined || (lookup.newest?.version ?? '') > version) throw changed()
-  const plan = { version, expected: version, noteUnsent: () => undefined }
-  await writeTombstones(scope.context, shard, { path: pathOfName(name), newerThan: version, plan })
-  await removeOlderCopies(scope, name, { shardId: shard.id, version })
+  if ((await deleteAsOf(scope, storedNameOf(scope, objectName), version)) === undefined) throw changed()
 }
 
 /**

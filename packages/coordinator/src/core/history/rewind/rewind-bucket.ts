@@ -41,6 +41,7 @@ const optionsSchema = z
     deleteNewer: z.boolean().optional(),
     restoreNewer: z.boolean().optional(),
     includeUncertain: z.boolean().optional(),
+    includeErased: z.boolean().optional(),
     signal: z.instanceof(AbortSignal).optional(),
     onObject: callbackSchema,
     onLeftPrivate: callbackSchema,

@@ -3,6 +3,7 @@ import { normalKeyOf } from '@backpack/cluster-model'
 import {
   attributeHeaders,
   compareCodePoints,
+  erasedBeforeIn,
   formatVersion,
   msOfVersion,
   type NamespaceKind,
@@ -22,6 +23,7 @@ import { type BucketWriteScope, prefixOf, storedNameOf } from '../../bucket/obje
 import { walkNames } from '../../bucket/objects/list-names.js'
 import { type BlobFacts, photoOf, pointerIn } from '../../bucket/objects/photo-of.js'
 import type { LeftOut, RewindOptions } from '../../bucket/objects/rewind-types.js'
+import { findErasure } from '../../bucket/erase/erasure-records.js'
 import { hasSameContent } from './decide-object.js'
 import { laterStatesFinder, withAttributes } from './keep-private.js'
 import { type DamageCheck, damageCheck } from '../../bucket/find-damage.js'
@@ -109,13 +111,18 @@ export function savedSource(
           isAbsenceLoss && change.current.version === noVersion && versions[0]?.kind === 'blob'
         return { ...change, savedVersions, lastPhoto: hasLatest ? savedVersions[0]?.photo : undefined }
       }
-      const compare = async (pair: Pair) => {
+      const records = new Map<string, string>()
+      for await (const { name, versions } of from.names('erasure', ''))
+        records.set(prefixOf(scope, 'erasure') + name, versions[0]?.blob.version ?? '')
+      const compare = async (found: Pair) => {
         signal?.throwIfAborted()
+        const pair =
+          options.includeErased === true ? found : await withoutErased(scope, found, { records, toMs })
         if (normalKeyOf(bucketOf(scope), pair.name) !== pair.name) return refusedKeyOf(pair, options)
         const lost = await lostWriteOf(scope, pair, fetchedVersions)
         if (lost !== undefined) return withSaved(lost, pair)
-        const found = await changeOf(scope, pair, toMs)
-        const change = (await repairOf(scope, pair, { found, isDamaged })) ?? found
+        const changed = await changeOf(scope, pair, toMs)
+        const change = (await repairOf(scope, pair, { found: changed, isDamaged })) ?? changed
         if (change === undefined && pair.listed !== undefined) unchanged++
         if (change === undefined) await countLeftOut(scope, pair, { savedAtMs: from.createdAtMs, leftOut })
         return change && withSaved(change, pair)
@@ -144,6 +151,35 @@ export function savedSource(
         }
       }),
   }
+}
+
+/** The records of the backup count as well as those of the bucket, because either may have lost the other's. */
+async function withoutErased(
+  scope: BucketWriteScope,
+  pair: Pair,
+  { records, toMs }: { readonly records: ReadonlyMap<string, string>; readonly toMs: number },
+): Promise<Pair> {
+  const { name, versions = [], listed } = pair
+  if (versions.every(({ kind, blob }) => kind === 'tombstone' || blob.version === listed?.version))
+    return pair
+  const stored = prefixOf(scope, 'photo') + name
+  const erasures = [erasedBeforeIn(records, stored), await findErasure(scope, stored)]
+  const isErased = ({ blob }: SavedVersion) => erasures.some((before) => blob.version < before)
+  return pairOf(
+    name,
+    versions.filter((each) => each.kind === 'tombstone' || !isErased(each)),
+    { listed, toMs },
+  )
+}
+
+function pairOf(
+  name: string,
+  versions: readonly SavedVersion[],
+  { listed, toMs }: Pick<Pair, 'listed'> & { readonly toMs: number },
+): Pair {
+  const saved = versions.find(({ blob }) => timeOf(blob) <= toMs)
+  const newer = versions.find(({ kind, blob }) => kind === 'blob' && timeOf(blob) > toMs)
+  return { name, saved, newer, versions, listed }
 }
 
 /** The change for a key from before the bucket stripped slashes. It cannot return, and must not keep the others from returning. */
@@ -183,9 +219,7 @@ async function* pairsOf(
   for await (const { name, versions: stored } of from.names('photo', prefix)) {
     const versions = stored.map((version) => withPresentAcl(scope, from, { name, version }))
     for (; present && compareCodePoints(present.name, name) < 0; present = await nextListed()) yield present
-    const saved = versions.find(({ blob }) => timeOf(blob) <= toMs)
-    const newer = versions.find(({ kind, blob }) => kind === 'blob' && timeOf(blob) > toMs)
-    yield { name, saved, newer, versions, listed: present?.name === name ? present.listed : undefined }
+    yield pairOf(name, versions, { listed: present?.name === name ? present.listed : undefined, toMs })
     if (present?.name === name) present = await nextListed()
   }
   for (; present; present = await nextListed()) yield present

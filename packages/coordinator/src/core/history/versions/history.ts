@@ -16,6 +16,8 @@ export interface HistoryOptions extends HistorySelection {
   readonly sinceMs: number
   /** Asks for History.unchanged. For a folder, that costs as much as listing it. */
   readonly countsUnchanged?: boolean | undefined
+  /** Default: the erased versions of an object count as deletions. */
+  readonly includesErased?: boolean | undefined
   /** The most names in the first page of each node. Each name costs the node a read. */
   readonly firstLimit?: number | undefined
   readonly signal?: AbortSignal | undefined
@@ -45,6 +47,8 @@ export interface ObjectHistory {
   readonly earlier: ObjectVersion | undefined
   /** Whether `earlier` is certainly the state at `sinceMs`, even if it is undefined. */
   readonly isComplete: boolean
+  /** Set if the versions below this one are erased, and count as deletions. */
+  readonly erasedBefore?: string | undefined
 }
 
 /** An upload, a change of tags or a deletion. A move to another shard is none of these. */

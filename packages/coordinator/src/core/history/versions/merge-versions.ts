@@ -24,6 +24,7 @@ export interface MergeOptions {
   readonly sinceMs: number
   /** Versions that were replaced until this time cannot be restored. */
   readonly emptiedAtMs: number
+  readonly hidesErased?: boolean | undefined
   /** Whether the nodes together know every version since `sinceMs`. */
   readonly isComplete: boolean
 }
@@ -35,12 +36,17 @@ interface Copy extends StoredVersion {
 /** Undefined if the object has not changed after `sinceMs`. */
 export function mergeVersions(
   sources: readonly NodeVersions[],
-  { name, sinceMs, emptiedAtMs, isComplete }: MergeOptions,
+  { name, sinceMs, emptiedAtMs, hidesErased = false, isComplete }: MergeOptions,
 ): ObjectHistory | undefined {
   const gapBefore = sources.reduce(
     (newest, { gapBefore = '' }) => (gapBefore > newest ? gapBefore : newest),
     '',
   )
+  // One node is enough, because a disk that has just returned lacks the record.
+  const erasedBefore = sources
+    .flatMap((each) => (hidesErased ? (each.erasedBefore ?? []) : []))
+    .sort()
+    .at(-1)
   const byVersion = groupCopies(sources.flatMap(copiesOf), ({ version }) => version)
   const all = withoutMoves(byVersion).map((copies, at) => versionOf(name, copies, at === 0))
   const { at, isCertain } = findEarlier(all, sinceMs)
@@ -51,13 +57,22 @@ export function mergeVersions(
     .map((each, index, listed) => {
       const precedesGap = each.version === firstLater && each.version < gapBefore
       const isEmptied = replacedAtMsOf(each, listed, index) <= emptiedAtMs
-      if (isEmptied) return { ...each, precedesGap, photo: undefined, pointer: undefined, copies: [] }
+      const isErased = index > 0 && each.version < (erasedBefore ?? '')
+      const isDeletion = each.isDeletion || isErased
+      if (isEmptied || isErased)
+        return { ...each, precedesGap, isDeletion, photo: undefined, pointer: undefined, copies: [] }
       return precedesGap ? { ...each, precedesGap } : each
     })
   const [current, ...others] = versions
   if (current === undefined || current.writtenAtMs <= sinceMs) return undefined
   const earlier = at < all.length ? versions.at(-1) : undefined
-  return { name, versions: [current, ...others], earlier, isComplete: isComplete && isCertain }
+  return {
+    name,
+    versions: [current, ...others],
+    earlier,
+    isComplete: isComplete && isCertain,
+    ...(erasedBefore && { erasedBefore }),
+  }
 }
 
 /** An unreadable successor in the same millisecond may have changed the tags at any time, so the version lasts as long as that one. */

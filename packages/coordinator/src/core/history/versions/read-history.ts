@@ -165,6 +165,7 @@ class MergedHistory implements History {
       countsUnchanged = false,
       signal,
       firstLimit: _,
+      includesErased: _includesErased,
       ...selection
     } = this.#options
     const query = {
@@ -271,21 +272,25 @@ class MergedHistory implements History {
 
   #merge(storedName: string, { reports, isCertain }: Completed): ObjectHistory | undefined {
     const { sinceMs } = this.#options
-    const sources = [...reports].map(([{ node, shard, page }, { versions, gapBefore }]): NodeVersions => {
-      return {
-        name: storedName,
-        versions,
-        gapBefore,
-        node,
-        shardId: shard.id,
-        keepDeletedMs: page?.keepDeletedMs,
-        dueUntilMs: page?.dueUntilMs,
-      }
-    })
+    const sources = [...reports].map(
+      ([{ node, shard, page }, { versions, gapBefore, erasedBefore }]): NodeVersions => {
+        return {
+          name: storedName,
+          versions,
+          gapBefore,
+          erasedBefore,
+          node,
+          shardId: shard.id,
+          keepDeletedMs: page?.keepDeletedMs,
+          dueUntilMs: page?.dueUntilMs,
+        }
+      },
+    )
     const object = mergeVersions(sources, {
       name: storedName.slice(this.#namespace.length),
       sinceMs,
       emptiedAtMs: this.#emptiedAtMs(),
+      hidesErased: this.#options.includesErased !== true && (this.#options.kind ?? 'photo') === 'photo',
       isComplete: isCertain && this.completeSinceMs <= sinceMs,
     })
     if (object === undefined) return undefined

@@ -13,12 +13,14 @@ export const originLookupsAtOnce = 8
 /** Whether the first write of the name, which is after the start of its history, may have replaced an object of the origin. */
 export function mayReplaceUnfetched(
   scope: BucketWriteScope,
-  { versions, earlier }: ObjectHistory,
+  { versions, earlier, erasedBefore }: ObjectHistory,
   times: VersionTimes,
 ): boolean {
   const bucket = bucketOf(scope)
   const { version, writtenAtMs } = versions.at(-1) ?? versions[0]
   if (earlier !== undefined) return false
+  if (erasedBefore !== undefined && erasedBefore > (bucket.origin ? fetchedVersionOf(bucket.origin) : ''))
+    return false
   if (bucket.origin !== undefined && version <= fetchedVersionOf(bucket.origin)) return false
   return isDuringMove(bucket, times.clockMsOf(writtenAtMs))
 }

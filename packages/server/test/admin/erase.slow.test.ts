@@ -1,0 +1,227 @@
+// `backpack erase` and its client function: nothing erased returns, and nothing else is lost.
+import { enableErasure } from '@backpack/cluster-model'
+import { runHosted } from '@backpack/test-cluster/command-host'
+import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
+import { TestServer } from '@backpack/test-cluster/test-server'
+import { untilSettled } from '@backpack/test-cluster/until-settled'
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import sharp from 'sharp'
+import { expect, test } from 'vitest'
+import { erase } from '../../../coordinator/src/client.js'
+import { openServerTree } from '../../src/directory/server-tree.js'
+import { filesBelow, unmount } from '../backup/machine.js'
+import { keyVariables } from '../start/started.js'
+
+const secret = 'only user 1 has this'
+const saying = (code: number, text: string) => ({ code, stderr: expect.stringContaining(text) as unknown })
+const filesWith = (text: string | Buffer, ...directories: string[]) =>
+  directories.flatMap(filesBelow).filter((path) => readFileSync(path).includes(text))
+const textsOf = (server: TestServer, ...names: string[]) =>
+  Promise.all(names.map(async (name) => (await server.read(name))?.toString()))
+
+async function putInParts({ url }: TestServer, name: string, body: string, { completes = true } = {}) {
+  const send = (method: string, query: string, text?: string) =>
+    fetch(`${url}/photos/${name}?${query}`, { method, ...(text && { body: text }) })
+  const id = /<UploadId>(\w+)/.exec(await (await send('POST', 'uploads')).text())![1]!
+  const etag = (await send('PUT', `partNumber=1&uploadId=${id}`, body)).headers.get('etag')
+  const list = `<CompleteMultipartUpload><Part><PartNumber>1</PartNumber><ETag>${etag}</ETag></Part></CompleteMultipartUpload>`
+  const complete = async () => (await send('POST', `uploadId=${id}`, list)).status
+  if (completes) expect(await complete()).toBe(200)
+  return complete
+}
+
+/** Both users have a photo, an overwritten one, a deleted one and one in parts. Returns a time at which all existed. */
+async function twoUsers(server: TestServer): Promise<string> {
+  const each = async (change: (folder: string, text: string) => Promise<unknown>) => {
+    await change('users/1', secret)
+    await change('users/10', 'other')
+  }
+  await each(async (folder, text) => {
+    for (const name of ['cat', 'edited', 'deleted'])
+      await server.write(`${folder}/${name}`, `${text} ${name}`)
+    await putInParts(server, `${folder}/deep/parts`, `${text} parts`)
+  })
+  const time = new Date(Date.now() + 1).toISOString()
+  await expect.poll(Date.now).toBeGreaterThan(Date.parse(time))
+  await each(async (folder, text) => {
+    await server.write(`${folder}/edited`, `${text} again`)
+    await server.write(`${folder}/deleted`, undefined)
+  })
+  return time
+}
+
+const namesOf = (folder: string) =>
+  ['cat', 'deep/parts', 'deleted', 'edited'].map((name) => `${folder}/${name}`)
+const textsThen = (text: string) => ['cat', 'parts', 'deleted', 'edited'].map((name) => `${text} ${name}`)
+
+test('no undelete or rewind brings an erased folder back, unless the owner undoes the erasure', async () => {
+  const server = await new TestServer().start()
+  const time = await twoUsers(server)
+  const complete = await putInParts(server, 'users/1/open', secret, { completes: false })
+  for (const [target, message] of [
+    ['photos', 'never covers a bucket'],
+    ['photos/', 'never covers a bucket'],
+    ['photos/users/1', 'end its name with a slash'],
+  ] as const)
+    expect(await server.attempt('erase', target, '--yes'), target).toMatchObject(saying(2, message))
+  expect(await server.run('erase', 'photos/users/1/')).toContain('3 objects and 2 earlier versions')
+  expect(await server.names()).toHaveLength(6)
+
+  const receipt = await server.run('erase', 'photos/users/1/', '--yes')
+  expect(await complete()).toBe(404)
+  expect(await server.run('audit')).toContain('erase')
+  expect(await server.run('trash', 'list', 'photos')).not.toContain('users/1/')
+  for (const name of namesOf('users/1'))
+    expect(await server.attempt('undelete', `photos/${name}`), name).toMatchObject({ code: 1 })
+  await server.restart('SIGKILL')
+  await server.run('rewind', 'photos', '--to', time, '--include-uncertain', '--yes')
+  expect(await server.names()).toEqual(namesOf('users/10'))
+  expect(await textsOf(server, ...namesOf('users/10'))).toEqual(textsThen('other'))
+
+  await server.write('users/1/later', 'later')
+  await server.write('users/1/later', undefined)
+  await server.run('undelete', 'photos/users/1/later')
+  expect(await server.attempt('rewind', 'photos', '--to', time, '--include-erased')).toMatchObject({
+    code: 2,
+  })
+  const undo = /backpack (rewind .*)/.exec(receipt)![1]!.split(' ')
+  expect(await server.command(...undo, '--yes')).toMatchObject({ code: 0 })
+  expect(await textsOf(server, ...namesOf('users/1'), 'users/1/later')).toEqual([
+    ...[`${secret} cat`, `${secret} parts`, undefined, `${secret} again`],
+    'later',
+  ])
+
+  await server.write('users/10/cat.jpg', 'longer name')
+  await server.run('erase', 'photos/users/10/cat', '--yes')
+  expect(await textsOf(server, 'users/10/cat', 'users/10/cat.jpg')).toEqual([undefined, 'longer name'])
+})
+
+test('the bytes leave every disk, also one that was absent, and other photos keep their trash', async () => {
+  const disks = [temporaryDirectory(), temporaryDirectory()]
+  const server = await new TestServer({ disks }).start()
+  const time = await twoUsers(server)
+  await putInParts(server, 'users/1/open', secret, { completes: false })
+  const noise = { type: 'gaussian', mean: 128, sigma: 60 } as const
+  const image = sharp({ create: { width: 200, height: 200, channels: 3, background: 'red', noise } })
+  const headers = { 'content-type': 'image/jpeg', 'x-amz-meta-owner': secret }
+  await server.request('users/1/a.jpg', { method: 'PUT', body: await image.jpeg().toBuffer(), headers })
+  const variant = Buffer.from(await (await fetch(`${server.url}/photos/users/1/a.jpg?w=100`)).arrayBuffer())
+  await expect.poll(() => filesWith(variant, ...disks)).not.toEqual([])
+  await untilSettled(server.directory)
+  await server.stop()
+  {
+    await using tree = await openServerTree(join(server.directory, 'cluster.json'))
+    await enableErasure(tree, 4_000)
+  }
+
+  const mount = unmount(disks[1]!)
+  await server.start()
+  expect(await server.attempt('erased', 'photos/users/1/')).toMatchObject({ code: 1 })
+  await server.run('erase', 'photos/users/1/', '--yes')
+  await server.write('users/1/later', 'later')
+  await server.restart('SIGKILL')
+  await expect.poll(() => filesWith(secret, disks[0]!), { interval: 200 }).toEqual([])
+  expect((await server.attempt('erased', 'photos/users/1/')).stdout).toContain('is missing')
+
+  await server.stop()
+  mount()
+  await server.start()
+  await server.attempt('rewind', 'photos', '--to', time, '--yes')
+  const erased = async () => (await server.attempt('erased', 'photos/users/1/')).code
+  await expect.poll(erased, { interval: 500 }).toBe(0)
+  for (const bytes of [secret, variant]) expect(filesWith(bytes, server.directory, ...disks)).toEqual([])
+  await untilSettled(server.directory)
+  await server.run('rewind', 'photos', '--to', time, '--yes')
+  expect(await server.names()).toEqual(['users/1/later', ...namesOf('users/10')])
+  expect(await textsOf(server, ...namesOf('users/10'))).toEqual(textsThen('other'))
+})
+
+test('a target keeps its generations, and applies the erasure to a restore of each', async () => {
+  const server = await new TestServer().start()
+  const target = temporaryDirectory()
+  const time = await twoUsers(server)
+  const backUp = async (...args: string[]) => {
+    const words = ['backup', server.directory, target, '--json', ...args]
+    return JSON.parse(await server.run(...words)) as { createdAt: string; generations: number }
+  }
+  const { createdAt } = await backUp()
+  const receipt = JSON.parse(await server.run('erase', 'photos/users/1/', '--yes', '--json')) as {
+    erasedAtMs: number
+    goneFromBackupsByMs: number
+  }
+  expect(receipt.goneFromBackupsByMs - receipt.erasedAtMs).toBe(37 * 86_400_000)
+  const rewind = (each: TestServer, ...args: string[]) =>
+    each.run('rewind', ...args, '--to', createdAt, '--from-backup', target, '--yes')
+  await rewind(server, 'photos')
+  expect(await server.names()).toEqual(namesOf('users/10').toSpliced(2, 1))
+  expect(await backUp()).toMatchObject({ generations: 2 })
+
+  const restored = new TestServer()
+  expect(
+    await runHosted('backpack', ['restore', target, restored.directory, '--at', createdAt]),
+  ).toMatchObject({ code: 0 })
+  await restored.start()
+  await rewind(restored, 'photos')
+  await restored.run('rewind', 'photos', '--to', time, '--yes')
+  expect(await restored.names()).toEqual(namesOf('users/10'))
+  expect(await textsOf(restored, ...namesOf('users/10'))).toEqual(textsThen('other'))
+
+  await rewind(restored, 'photos/users/1/', '--include-erased')
+  expect(await textsOf(restored, 'users/1/cat', 'users/1/deep/parts')).toEqual(textsThen(secret).slice(0, 2))
+})
+
+test('an origin does not bring back what is erased, even if that was never fetched', async () => {
+  const origin = temporaryDirectory()
+  // At this rate, the copy in the background stays at the first file.
+  writeFileSync(join(origin, '0'), 'x'.repeat(4e6))
+  for (const user of ['1', '2']) {
+    mkdirSync(join(origin, user))
+    for (const name of ['fetched', 'unfetched']) writeFileSync(join(origin, user, name), name)
+  }
+  const server = await new TestServer().start()
+  await server.run('bucket', 'origin', 'photos', origin, '--rate', '1kb')
+  const time = new Date().toISOString()
+  expect(await textsOf(server, '1/fetched')).toEqual(['fetched'])
+  expect(await server.run('erase', 'photos/1/', '--yes')).toContain('delete them there too')
+  const read = () => textsOf(server, '1/fetched', '1/unfetched', '2/unfetched')
+  expect(await read()).toEqual([undefined, undefined, 'unfetched'])
+  await server.attempt('rewind', 'photos', '--to', time, '--yes')
+  await server.attempt('undelete', 'photos/1/unfetched')
+  expect(await read()).toEqual([undefined, undefined, 'unfetched'])
+})
+
+test('an application erases only with its own key, and only below the prefix', async () => {
+  const server = await new TestServer({ env: keyVariables }).start()
+  const keyOf = async (...words: string[]) => {
+    const created = await server.run('key', 'create', ...words, '--bucket', 'photos', '--json')
+    const { accessKey, secretKey } = JSON.parse(created) as { accessKey: string; secretKey: string }
+    return { accessKeyId: accessKey, secretAccessKey: secretKey }
+  }
+  expect(await server.attempt('key', 'create', 'all', '--bucket', 'photos', '--erase')).toMatchObject({
+    stderr: expect.stringContaining('needs a folder') as unknown,
+  })
+  const credentials = await keyOf('accounts', '--prefix', 'users/', '--erase')
+  const files = temporaryDirectory()
+  for (const folder of ['users/ä 1', 'users/2', 'logo']) {
+    mkdirSync(join(files, folder), { recursive: true })
+    writeFileSync(join(files, folder, 'cat'), 'meow')
+  }
+  await server.run('import', files, 'photos')
+  const access = { endpoint: server.url, bucket: 'photos', credentials }
+  for (const key of ['users/', 'users//', 'logo/', 'users'])
+    await expect(erase({ ...access, key }), key).rejects.toMatchObject({ details: { code: 'AccessDenied' } })
+  await expect(erase({ ...access, key: 'users/2/../' })).rejects.toMatchObject({ code: 'INVALID_OPTIONS' })
+  await expect(erase({ ...access, key: 'users/2' })).rejects.toThrow('end its name with a slash')
+  await expect(
+    erase({ ...access, credentials: await keyOf('other', '--prefix', 'users/'), key: 'users/2/' }),
+  ).rejects.toThrow('--erase')
+
+  expect(await erase({ ...access, key: 'users/ä 1/' })).toMatchObject({
+    objects: 1,
+    sizeBytes: 4,
+    goneFromBackupsByMs: null,
+  })
+  expect(await server.run('list', 'photos')).toMatch(/^.*logo\/cat\n.*users\/2\/cat\n$/)
+  expect(await server.run('audit')).toMatch(/accounts.*erase|erase.*accounts/)
+})
