@@ -5,6 +5,7 @@ import { play } from './play.js'
 import { firstSeed, seedsToPlay } from './seeds.js'
 import {
   emptyingWithThreshold,
+  erasureWithAbsentDisk,
   generate,
   lossDuringMove,
   rollbackOfOnlyDisk,
@@ -48,6 +49,7 @@ test.each([
   ],
   ['the trash of a replaced disk is not given up without a warning', swapOfOldestDisk],
   ['a trash that was emptied with a threshold retains later deletions', emptyingWithThreshold],
+  ['an erased folder does not return, and leaves a disk that was absent', erasureWithAbsentDisk],
   ['an older copy of the only disk serves only after the advised promotion', rollbackOfOnlyDisk],
 ])('%s', async (_title, sequence) => {
   const failure = await play(build, sequence)

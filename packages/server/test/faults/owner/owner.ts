@@ -4,6 +4,7 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { scanBucket } from '../../../../coordinator/src/client.js'
 import { Application } from './application.js'
 import { contentOf, versionsIn } from './disk-contents.js'
+import { Erasures } from './erasures.js'
 import { Move } from './move.js'
 import { Reference } from './reference.js'
 import { restoreServer, tryDrill } from './restores.js'
@@ -26,6 +27,7 @@ export class Owner implements Record<StepName, (choice: number) => Promise<Permi
   readonly reference = new Reference()
   readonly site: Site
   readonly application: Application
+  readonly erasures: Erasures
   /** The real time of the last backup of this server, by target. */
   readonly backedUpAtMs = new Map<string, number>()
   /** Set while the bucket has an origin. */
@@ -39,6 +41,7 @@ export class Owner implements Record<StepName, (choice: number) => Promise<Permi
   constructor(site: Site) {
     this.site = site
     this.application = new Application(site)
+    this.erasures = new Erasures(site, this.reference)
   }
 
   /** The one with the latest backup comes last. */
@@ -97,6 +100,16 @@ export class Owner implements Record<StepName, (choice: number) => Promise<Permi
     const { status } = await this.site.send('DELETE', key)
     if (hasEvent && status === 204) expectEvent()
     this.#noteChange(`curl -X DELETE $url/photos/${key}`, status, key, undefined)
+  }
+
+  async putInFolder(choice: number) {
+    if (!(await this.site.start())) return
+    await this.#upload(`user/${pick(['a', 'deep/b'], choice)}`, choice % 3 === 0)
+    this.#times.push(new Date(this.site.realMs + this.site.clockErrorMs).toISOString())
+  }
+
+  async erase(choice: number) {
+    await this.erasures.erase(choice % 2 === 0 ? 'user/' : pick(keys, choice >> 1)!)
   }
 
   /** The server may be running or stopped. */
@@ -245,7 +258,9 @@ export class Owner implements Record<StepName, (choice: number) => Promise<Permi
     if (code !== 0 && code !== 3) return
     this.backedUpAtMs.set(target, site.realMs)
     this.#runs.push(target)
-    if (code === 0) this.moving?.noteBackup()
+    if (code !== 0) return
+    this.moving?.noteBackup()
+    this.erasures.noteBackup(target)
   }
 
   async forget(choice: number) {
@@ -264,6 +279,7 @@ export class Owner implements Record<StepName, (choice: number) => Promise<Permi
     const directory = await restoreServer(site, target, choice)
     site.targets.push(site.newDirectory('backup'), site.newDirectory('backup'))
     await this.#moveTo(directory)
+    this.erasures.noteAccident(target)
     return 'anything'
   }
 

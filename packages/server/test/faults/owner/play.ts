@@ -42,7 +42,12 @@ export async function play(build: Build, sequence: Sequence): Promise<Failure | 
       if (outage !== undefined && at === Math.min(outage.afterSteps, steps.length))
         await keepingLastCopies(owner, () => playOutage(site, outage.name, isHealthy))
       isHealthy &&= harmlessSteps.has(name)
-      await keepingLastCopies(owner, () => owner[name](choice))
+      await keepingLastCopies(owner, async () => {
+        const permission = await owner[name](choice)
+        if (permission === 'anything' && name !== 'restore') owner.erasures.noteAccident()
+        return permission
+      })
+      await owner.erasures.requireUnread((key) => owner.read(key))
       if (isHealthy) monitor.requireNoAlert()
       if (name !== 'status') continue
       await checkWarnings(owner)
@@ -51,10 +56,14 @@ export async function play(build: Build, sequence: Sequence): Promise<Failure | 
     }
     await checkRecovery(owner)
     await owner.checkScan()
+    await owner.erasures.requireUnread((key) => owner.read(key))
     await checkEvents(owner)
     // The next check allows two seconds for erasing what was deleted long before, so an alert about lateness is then true.
     if (isHealthy) monitor.requireNoAlert()
     if (sequence.doubleFault) await checkDoubleFault(owner, sequence.doubleFault)
+    // A record from a clock that was ahead waits for 12 hours that really pass.
+    if (sequence.doubleFault === undefined && !steps.some(({ name }) => name === 'clock'))
+      await owner.erasures.requireGone()
     await checkErasure(owner)
     return undefined
   } catch (error) {

@@ -32,12 +32,16 @@ const drills = ['backup', 'drill'] as const
 /** Sequences in which photos rot also have these. */
 const decisions = ['rot', 'giveUpLost', 'giveUpLost'] as const
 
-/** To save time, the seeds of continuous integration have neither decisions nor a double fault. The fixed sequences below have some. */
+/** Every third sequence without an origin has these among its steps, in this order. */
+const erasures = ['putInFolder', 'putInFolder', 'backup', 'erase', 'putInFolder', 'backup', 'erase'] as const
+
+/** To save time, the seeds of continuous integration have no decisions, erasures or double fault. The fixed sequences below have some. */
 const shortSeedMax = 13
 
 export type StepName = (
   | typeof decisions
   | typeof drills
+  | typeof erasures
   | typeof routines
   | typeof moves
   | typeof targets
@@ -48,6 +52,7 @@ export type StepName = (
 export const harmlessSteps: ReadonlySet<StepName> = new Set([
   ...routines,
   ...drills,
+  ...erasures,
   ...(['stop', 'mount', 'status', 'forget', 'listTrash', 'emptyTrash', 'retention', 'erased'] as const),
   ...([
     'importFiles',
@@ -113,6 +118,11 @@ export function generate(seed: number): Sequence {
   const hasHeartbeat = random.chance(0.5)
   const accident = serverAccidents[seed % serverAccidents.length]!
   const doubleFault = seed > shortSeedMax ? drawDoubleFault(random, accident) : undefined
+  if (seed > shortSeedMax && seed % 3 === 0 && seed % 11 !== 0) {
+    const places = erasures.map(() => random.between(first.length, steps.length - 1)).sort((a, b) => a - b)
+    for (const [at, step] of erasures.entries())
+      steps.splice(places[at]! + at, 0, { name: step, choice: random.between(0, 719) })
+  }
   return { copies, shards, steps, outage: { name, afterSteps }, doubleFault, hasHeartbeat }
 }
 
@@ -185,6 +195,28 @@ export const rollbackOfOnlyDisk: Sequence = {
     { name: 'snapshot', choice: 0 },
   ],
   doubleFault: { accident: 'rolledBack', othersLeave: 'never', areOthersLost: false, hasBackup: false },
+  hasHeartbeat: false,
+}
+
+/** A folder is erased while a disk is absent. The server is then lost, and its backup has a generation with the folder. */
+export const erasureWithAbsentDisk: Sequence = {
+  copies: 2,
+  shards: 2,
+  steps: [
+    { name: 'putInFolder', choice: 0 },
+    { name: 'putInFolder', choice: 2 },
+    { name: 'backup', choice: 0 },
+    { name: 'unmount', choice: 1 },
+    { name: 'erase', choice: 0 },
+    { name: 'mount', choice: 0 },
+    { name: 'rewind', choice: 0 },
+    { name: 'kill', choice: 0 },
+    { name: 'compact', choice: 0 },
+    { name: 'rewindFromBackup', choice: 0 },
+    { name: 'backup', choice: 0 },
+    { name: 'restore', choice: 0 },
+    { name: 'rewind', choice: 1 },
+  ],
   hasHeartbeat: false,
 }
 
