@@ -157,7 +157,7 @@ test.each(['app/server.mts', 'app/test-site.mts'])(
     await bob.upload({ 'fake.jpg': Buffer.from('not a photo'), '../ann/mine.jpg': sample })
     await bob.page.waitForSelector('.uppy-Dashboard-Item.is-error')
     await expect.poll(bob.loaded, patiently).toEqual(['../ann/mine.jpg'])
-    expect(await keysOf('bob')).toEqual([expect.stringMatching(/^bob\//)])
+    expect(await keysOf('bob')).toEqual([expect.stringMatching(/^users\/bob\//)])
     const keys = await keysOf('ann')
     expect(keys).toHaveLength(2)
     expect((await ask('bob', `/photos/${encodeURIComponent(keys[0] ?? '')}`, 'DELETE')).status).toBe(404)
@@ -171,11 +171,13 @@ test.each(['app/server.mts', 'app/test-site.mts'])(
 test('the table follows the bucket through a restart, and through late and dropped events', async () => {
   const { reader, port, app, startApp, keysOf, withSdk } = await startGallery()
   await app.stop()
-  await withSdk(`for (const Key of ['ann/1', 'ann/2', 'ann/3']) await s3.putObject({ Bucket, Key, Body })`)
+  await withSdk(
+    `for (const Key of ['users/ann/1', 'users/ann/2', 'users/ann/3']) await s3.putObject({ Bucket, Key, Body })`,
+  )
   await startApp()
-  await expect.poll(() => keysOf('ann'), patiently).toEqual(['ann/3', 'ann/2', 'ann/1'])
-  await withSdk(`await s3.deleteObject({ Bucket, Key: 'ann/3' })`)
-  await expect.poll(() => keysOf('ann'), patiently).toEqual(['ann/2', 'ann/1'])
+  await expect.poll(() => keysOf('ann'), patiently).toEqual(['users/ann/3', 'users/ann/2', 'users/ann/1'])
+  await withSdk(`await s3.deleteObject({ Bucket, Key: 'users/ann/3' })`)
+  await expect.poll(() => keysOf('ann'), patiently).toEqual(['users/ann/2', 'users/ann/1'])
   await reader.type('npx backpack bucket notify photos --test')
 
   const printed = readFileSync(join(reader.home, 'events.secret'), 'utf8').trim()
@@ -204,17 +206,18 @@ test('the table follows the bucket through a restart, and through late and dropp
       },
     ],
   })
-  expect([await send(creationOf('ann/3')), await send(creationOf('ann/forged'), 'whsec_AAAA')]).toEqual([
-    204, 400,
-  ])
-  expect(await keysOf('ann')).toEqual(['ann/2', 'ann/1'])
+  expect([
+    await send(creationOf('users/ann/3')),
+    await send(creationOf('users/ann/forged'), 'whsec_AAAA'),
+  ]).toEqual([204, 400])
+  expect(await keysOf('ann')).toEqual(['users/ann/2', 'users/ann/1'])
 
   // Backpack drops events only after a very long backlog, so the test withholds some, and sends the notice itself.
   await reader.type('npx backpack bucket notify photos --off')
   await withSdk(
-    `await s3.deleteObject({ Bucket, Key: 'ann/1' }); await s3.putObject({ Bucket, Key: 'ann/4', Body })`,
+    `await s3.deleteObject({ Bucket, Key: 'users/ann/1' }); await s3.putObject({ Bucket, Key: 'users/ann/4', Body })`,
   )
-  expect(await keysOf('ann')).toEqual(['ann/2', 'ann/1'])
+  expect(await keysOf('ann')).toEqual(['users/ann/2', 'users/ann/1'])
   const notice = {
     Event: 'backpack:EventsDropped',
     Bucket: 'photos',
@@ -222,7 +225,20 @@ test('the table follows the bucket through a restart, and through late and dropp
     Time: new Date().toISOString(),
   }
   expect(await send(notice)).toBe(204)
-  expect(await keysOf('ann')).toEqual(['ann/4', 'ann/2'])
-  expect(await send(creationOf('ann/deleted-in-the-gap'))).toBe(204)
-  expect(await keysOf('ann')).toEqual(['ann/4', 'ann/2'])
+  expect(await keysOf('ann')).toEqual(['users/ann/4', 'users/ann/2'])
+  expect(await send(creationOf('users/ann/deleted-in-the-gap'))).toBe(204)
+  expect(await keysOf('ann')).toEqual(['users/ann/4', 'users/ann/2'])
+})
+
+test('deleting an account erases the photos of that user only', async () => {
+  const { reader, keysOf, withSdk } = await startGallery()
+  await withSdk(`for (const Key of ['users/ann/1', 'users/bob/1']) await s3.putObject({ Bucket, Key, Body })`)
+  const both = async () => [await keysOf('ann'), await keysOf('bob')]
+  await expect.poll(both, patiently).toEqual([['users/ann/1'], ['users/bob/1']])
+  await reader.follow('Deleting an account', guide)
+  const tsx = join(frameworksFolder, 'node_modules/.bin/tsx')
+  reader.write('delete.mts', `await (await import('./app/accounts.mjs')).deleteAccount('ann')`)
+  await reader.type(`'${tsx}' delete.mts`)
+  await expect.poll(both, patiently).toEqual([[], ['users/bob/1']])
+  expect(await reader.type('npx backpack trash list photos')).not.toContain('users/ann/')
 })
