@@ -91,7 +91,32 @@ const tasks = {
   },
 }
 
-const rows = { restart: true, memory: true, ...tasks, repair: true, jobs: true, wipe: true, alarm: true }
+/** It comes last, because the first erasure starts the jobs that overwrite bytes. @type {typeof tasks} */
+const lastTasks = {
+  erase: {
+    work: 'erasing a folder of 100',
+    measure: (site, runs) =>
+      repeat(runs, async () => {
+        const folder = `photos/albums/${crypto.randomUUID()}/`
+        for (let photo = 0; photo < 100; photo++)
+          await site.request(`/${folder}${photo}`, { method: 'PUT', body: 'photo' })
+        return site.measure(async () =>
+          assert.equal(JSON.parse(await site.run('erase', folder, '--yes')).objects, 100),
+        )
+      }),
+  },
+}
+
+const rows = {
+  restart: true,
+  memory: true,
+  ...tasks,
+  repair: true,
+  jobs: true,
+  wipe: true,
+  ...lastTasks,
+  alarm: true,
+}
 const flags = {
   only: Object.keys(rows).join(','),
   small: '300000',
@@ -113,7 +138,7 @@ await runBench({
   --runs N          runs of each small task; a figure is their median (${flags.runs})
   --after S         the row restart counts the reads until S seconds after the larger server is ready (${flags.after})
   --block-records N records in an index block; a site that grew slowly has 1, which the row restart also measures (${flags['block-records']})
-  --directory DIR   keep the filled servers here, and reuse them; after the row alarm they are filled again
+  --directory DIR   keep the filled servers here, and reuse them; after the rows erase and alarm they are filled again
   --checkout DIR    measure this built checkout instead`,
   footnote: `Each server has two disks. A tenth of its photos was deleted two days ago.
 The figures are those of the server, its child processes and the command together.
@@ -165,20 +190,25 @@ Bytes read include the page cache and sockets, but not the files that LevelDB ma
             site.anonymousBytes() / 2 ** 20,
           )
         site.mark(false)
-        for (const [key, { work, measure }] of Object.entries(tasks).filter(([key]) => only.includes(key))) {
-          const ours = await measure(site, runs)
-          say(
-            `  ${work}: ${ours.map((run) => `${run.cpuSeconds.toFixed(2)} s, ${run.megabytes.toFixed(1)} MB`).join('; ')}`,
-          )
-          const theirs = ofSmall.get(key)
-          if (theirs === undefined) ofSmall.set(key, ours)
-          else lines.push(...linesOf({ key, work, goal: { most: 2 } }, { ours, theirs }, `${small} photos`))
+        /** @param {typeof tasks} some */
+        async function measureTasks(some) {
+          for (const [key, { work, measure }] of Object.entries(some).filter(([key]) => only.includes(key))) {
+            const ours = await measure(site, runs)
+            say(
+              `  ${work}: ${ours.map((run) => `${run.cpuSeconds.toFixed(2)} s, ${run.megabytes.toFixed(1)} MB`).join('; ')}`,
+            )
+            const theirs = ofSmall.get(key)
+            if (theirs === undefined) ofSmall.set(key, ours)
+            else lines.push(...linesOf({ key, work, goal: { most: 2 } }, { ours, theirs }, `${small} photos`))
+          }
         }
+        await measureTasks(tasks)
         if (only.includes('repair')) await measureRepairs(site, parts, report)
         if (only.includes('jobs')) await measureOwnerJobs(site, report)
         if (only.includes('wipe') && photos === large) lines.push(...(await compareWipes(site, wiped)))
+        await measureTasks(lastTasks)
         await site.stop()
-        site.mark(true)
+        site.mark(!only.includes('erase'))
       }
       if (only.includes('alarm'))
         report(
