@@ -11,6 +11,7 @@ import { firstFrameOfPng } from '../containers/declared-frames.js'
 import { pixelsAsTiff } from '../containers/pixels-as-tiff.js'
 import { firstFrameOfAvif, withoutTracks } from '../containers/avif-sequence.js'
 import { withoutBrokenMetadata } from '../containers/broken-metadata.js'
+import { isSrgbProfile } from './is-srgb-profile.js'
 import { orientFrames } from './orient-frames.js'
 import { fromPixels, reduce } from './pixels.js'
 import { type CompletedGif, completeGif } from '../containers/truncated-gif.js'
@@ -58,7 +59,9 @@ export async function openWithLibvips(original: Buffer, limits: Limits): Promise
       const isFloat = metadata.space === 'scrgb'
       const stated = animated ? undefined : colourSpaceOf(file, metadata)
       const turnsFrames = animated && (metadata.orientation ?? 1) > 1
-      const usesProfile = stated === undefined && metadata.hasProfile
+      const { icc } = metadata
+      const isSrgb = icc !== undefined && metadata.space === 'srgb' && (await isSrgbProfile(icc))
+      const usesProfile = stated === undefined && metadata.hasProfile && !isSrgb
       // sharp applies an input's profile before it resizes, which takes five times as long as resizing.
       const convertsLast = usesProfile && request.scale < 1 && isPlainRgb(metadata)
       let image = sharp(file, {
@@ -67,7 +70,7 @@ export async function openWithLibvips(original: Buffer, limits: Limits): Promise
         autoOrient: !turnsFrames,
         // Browsers display many photos that cause decoder warnings.
         failOn: (jpeg ?? gif) ? 'none' : 'truncated',
-        ignoreIcc: stated !== undefined || isLab || convertsLast || isFloat,
+        ignoreIcc: stated !== undefined || isSrgb || isLab || convertsLast || isFloat,
         limitInputChannels: channelsMax,
         limitInputPixels: limits.originalPixelsMax,
       })
@@ -75,8 +78,8 @@ export async function openWithLibvips(original: Buffer, limits: Limits): Promise
       const isLargeWebp = metadata.format === 'webp' && header.width * header.height > wholeWebpPixelsMax
       const isAveraged = isLargeWebp && !animated && stated === undefined && request.scale < 0.5
       if (metadata.format === 'webp' && !isAveraged) image.resize({ fastShrinkOnLoad: false })
-      if (isFloat && metadata.icc !== undefined) {
-        const tiff = await asIntegers(reduce(image, header, request), metadata.icc, header)
+      if (isFloat && icc !== undefined) {
+        const tiff = await asIntegers(reduce(image, header, request), icc, header)
         return (await openWithLibvips(tiff, limits)).decode({ ...request, scale: 1 })
       }
       if (gif?.gaps !== undefined) return fillGaps(image, gif.gaps)
