@@ -12,7 +12,7 @@ import { readCpu } from '../store/measure/process-cpu.mjs'
 import { startProfile } from '../store/measure/profile.mjs'
 import { measureLoad } from '../store/measure/run-load.mjs'
 import { compare, cpu, speed } from '../store/report/row.mjs'
-import { measurePhones, phoneRows } from './phone-rows.mjs'
+import { measurePhones, phoneRows, warmUp } from './phone-rows.mjs'
 import {
   fetchBytes,
   jpegQuality,
@@ -200,6 +200,7 @@ await runBench({
     const imgproxy = only.some((key) => key in phoneRows)
       ? await startImgproxy(photos ?? own.files, scope)
       : undefined
+    if (imgproxy !== undefined) await warmUp(own.start)
     return {
       own,
       imgproxy,

@@ -22,6 +22,8 @@ const suffixes = { heic: /^\.(heic|heif|hif)$/i, jpeg: /^\.jpe?g$/i, png: /^\.pn
 const quietMs = 150
 const quietChecksMax = 40
 const attemptsMax = 10
+/** Until then, compiling the code of the server costs about as much as running it. */
+const warmUpViews = 600
 
 /** @type {Record<string, Row>} */
 export const phoneRows = {
@@ -67,6 +69,16 @@ export async function measurePhones({ server, imgproxy, photos, runs, say }, key
     lines.push({ ...line, value: 1 / line.value })
   }
   return lines
+}
+
+/** Gives Backpack the first views that a server in use has behind it. imgproxy is compiled ahead. @param {Ours} server */
+export async function warmUp(server) {
+  const create = /** @type {const} */ ({ width: 64, height: 48, channels: 3, background: 'teal' })
+  const photo = await sharp({ create }).jpeg().toBuffer()
+  await inParallel(2, range(warmUpViews), async (number) => {
+    await upload(server, `public/warm-${number}`, photo, 'image/jpeg')
+    await fetchPatiently(server, `/${bucket}/public/warm-${number}?w=32&fm=webp`)
+  })
 }
 
 /** @param {Ours} server @param {string} path @param {Row} row */
