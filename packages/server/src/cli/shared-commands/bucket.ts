@@ -241,7 +241,7 @@ const acceptCommand: SharedCommand = {
     types: {
       type: 'string',
       array: true,
-      describe: 'Any of jpeg, png, gif, webp, avif, heic, tiff, bmp, jxl, dng, ico and svg',
+      describe: 'Any of jpeg, png, gif, webp, avif, heic, tiff, bmp, jxl, dng, ico, svg, mp4 and mov',
     },
   },
   options: {
