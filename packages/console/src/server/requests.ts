@@ -6,11 +6,14 @@ export class RequestError extends Error {
   /** 0 if there was no response. */
   readonly status: number
   readonly code: string
+  /** Whether it is the outcome of an earlier change, and not a refusal of the request that has asked for that. */
+  readonly recalled: boolean | undefined
 
-  constructor(status: number, code: string, message: string) {
+  constructor(status: number, code: string, message: string, recalled?: boolean) {
     super(message)
     this.status = status
     this.code = code
+    this.recalled = recalled
   }
 
   /** There was no response, or only that of a proxy. */
@@ -112,8 +115,9 @@ export async function postJson<Result>(route: string, value: object, sent: Sent 
     } catch (error) {
       if (!(error instanceof RequestError)) throw error
       if (error.isLost) continue
-      if (attempt === 0 || (error.status < 500 && error.code !== 'OutcomeUnknown')) throw error
-      break
+      if (attempt === 0 || (error.status < 500 && error.recalled === true)) throw error
+      // The refusal of a proxy has no code, and may end.
+      if (error.code !== '') break
     }
   }
   throw new RequestError(0, 'OutcomeUnknown', unknownOutcome)
@@ -183,9 +187,9 @@ function errorOf(response: XMLHttpRequest): RequestError {
   if (status === 0) return new RequestError(0, '', 'The server is unreachable')
   const type = responseText === '' ? '' : response.getResponseHeader('content-type')
   const xml = type?.includes('xml') === true ? response.responseXML : null
-  const { code, error } =
+  const { code, error, recalled } =
     type?.includes('json') === true
-      ? (JSON.parse(responseText) as { code?: string; error?: string })
+      ? (JSON.parse(responseText) as { code?: string; error?: string; recalled?: boolean })
       : { code: xml?.querySelector('Code')?.textContent, error: xml?.querySelector('Message')?.textContent }
-  return new RequestError(status, code ?? '', error ?? `The server responded with status ${status}`)
+  return new RequestError(status, code ?? '', error ?? `The server responded with status ${status}`, recalled)
 }

@@ -88,25 +88,27 @@ export async function handleConsoleRequest(
   const { requestLog } = context.core
   const logged = requestLog && describeRequest(context, request)
   const { status, headers, subject, body } = await respond(context, request, logged).catch(
-    (thrown: unknown) => {
-      const { apiCode, message } =
-        thrown instanceof CliError ? new ApiError('InvalidArgument', thrown.message) : asApiError(thrown)
-      if (apiStatuses[apiCode] >= 500)
-        logFailure(
-          context.core.log,
-          thrown,
-          { method, target: request.target.split('?')[0] },
-          'request failed',
-        )
-      // The response to a form is shown to the user as it is.
-      if (request.target.startsWith('/-/ui/archive'))
-        return responseOf(apiStatuses[apiCode], 'text/plain', message)
-      return jsonResponse(apiStatuses[apiCode], { error: message, code: apiCode })
-    },
+    (thrown: unknown) => errorResponse(context, request, thrown),
   )
   if (logged !== undefined) requestLog?.write({ ...logged, status })
   if (!(body instanceof Readable)) headers['Content-Length'] = String(Buffer.isBuffer(body) ? body.length : 0)
   return { status, headers, subject, body: method === 'HEAD' ? undefined : body }
+}
+
+/** `recalled` tells the page that the earlier change has failed, and not its request for the outcome. */
+function errorResponse(
+  { core }: ConsoleContext,
+  { method, target }: ApiRequest,
+  thrown: unknown,
+  recalled?: true,
+): ApiResponse {
+  const { apiCode, message } =
+    thrown instanceof CliError ? new ApiError('InvalidArgument', thrown.message) : asApiError(thrown)
+  const status = apiStatuses[apiCode]
+  if (status >= 500) logFailure(core.log, thrown, { method, target: target.split('?')[0] }, 'request failed')
+  // The response to a form is shown to the user as it is.
+  if (target.startsWith('/-/ui/archive')) return responseOf(status, 'text/plain', message)
+  return jsonResponse(status, { error: message, code: apiCode, recalled })
 }
 
 /** For the request log. Undefined unless the request is for an object, or may change something. */
@@ -186,7 +188,11 @@ async function respond(
   const outcome = once({ ...call, body }, route)
   if (outcome === undefined)
     return jsonResponse(410, { error: 'The change is unknown here', code: 'OutcomeUnknown' })
-  return ifAuthorized(jsonResponse(200, await outcome), authorize)
+  return outcome.then(
+    (result) => ifAuthorized(jsonResponse(200, result), authorize),
+    (thrown: unknown) =>
+      errorResponse(context, request, thrown, headers.has('x-backpack-recall') || undefined),
+  )
 }
 
 async function readBody({ headers, body }: ApiRequest, bytesMax: number): Promise<Buffer> {

@@ -59,6 +59,38 @@ test('if the server has forgotten a batch, the console says that it cannot know,
   }
 })
 
+test.each([
+  { by: 'a proxy', refusal: { status: 429, body: 'Too many requests' } },
+  { by: 'the server', refusal: { status: 403, json: { code: 'AccessDenied', error: 'Access denied' } } },
+])('if $by refuses to tell the outcome, that is unknown, and Undo covers the batch', async ({ refusal }) => {
+  const { page, keys, keysIn, act } = await withFolder(5)
+  await loseResponses(page, 'delete')
+  await page.route('**/-/ui/delete?*', (intercepted) =>
+    'x-backpack-recall' in intercepted.request().headers()
+      ? intercepted.fulfill(refusal)
+      : intercepted.fallback(),
+  )
+  await act('Delete')
+  expect(await page.locator('[data-notice]').textContent()).toMatch(/unknown whether 5 objects were/)
+  await answerNotice(page, 'unknown', 'Undo')
+  await answerNotice(page, 'Restored 5 objects.')
+  expect(await keysIn()).toEqual(keys)
+})
+
+test('the console asks again after the refusal of a proxy, and shows why a change has failed', async () => {
+  const { page, act } = await withFolder(5)
+  const statuses = [502, 429]
+  await page.route('**/-/ui/delete?*', async (intercepted) => {
+    const request = intercepted.request()
+    if (request.postData() === '{"keys":[]}') return intercepted.continue()
+    if (statuses.length === 2) await intercepted.fetch({ postData: '{}' })
+    const status = statuses.shift()
+    return status === undefined ? intercepted.continue() : intercepted.fulfill({ status })
+  })
+  await act('Delete')
+  expect(await page.locator('[data-notice]').textContent()).toMatch(/^[^,]*keys/)
+})
+
 test('an upload recognises the file that it has stored, and no other one of that size', async () => {
   const { page, ask, open } = await openConsole()
   await open('#bucket=photos')
