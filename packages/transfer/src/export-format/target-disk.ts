@@ -1,8 +1,8 @@
 // Looks up paths in the target. Many file systems (exFAT, APFS, SMB) treat two names as equal if only the case or the Unicode form
 // differs. There, one photo must not replace another.
 import { ifMissing } from '@backpack/system'
-import type { BigIntStats } from 'node:fs'
-import type fs from 'node:fs/promises'
+import { type BigIntStats, lstatSync, renameSync } from 'node:fs'
+import fs from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
 
 const cachedNamesMax = 100_000
@@ -11,6 +11,16 @@ const probe = { name: 'probe-\u00e9', others: ['PROBE-\u00c9', 'probe-e\u0301'] 
 
 /** The file system calls that an export needs. */
 export type TargetFiles = Pick<typeof fs, 'lstat' | 'mkdir' | 'open' | 'readdir' | 'rename' | 'rm' | 'rmdir'>
+
+/**
+ * Photos get their paths one after the other, so the thread pool would add no concurrency to these two calls. It costs several times
+ * as much as they do.
+ */
+export const targetFiles: TargetFiles = {
+  ...fs,
+  lstat: ((path, options) => Promise.try(lstatSync, path, options)) as TargetFiles['lstat'],
+  rename: (from, to) => Promise.try(renameSync, from, to),
+}
 
 export class TargetDisk {
   /** Whether this file system treats some distinct names as equal. */
@@ -70,5 +80,7 @@ export class TargetDisk {
 }
 
 async function statsOf(files: TargetFiles, path: string): Promise<BigIntStats | undefined> {
-  return await files.lstat(path, { bigint: true }).catch(ifMissing)
+  // Most paths are missing, and an error costs more than the call.
+  const options = { bigint: true, throwIfNoEntry: false } as const
+  return await files.lstat(path, options).catch(ifMissing)
 }

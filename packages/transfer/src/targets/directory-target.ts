@@ -11,7 +11,6 @@ import {
 import { randomUUID } from 'node:crypto'
 import { type BigIntStats, createReadStream } from 'node:fs'
 import { join } from 'node:path'
-import fs from 'node:fs/promises'
 import { ExportList, listPath } from '../export-format/export-list.js'
 import { escapedSegments, exportPathOf } from '../export-format/export-path.js'
 import {
@@ -22,7 +21,7 @@ import {
   timeStepMs,
 } from '../export-format/listed-photo.js'
 import { ownFolder, partPrefix, replacedFolder, scanMarkName } from '../export-format/own-folder.js'
-import { TargetDisk, type TargetFiles } from '../export-format/target-disk.js'
+import { TargetDisk, type TargetFiles, targetFiles } from '../export-format/target-disk.js'
 import type { PhotoInfo } from '../photo-metadata.js'
 import type { SourceItem } from '../sources/source.js'
 import { TransferError } from '../transfer-error.js'
@@ -107,7 +106,7 @@ export class DirectoryTarget implements ItemTarget {
 
   /** Makes the target if it is missing. */
   static async open(target: string, options: DirectoryTargetOptions = {}): Promise<DirectoryTarget> {
-    const { files = fs } = options
+    const { files = targetFiles } = options
     await makeDirectory(target, privateDirectoryMode)
     const folder = join(target, ownFolder)
     await files.mkdir(folder, privateDirectoryMode).catch((error: NodeJS.ErrnoException) => {
