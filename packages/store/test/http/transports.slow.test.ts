@@ -393,7 +393,7 @@ describe.each(['socket', 'direct'])('over the %s transport', (transport) => {
     pool.giveBack(own)
     pool.take(large.length).fill(0)
     release()
-    await put('/a', large)
+    await until(async () => (await daemon.store.head('a')) !== undefined, 'the write has ended')
     expect((await daemon.store.get('a'))?.data.equals(large)).toBe(true)
   })
 

@@ -1,16 +1,16 @@
-// A store closes a connection on which nothing moves for a minute. Because the kernel buffers megabytes, that also happens while a
-// client steadily reads some kilobytes per second. The rest is then requested as a range, which the store verifies, too.
+// A store's response can end early. A later chunk may be damaged, the store may stop, or it closes a connection on which nothing has moved
+// for a minute. Because the kernel buffers megabytes, that also happens while a client steadily reads some kilobytes per second. The
+// rest is then requested as a range, from any node that has the same bytes.
 import { type ChunkSink, forwardBody, StreamedBody } from '@backpack/store-client'
 import type { Readable } from 'node:stream'
-import type { CoreContext } from '../core-context.js'
 import { type OpenBlob, type ReadContext, readNeedle, type WantedNeedle } from './read-replicas.js'
 
 /** Up to this size a needle fits into the buffers, and has no checksums for ranges. */
 const bufferedBytesMax = 1024 * 1024
 
-/** The body of `read`, for a reader of any speed. Other failures still end it with an error. */
+/** The body of `read`, for a reader of any speed. It fails if no node can deliver the rest. */
 export function resumableBody(
-  context: ReadContext & Pick<CoreContext, 'limits'>,
+  context: ReadContext,
   { shard, name, range }: WantedNeedle,
   read: OpenBlob,
 ): Readable {
@@ -18,10 +18,12 @@ export function resumableBody(
   const end = range?.end ?? sizeBytes - 1
   let start = range?.start ?? 0
   if (end - start < bufferedBytesMax) return read.body
-  return joinedBody(read.body, async ({ error, passedBytes, waitedMs }) => {
+  let isResumed = false
+  return joinedBody(read.body, async ({ error, passedBytes }) => {
     if (error === undefined) return undefined
     start += passedBytes
-    if (start > end || waitedMs < context.limits.stalledMs / 2) throw error
+    if (start > end || (isResumed && passedBytes === 0)) throw error
+    isResumed = true
     const rest = await readNeedle(context, { shard, name, etag, versionMin: version, range: { start, end } })
     if (rest === undefined) throw error
     return rest.body
@@ -32,8 +34,6 @@ export interface BodyEnd {
   /** Undefined if the body was complete. */
   readonly error: Error | undefined
   readonly passedBytes: number
-  /** How long its chunks have waited for the reader. */
-  readonly waitedMs: number
 }
 
 /** One stream of several bodies. `next` is called after each, and returns the one that follows, if any. Its error fails the stream. */
@@ -60,13 +60,10 @@ export function joinedBody(first: Readable, next: (end: BodyEnd) => Promise<Read
 /** Resolves when the reader has taken what `body` had, even if that has failed. */
 async function passOn(body: Readable, joined: StreamedBody): Promise<BodyEnd> {
   let passedBytes = 0
-  let waitedMs = 0
   let taken: Promise<void> | undefined
   const sink: ChunkSink = (bytes, resume, isReused) => {
-    const sinceMs = performance.now()
     let onTaken: (() => void) | undefined
     const onResume = () => {
-      waitedMs += performance.now() - sinceMs
       onTaken?.()
       resume()
     }
@@ -80,5 +77,5 @@ async function passOn(body: Readable, joined: StreamedBody): Promise<BodyEnd> {
     (cause: Error) => cause,
   )
   await taken
-  return { error, passedBytes, waitedMs }
+  return { error, passedBytes }
 }

@@ -118,6 +118,25 @@ test.each([3_000_000, 1_100_000])(
   },
 )
 
+test.each(['11', '12'])('a photo with a damaged last chunk on node %s is read from the other', async (id) => {
+  const { ask, outcome, node } = await smallS3({ nodesPerShard: [2], limits: { furtherCopiesMs: 600_000 } })
+  const body = randomBytes(2_000_000)
+  const { store, path } = node(id)
+  // The name decides which node is asked first.
+  const keys = ['read', 'copied', 'tagged'].flatMap((use) => [1, 2, 3].map((at) => `${use}-${at}`))
+  for (const key of keys) await ask(`PUT /photos/${key}`, { body })
+  for await (const { info } of store.scan())
+    flipBit(volumePath(path, info.location.volumeId), info.location.offsetBytes + 1_900_000, 0)
+  const tags = { body: '<Tagging><TagSet><Tag><Key>a</Key><Value>b</Value></Tag></TagSet></Tagging>' }
+  for (const at of [1, 2, 3]) {
+    const copy = { headers: { 'x-amz-copy-source': `photos/copied-${at}` } }
+    expect(await outcome(`PUT /photos/copy-${at}`, copy)).toBe('200')
+    expect(await outcome(`PUT /photos/tagged-${at}?tagging`, tags)).toBe('200')
+    for (const use of ['read', 'copy', 'tagged'])
+      expect((await ask(`GET /photos/${use}-${at}`)).body.equals(body)).toBe(true)
+  }
+})
+
 test('node:http writes a download in pieces that a slow client finishes within a window', async () => {
   const { ask, s3 } = await smallS3({ fastLane: false })
   const body = randomBytes(12_000_000)

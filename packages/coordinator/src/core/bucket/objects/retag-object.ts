@@ -27,6 +27,7 @@ import {
   type ObjectAttributes,
 } from '../../object-attributes.js'
 import { readNeedle } from '../../read/read-replicas.js'
+import { resumableBody } from '../../read/resumable-body.js'
 import { type BucketWriteScope, storedNameOf } from './bucket-scope.js'
 import { isReservedHeader, photoOf, pointerIn } from './photo-of.js'
 import { removeOlderCopies } from './remove-replaced.js'
@@ -101,7 +102,7 @@ async function rewrite(
     try {
       if (read?.blob.etag !== blob.etag) throw changed()
       const sums = { sizeBytes: blob.sizeBytes, checksum: checksumOfEtag(blob.etag) }
-      return await context.receiver.receiveStored(read.body, sums)
+      return await context.receiver.receiveStored(resumableBody(context, { shard, name }, read), sums)
     } finally {
       read?.body.destroy()
     }
