@@ -44,15 +44,7 @@ export const procedurePages = [
   'appendix/daemons-operations.md',
   'appendix/daemons-backup.md',
   'appendix/single-store.md',
-  'upgrades/README.md',
-  'upgrades/1.1.0.md',
-  'upgrades/1.2.0.md',
-  'upgrades/1.3.0.md',
-  'upgrades/1.4.0.md',
-  'upgrades/1.5.0.md',
-  'upgrades/1.6.0.md',
-  'upgrades/1.7.0.md',
-  'upgrades/2.0.0.md',
+  'upgrading.md',
 ]
 
 /** Like readPage(), for all of `procedurePages`. */
