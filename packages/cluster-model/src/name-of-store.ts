@@ -5,10 +5,10 @@ import type { ClusterSnapshot } from './cluster-snapshot.js'
 export type NamedStores = Pick<ClusterSnapshot, 'setup' | 'servers' | 'dataDirectory'>
 
 /** What the message calls a store of a cluster. A capital begins a sentence. */
-type Noun = 'node' | 'server' | 'store' | 'Node' | 'Server' | 'Store'
+type Noun = 'server' | 'store' | 'Server' | 'Store'
 
 /**
- * Such as `node 2` in a cluster, and `disk /mnt/b` or `replica http://two:10001` on a server, and `disk /mnt/b on two` on a member. It is for messages to the operator: a client
+ * Such as `store 2` in a cluster, and `disk /mnt/b` or `replica http://two:10001` on a server, and `disk /mnt/b on two` on a member. It is for messages to the operator: a client
  * must not learn the paths of the machine.
  */
 export function nameOfStore(model: NamedStores, noun: Noun, id: string): string {

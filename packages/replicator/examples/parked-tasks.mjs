@@ -10,7 +10,7 @@ const queue = await LocalQueue.open({ directory })
 // Here nobody works: this program claims the task itself and sets it aside, as a replicator does that finds no source.
 await queue.push([{ op: 'copy', shard: '1', path: '/lost.jpg', version: undefined, from: ['1'], to: '4' }])
 const [claim] = await queue.claim({ limit: 1, leaseMs: 1_000 })
-if (claim !== undefined) await queue.park(claim.id, 'No node has the blob: 1 answers 404')
+if (claim !== undefined) await queue.park(claim.id, 'No store has the blob: 1 answers 404')
 
 for (const { task, reason } of await queue.parked(100)) {
   console.log(`${task.path} to server ${task.to}: ${reason}`)

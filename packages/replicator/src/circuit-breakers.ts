@@ -62,7 +62,7 @@ export class CircuitBreakers {
     this.#areInSameShard = areInSameShard
     this.#job = jobs.start({
       name: 'circuit-breakers',
-      failure: 'unreachable nodes are not probed',
+      failure: 'unreachable stores are not probed',
       everyMs: Math.min(limits.probeEveryMs, limits.pauseMsMin),
       run: () => this.#checkAll(),
     })

@@ -136,7 +136,7 @@ test('tasks whose blob no node has are parked with the list of nodes tried', asy
   const replicator = await cluster.replicate({ limits: { attemptsWithoutSource: attempts } })
   await until(async () => (await cluster.queue.figures()).parked === count, 'all are parked')
   const [parked] = await cluster.queue.parked(1)
-  expect(parked?.reason).toBe('No node has the blob: 1 answers 404; 3 answers 404')
+  expect(parked?.reason).toBe('No store has the blob: 1 answers 404; 3 answers 404')
   expect(await replicator.stats()).toMatchObject({ copied: 0, failed: attempts * count, parked: count })
 })
 

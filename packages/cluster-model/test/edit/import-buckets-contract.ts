@@ -71,7 +71,7 @@ export function describeBucketImports(backend: TreeBackend): void {
       const buckets = { 1: { groups: [1, 2], acl: [mary], 'max-size': gb, 'max-key-num': 1000 } }
       const report = await importBuckets(tree, { file: { buckets } })
       expect(report.done).toEqual([
-        'Bucket 1: users mary (read, write); at most 1gb and 1000 blobs on each node',
+        'Bucket 1: users mary (read, write); at most 1gb and 1000 blobs on each store',
       ])
       const { shards } = await readCluster(tree)
       expect(shards.get('1')).toMatchObject({ usedBytesMax: gb, blobsMax: 1000 })
@@ -128,7 +128,7 @@ export function describeBucketImports(backend: TreeBackend): void {
       }
       const { warnings } = await importBuckets(tree, { file, capacityBytes: gb })
       expect(warnings).toEqual([
-        'Shard 1 has a single node: there is no second copy of its photos',
+        'Shard 1 has a single store: there is no second copy of its photos',
         'Everybody may read, write in bucket 1 without a signature',
         'Anyone who uses the name mary may read, write in bucket 1 without a signature',
         'No user of the admin ACL has flag 4: nobody may administer',
@@ -147,8 +147,8 @@ export function describeBucketImports(backend: TreeBackend): void {
         code: 'EDIT_REFUSED',
         details: {
           reasons: [
-            'Shard 1 has nodes 1,2, the file says 1,5: correct the file, or update the shard',
-            'There is no shard 9: create it on nodes 6 first, or give a size for missing shards',
+            'Shard 1 has stores 1,2, the file says 1,5: correct the file, or update the shard',
+            'There is no shard 9: create it on stores 6 first, or give a size for missing shards',
           ],
         },
       })
@@ -157,7 +157,7 @@ export function describeBucketImports(backend: TreeBackend): void {
         details: {
           reasons: [
             'Server 3 is in shard 2: a server belongs to one shard only',
-            'Node 6 is given more than once',
+            'Store 6 is given more than once',
             expect.stringMatching(/^There is no server "99"/) as string,
           ],
         },
@@ -174,7 +174,7 @@ export function describeBucketImports(backend: TreeBackend): void {
       await makeShard('2', ['3', '4'])
       const file = { buckets: { 1: { groups: [3, 4] }, 2: { groups: [1, 2] } } }
       const { done } = await importBuckets(tree, { file, update: true })
-      expect(done).toContain('Shard 1 has nodes 3,4 now, it had 1,2')
+      expect(done).toContain('Shard 1 has stores 3,4 now, it had 1,2')
       const { shards, problems } = await readCluster(tree)
       expect(shards.get('1')?.nodes.map(({ id }) => id)).toEqual(['3', '4'])
       expect(problems).toEqual([])

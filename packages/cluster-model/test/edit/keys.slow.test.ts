@@ -283,7 +283,7 @@ test('a replaced disk has no UUID, even if a coordinator still sees the old stor
   const request = { id: '1', directory: '/mnt/new' }
   await expect(replaceDisk(tree, request)).rejects.toThrow('has the only copy')
   const { done } = await addShard(tree, { id: '1', nodes: ['1', '2'], capacityBytes: 30, ifExists: 'update' })
-  expect(done).toEqual(['Shard 1 consists of nodes 1,2'])
+  expect(done).toEqual(['Shard 1 consists of stores 1,2'])
   await replaceDisk(tree, request)
   await setStoreUuid(tree, '1', storeUuid)
   expect((await readCluster(tree)).servers.get('1')).toMatchObject({

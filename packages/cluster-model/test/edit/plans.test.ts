@@ -98,7 +98,7 @@ describe('adding a server', () => {
   test('warns when it moves to the host of another node of its shard', () => {
     const plan = planAddServer(model, { id: '4', url: 'http://one:10004', ifExists: 'update' })
     expect(plan.warnings[1]).toBe(
-      'Nodes 1 and 4 of shard 1 are both on one: when it is lost, so are their copies',
+      'Stores 1 and 4 of shard 1 are both on one: when it is lost, so are their copies',
     )
   })
 
@@ -150,7 +150,9 @@ describe('adding a shard', () => {
   })
 
   test('that exists is refused, or only gets its nodes changed', () => {
-    expect(() => planAddShard(model, { ...request, id: '1' })).toThrow('Shard 1 already exists, on nodes 1,4')
+    expect(() => planAddShard(model, { ...request, id: '1' })).toThrow(
+      'Shard 1 already exists, on stores 1,4',
+    )
     const writable = {
       ...model,
       shards: new Map([['1', { nodes: ['1', '4'] }]]),
@@ -159,8 +161,8 @@ describe('adding a shard', () => {
     const plan = planAddShard(writable, { ...request, id: '1', ifExists: 'update' })
     expect(writesOf(plan)).toEqual({ '/shards-map': { 1: { nodes: ['2', '5'] } } })
     expect(plan.warnings).toEqual([
-      'Shard 1 existed already: only its nodes count, its size stays 50gb',
-      'Its nodes were 1,4 and are 2,5 now',
+      'Shard 1 existed already: only its stores count, its size stays 50gb',
+      'Its stores were 1,4 and are 2,5 now',
     ])
   })
 
@@ -171,18 +173,18 @@ describe('adding a shard', () => {
 
   test('warns of nodes on one host, and of a single node', () => {
     expect(planAddShard(model, { ...request, nodes: ['2', '3'] }).warnings).toEqual([
-      'Nodes 2 and 3 of shard 2 are both on one: when it is lost, so are their copies',
+      'Stores 2 and 3 of shard 2 are both on one: when it is lost, so are their copies',
     ])
     expect(planAddShard(model, { ...request, nodes: ['2'] }).warnings).toEqual([
-      'Shard 2 has a single node: there is no second copy of its photos',
+      'Shard 2 has a single store: there is no second copy of its photos',
     ])
   })
 
   test.each([
-    { change: { nodes: [] }, says: 'Shard 2 needs at least one node' },
+    { change: { nodes: [] }, says: 'Shard 2 needs at least one store' },
     { change: { nodes: ['9'] }, says: 'There is no server "9"; there are 1,2,3,4,5,6' },
     { change: { nodes: ['toString'] }, says: 'There is no server "toString"' },
-    { change: { nodes: ['2', '2'] }, says: 'Node 2 is given more than once' },
+    { change: { nodes: ['2', '2'] }, says: 'Store 2 is given more than once' },
     { change: { nodes: ['2', '4'] }, says: 'Server 4 is in shard 1: a server belongs to one shard only' },
     { change: { capacityBytes: 0 }, says: 'The size of a shard must be above 0' },
     { change: { capacityBytes: -1 }, says: 'The size of a shard must be above 0' },
@@ -232,7 +234,7 @@ describe('enabling and disabling a shard', () => {
     )
     const shards = new Map([['1', { nodes: ['9'], read_only: true }]])
     expect(() => planSetShardWritable({ ...model, shards }, { id: '1', writable: true })).toThrow(
-      'Shard 1 has no nodes',
+      'Shard 1 has no stores',
     )
   })
 

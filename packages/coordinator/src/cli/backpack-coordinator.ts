@@ -57,7 +57,7 @@ export const backpackCoordinator: ProgramOfArguments = {
     copies: {
       type: 'string',
       describe:
-        'Acknowledge an upload once this many copies are written, and queue the rest; default: one copy on each reachable node',
+        'Acknowledge an upload once this many copies are written, and queue the rest; default: one copy on each reachable store',
     },
     spool: {
       type: 'string',

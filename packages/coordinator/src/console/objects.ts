@@ -23,7 +23,7 @@ export async function findCopies(call: ConsoleCall): Promise<Copies> {
   return {
     shard: shard.id,
     nodes: replicas.map((replica) => ({
-      name: nameOfStore(snapshot, 'Node', replica.node.id),
+      name: nameOfStore(snapshot, 'Store', replica.node.id),
       state: stateOf(replica),
     })),
   }

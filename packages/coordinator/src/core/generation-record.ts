@@ -128,7 +128,7 @@ export async function startGeneration(
   if (subjectOf(running) === subjectOf(wanted)) return running
   throw new ClusterError(
     'COORDINATOR_BUSY',
-    `Another generation is running in bucket ${running.bucket}: wait for its end, or cancel it`,
+    `Variants are already being generated in bucket ${running.bucket}: wait for the end of that run, or cancel it`,
   )
 }
 

@@ -92,6 +92,8 @@ describe('the file for images', () => {
     ['marks:\n  a: { file: a, size:\u00a00.2 }\n', /^line 2: .*non-breaking spaces/],
     ['strict\u00a0: true\n', /^line 1: .*non-breaking spaces/],
     ['width: [400]\n', /^line 1: width: unknown key; did you mean widths\?$/],
+    ['ratios: [1.5]\n', /^line 1: ratios: unknown key; write aspectRatios here/],
+    ['buckets: {}\n', /^line 1: buckets: unknown key; it belongs in the file of --buckets$/],
     ['widths: 400, 800\n', /^line 1: widths: must be a list such as/],
     ['limits:\n  workms: 1\n', /^line 2: limits.workms: unknown key; did you mean workMs\?$/],
     ['limits:\n  workMs: 64MiB\n', /^line 2: limits.workMs: .*such as 20s/],

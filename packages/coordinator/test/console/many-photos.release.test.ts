@@ -245,7 +245,7 @@ describe.each([
       expect.stringMatching(/^RewindNot guaranteed.*backpack retention --default --file /),
       expect.stringMatching(/^SpaceThe fullest disk is at \d+ %.*\/\S+ Shard 1: .* used, .* free$/),
     ])
-    expect(await page.locator('main').innerText()).not.toMatch(/fully replicated|node 1|node-statistics/i)
+    expect(await page.locator('main').innerText()).not.toMatch(/fully replicated|store 1|node-statistics/i)
     await checkPage(page)
     expect(complaints).toEqual([])
   })

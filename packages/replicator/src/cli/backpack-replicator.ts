@@ -10,7 +10,7 @@ import {
 export const backpackReplicator: ProgramOfArguments = {
   name: 'backpack-replicator',
   arguments: { zkServers: '<zk_servers>', zkRoot: '</zk/root>', concurrency: '[concurrency]' },
-  about: 'Copies uploaded photos to the other nodes of their shard, and repairs nodes.',
+  about: 'Copies uploaded photos to the other stores of their shard, and repairs stores.',
   explanation: `  zk_servers   The ZooKeeper servers, as host:port,host:port
   /zk/root     The cluster's root path in ZooKeeper
   concurrency  The number of tasks to run concurrently; default: 16`,
@@ -37,7 +37,7 @@ export const backpackReplicator: ProgramOfArguments = {
     'keep-tombstones': {
       type: 'string',
       describe:
-        'The minimum time for which stores keep tombstones, so that nodes that were offline learn of deletes, such as 30d; default: 10d',
+        'The minimum time for which stores keep tombstones, so that stores that were offline learn of deletes, such as 30d; default: 10d',
     },
     ...clusterSecretOption,
     ...redisAccessOptions,

@@ -57,7 +57,7 @@ export async function beginJoins(
   const begun = await changeCopyRecord(tree, (record) => {
     // A source may have ceased to be current.
     if (record.reducedIn === planned.reducedIn) return planJoining(record, joins)
-    throw new ClusterError('NODES_AWAY', 'A node has become outdated meanwhile')
+    throw new ClusterError('NODES_AWAY', 'A store has become outdated meanwhile')
   })
   if (copyLeaseMsOf(tree) > 0) await fence(context, new Set(joins.flatMap(({ sources }) => sources)), signal)
   return async (succeeded) => {
@@ -65,7 +65,7 @@ export async function beginJoins(
     const nodes = succeeded.flatMap((join) =>
       join.nodes.flatMap(({ id }) => (stores[id]?.state === 'current' ? id : [])),
     )
-    if (nodes.length > 0) log.info({ nodes }, 'nodes are current')
+    if (nodes.length > 0) log.info({ nodes }, 'stores are current')
   }
 }
 

@@ -64,5 +64,5 @@ export async function dropReplaced(
     return result.outcome === 'done' ? done(result.how) : result
   }
   if (present > (task.version ?? '')) return done('present')
-  return failed('No node has the tombstone, and no other shard a newer photo', context.limits.attemptsMax)
+  return failed('No store has the tombstone, and no other shard a newer photo', context.limits.attemptsMax)
 }

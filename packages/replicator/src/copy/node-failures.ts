@@ -63,8 +63,8 @@ export function failedAtAll(limits: ReplicatorLimits, op: Task['op'], misses: re
   if (misses.some(({ why }) => why === 'failing')) {
     return failed(`No source gives the ${what}: ${reasons}`, limits.attemptsMax)
   }
-  if (misses.length === 0) return failed('There is no other node to copy from', limits.attemptsWithoutSource)
-  return failed(`No node has the ${what}: ${reasons}`, limits.attemptsWithoutSource)
+  if (misses.length === 0) return failed('There is no other store to copy from', limits.attemptsWithoutSource)
+  return failed(`No store has the ${what}: ${reasons}`, limits.attemptsWithoutSource)
 }
 
 /** Rethrows errors that are not from a node. */

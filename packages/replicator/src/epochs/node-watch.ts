@@ -33,7 +33,7 @@ export function watchNode(context: NodeWatchContext): PeriodicJob {
   let polled: PollResult = 'silent'
   const job = context.jobs.start({
     name: `epoch-watch:${context.node.id}`,
-    failure: 'the epoch history of a node is not checked',
+    failure: 'the epoch history of a store is not checked',
     waitMs: () => retryMs,
     run: async (signal) => {
       polled = await queryNodeState(context, { waitMs: isReport(polled) ? holdMs : 0, signal })

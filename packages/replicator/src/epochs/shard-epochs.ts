@@ -210,7 +210,7 @@ export class ShardEpochs {
   async #markHealthy(known: KnownNode, { run, changedAtMs }: LineageReport): Promise<boolean> {
     const about = { node: known.node.id, shard: this.#shardId, was: known.record?.problem }
     if (!(await this.#sendGap(known)) || !(await this.#sendVerdict(known, verifiedVerdict))) return false
-    this.#context.log.info(about, 'a node is complete again')
+    this.#context.log.info(about, 'a store is complete again')
     await this.#record(known, { run, changedAtMs })
     this.#context.onIntact?.()
     return true
@@ -237,7 +237,7 @@ export class ShardEpochs {
       await sendHistoryGap(this.#context.nodes, node, record?.problem === 'new' ? { holders } : 'wiped')
       return true
     } catch (err) {
-      this.#context.log.info({ err, node: node.id }, 'the gap in its history could not be sent to a node')
+      this.#context.log.info({ err, node: node.id }, 'the gap in its history could not be sent to a store')
       return false
     }
   }
@@ -333,8 +333,8 @@ export class ShardEpochs {
       return
     }
     const about = { node: id, shard: this.#shardId, problem }
-    if (problem === 'new') this.#context.log.info(about, 'a node was never compared with its shard')
-    else this.#context.log.warn(about, 'a node was wiped or restored')
+    if (problem === 'new') this.#context.log.info(about, 'a store was never compared with its shard')
+    else this.#context.log.warn(about, 'a store was wiped or restored')
     await this.#record(known, { ...record, problem, sinceMs: Date.now() })
     const problems = [...this.#known.values()].map((each) => each.record?.problem)
     if (problems.includes(unverifiedProblem) && !problems.includes(undefined))
@@ -356,7 +356,7 @@ export class ShardEpochs {
     } catch (err) {
       // The next check writes it.
       known.isRecorded = false
-      this.#context.log.info({ err, node: known.node.id }, 'the epoch history of a node was not recorded')
+      this.#context.log.info({ err, node: known.node.id }, 'the epoch history of a store was not recorded')
     }
   }
 
@@ -385,7 +385,7 @@ export class ShardEpochs {
       known.sentVerdict = sent
       return true
     } catch (err) {
-      this.#context.log.info({ err, node: node.id }, 'the repair state could not be sent to a node')
+      this.#context.log.info({ err, node: node.id }, 'the repair state could not be sent to a store')
       return false
     }
   }

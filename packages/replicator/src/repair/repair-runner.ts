@@ -380,7 +380,7 @@ export class RepairRunner {
         reachable.push(node)
       } catch (error) {
         const reason = messageOf(error)
-        this.#options.log.info({ nodeId: node.id, reason }, 'a node that needs a repair is unreachable')
+        this.#options.log.info({ nodeId: node.id, reason }, 'a store that needs a repair is unreachable')
       }
     }
     return reachable

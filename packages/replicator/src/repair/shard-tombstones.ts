@@ -37,7 +37,7 @@ export async function queryTombstones(
       const time = await queryTombstoneTime(nodes, node, signal)
       times.set(node.id, time)
       if (time.standalone)
-        obstacles.push(`store ${node.id} was started as standalone, but its shard has other nodes`)
+        obstacles.push(`store ${node.id} was started as standalone, but its shard has other stores`)
     } catch (error) {
       obstacles.push(`store ${node.id} is unreachable: ${messageOf(error)}`)
     }

@@ -24,7 +24,7 @@ export class TargetReporter implements UnreachableListener {
 
   paused(nodeId: string, pauseMs: number, reason: string): void {
     if (!this.#unreachable.has(nodeId))
-      this.#log.warn({ node: nodeId, reason }, 'a node is unreachable; its tasks wait')
+      this.#log.warn({ node: nodeId, reason }, 'a store is unreachable; its tasks wait')
     this.#unreachable.add(nodeId)
     this.#notifiedMs.delete(nodeId)
     this.#notify(async () => {
@@ -34,7 +34,7 @@ export class TargetReporter implements UnreachableListener {
   }
 
   resumed(nodeId: string): void {
-    if (this.#unreachable.delete(nodeId)) this.#log.info({ node: nodeId }, 'a node is reachable again')
+    if (this.#unreachable.delete(nodeId)) this.#log.info({ node: nodeId }, 'a store is reachable again')
     this.#notify(async () => {
       await this.#queue.markTarget(nodeId, 'answering')
       await this.#queue.pauseTarget(nodeId, 0)
@@ -60,7 +60,7 @@ export class TargetReporter implements UnreachableListener {
       try {
         await what()
       } catch (error) {
-        this.#log.warn({ err: error }, 'the state of a node could not be written to the queue')
+        this.#log.warn({ err: error }, 'the state of a store could not be written to the queue')
       }
     })
   }

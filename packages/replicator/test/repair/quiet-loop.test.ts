@@ -23,7 +23,7 @@ test('an unreachable needs-repair node is probed at each check, which triggers n
   const requested: string[] = []
   const log = { info: (_details: object, message: string) => requested.push(message), warn() {} }
   start(await openTree(), { log, limits: { lookEveryMs: someTimeMs / 5 } })
-  await until(() => requested.includes('a node that needs a repair is unreachable'), 'the node was asked')
+  await until(() => requested.includes('a store that needs a repair is unreachable'), 'the store was asked')
   await delay(someTimeMs)
   expect(requested.length).toBeLessThan(20)
 })

@@ -116,7 +116,7 @@ export async function readSource(directory: string): Promise<Source> {
         if (copies?.behind.includes(node)) return describeLag(snapshot, record, { shard, node })
         const doubt = unansweredDoubtOf(facts, shard, node)
         return doubt?.kind === 'lacking'
-          ? `${nameOfStore(snapshot, 'Node', node.id)} ${describeDoubt(doubt)}`
+          ? `${nameOfStore(snapshot, 'Store', node.id)} ${describeDoubt(doubt)}`
           : undefined
       }
       const describe = async (node: ServerNode) => ({

@@ -137,6 +137,20 @@ const webhookSchema = z.strictObject(
   'must have settings such as url',
 )
 
+const ofImages = ['unlisted', 'marks', 'strict', 'tokenFile', 'unresizable', 'describe', 'limits']
+const ofBoth = ['sizes', 'widths', 'qualities', 'crops']
+const misplaced = new Map([
+  ...ofImages.map((key) => [key, 'it belongs in the file of --images-config'] as const),
+  ...ofBoth.map(
+    (key) =>
+      [
+        key,
+        "it belongs under a bucket's variants, or for the whole server in the file of --images-config",
+      ] as const,
+  ),
+  ['aspectRatios', 'write ratios under variants here, and aspectRatios in the file of --images-config'],
+])
+
 /** `value` has the key `buckets`. The buckets are complete only if there are no problems. */
 export function parseDeclaration(value: unknown): { buckets: ParsedBucket[]; problems: ConfigProblem[] } {
   const checker = new Checker()
@@ -235,7 +249,7 @@ class Checker {
 
   check<Schema extends z.ZodType>(path: Path, schema: Schema, value: unknown): z.output<Schema> | undefined {
     const { data, error } = schema.safeParse(value)
-    for (const problem of error === undefined ? [] : schemaProblems(error, schema))
+    for (const problem of error === undefined ? [] : schemaProblems(error, schema, misplaced))
       this.problems.push({ ...problem, path: [...path, ...(problem.path ?? [])] })
     return data
   }

@@ -30,7 +30,7 @@ export class IndexWait implements Disposable {
     const { coordinator, opening } = this.#server
     const { snapshot } = coordinator
     for (const id of snapshot.servers.keys()) {
-      const title = `Building the name index of ${nameOfStore(snapshot, 'node', id)}`
+      const title = `Building the name index of ${nameOfStore(snapshot, 'store', id)}`
       const { indexBuilds = [] } = (coordinator.core as Core).status.nodeFigures(id) ?? {}
       const { progress } = indexBuilds.find(({ kind }) => kind === 'name-index') ?? {}
       if (progress === undefined) opening.end(title)

@@ -29,7 +29,7 @@ test('a file that names a bucket twice is refused, with both lines and without a
 test('import and show format a limit the same way', async () => {
   const input = JSON.stringify({ buckets: { b1: { groups: [1], 'max-size': 2_000_000 } } })
   const imported = await cluster.run(['bucket', 'import', '-', '--size', '1gb'], { input })
-  expect(imported.stdout).toContain('at most 1.91mb on each node')
+  expect(imported.stdout).toContain('at most 1.91mb on each store')
   expect((await cluster.run(['bucket', 'show'])).stdout).toMatch(/^b1 +1 +1\.91mb +none/m)
 })
 

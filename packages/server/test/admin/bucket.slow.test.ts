@@ -79,7 +79,7 @@ describe('bucket import', () => {
     await importAll()
     const moved = cluster.write('moved.json', '{"buckets":{"b1":{"groups":[1]}}}')
     const refused = await cluster.run(['bucket', 'import', moved])
-    expect(refused.stderr).toContain('Shard b1 has nodes 1,2, the file says 1')
+    expect(refused.stderr).toContain('Shard b1 has stores 1,2, the file says 1')
     expect(refused.code).toBe(1)
     expect((await cluster.run(['bucket', 'import', moved, '--update', '--yes'])).code).toBe(0)
     expect((await cluster.edit(readCluster)).shards.get('b1')?.nodes.length).toBe(1)

@@ -81,7 +81,7 @@ describe('the commands that change the model', () => {
   test.each([
     { args: ['shard', 'add', '2', '8,9', '1gb'], says: /no server "8"/ },
     { args: ['shard', 'add', '2', '4', '1gb'], says: /Server 4 is in shard 1/ },
-    { args: ['shard', 'add', '2', ',', '1gb'], says: /at least one node/ },
+    { args: ['shard', 'add', '2', ',', '1gb'], says: /at least one store/ },
     { args: ['shard', 'resize', '1', '0'], says: /must be above 0/ },
     { args: ['server', 'remove', '4'], says: /still in shard 1/ },
     { args: ['shard', 'enable', '1', '7'], says: /no shard 7/ },
@@ -139,7 +139,7 @@ describe('the commands that read the model', () => {
     )
     expect((await run('shard', 'list')).stdout).toBe(
       [
-        'shard  state      access  used    size  nodes',
+        'shard  state      access  used    size  stores',
         '1      read-only  open     0 B  100 GB  1,4',
         '1 shard',
         '',

@@ -188,7 +188,7 @@ test('with workers, it gives way to a visitor, continues after a kill and a rest
   await expect.poll(state).toMatchObject({ state: 'running', done: 2, progress: 0.4 })
   expect(await server.run('status')).toContain('Generating w=1999 for photos: 40 %')
   expect(await start('w=1999')).toBe('200 null')
-  expect(await start('w=1998')).toMatch(/^503 .*Another generation is running/)
+  expect(await start('w=1998')).toMatch(/^503 .*already being generated/)
   expect(await sizeOf(fetch(`${server.url}/photos/a?w=9`))).toBe('made')
 
   await server.restart('SIGKILL')
@@ -211,7 +211,7 @@ test('with workers, it gives way to a visitor, continues after a kill and a rest
     .toContainEqual(expect.objectContaining({ name: 'variant-generation', running: false }))
   expect([(await state()).state, await server.run('generate', '--cancel')]).toEqual([
     'cancelled',
-    'No generation is running.\n',
+    'No variants are being generated.\n',
   ])
 })
 

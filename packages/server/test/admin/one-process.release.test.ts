@@ -148,7 +148,7 @@ test('the remedy for a stopped server is to start it, and it needs no other prog
   }
   // These commands open the stores themselves.
   expect((await attempt('undelete photos/cat.jpg')).stderr).toContain('VERSION_GONE')
-  expect(await attempt('repair')).toMatchObject({ code: 0, stdout: 'Shard 1: its nodes are equal\n' })
+  expect(await attempt('repair')).toMatchObject({ code: 0, stdout: 'Shard 1: its stores are equal\n' })
 })
 
 test('a disk is replaced, drained and removed while the server runs', async () => {

@@ -89,14 +89,14 @@ test('a promoted store serves without the missed writes, and gets them when the 
   const planned = await run('server', 'promote', '--dry-run')
   expect([planned.code, planned.stderr]).toEqual([
     0,
-    expect.stringContaining('Node 1 has missed writes since'),
+    expect.stringContaining('Store 1 has missed writes since'),
   ])
   expect((await run('server', 'promote')).code).not.toBe(0)
   expect(await read()).toEqual(refused)
 
   expect(await run('server', 'promote', '--yes')).toMatchObject({
     code: 0,
-    stdout: 'Node 1 is now the current copy of shard 1.\n',
+    stdout: 'Store 1 is now the current copy of shard 1.\n',
   })
   expect(await read()).toEqual(['old', 'old', 'missing'])
   await until(() => photos.put('replaced', Buffer.from('newest')).then(Boolean), 'the store takes a write')

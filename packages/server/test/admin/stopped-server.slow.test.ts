@@ -79,10 +79,10 @@ test('a stopped server gets keys, a repair and its object back, and none of it i
   await server.close()
   expect(await backpack('undelete photos/gone')).toMatchObject({
     code: 0,
-    stdout: expect.stringContaining('on 2 of 2 nodes') as string,
+    stdout: expect.stringContaining('on 2 of 2 stores') as string,
   })
   for (const disk of [a, b]) expect(await keysOnDisk(disk)).toEqual(['gone', 'kept'])
-  expect(await backpack('repair')).toMatchObject({ code: 0, stdout: 'Shard 1: its nodes are equal\n' })
+  expect(await backpack('repair')).toMatchObject({ code: 0, stdout: 'Shard 1: its stores are equal\n' })
   expect((await backpack('bucket orphans photos')).code).toBe(0)
 
   const { findings } = await json<{ findings: Finding[] }>('doctor')
@@ -112,7 +112,7 @@ test('with a disk missing, commands say so, write nothing to its mount point, an
   expect(findings).toContainEqual(expect.objectContaining({ check: 'disks', state: 'fail' }))
   expect(await backpack('undelete photos/gone')).toMatchObject({
     code: 0,
-    stdout: expect.stringContaining('on 1 of 2 nodes') as string,
+    stdout: expect.stringContaining('on 1 of 2 stores') as string,
   })
   expect(await json('compact')).toMatchObject({ code: 1, stores: [{ ok: true }, { ok: false }] })
   expect(readdirSync(b)).toEqual([])

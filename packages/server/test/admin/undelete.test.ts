@@ -45,7 +45,7 @@ test('lists, selects and restores a photo of a shard that accepts only signed wr
   const chosen = await run(`1:${name}`, '--version', version)
   expect(chosen).toMatchObject({ code: 0, stderr: '' })
   expect(chosen.stdout).toMatch(
-    /^pets\/\.\.\/a cat\?\.jpg was restored on 2 of 2 nodes: 5 B, version [0-9a-f]{16}\n$/,
+    /^pets\/\.\.\/a cat\?\.jpg was restored on 2 of 2 stores: 5 B, version [0-9a-f]{16}\n$/,
   )
   for (const node of nodes) expect((await node.read(name))?.toString()).toBe('first')
   const again = await run(`1:${name}`, '--json')
@@ -74,7 +74,7 @@ test('restores a photo of a bucket, for users who may write to it', async () => 
     expect((await fetch(new URL('/-/undelete/photos/a:b', url), { method })).status).toBe(403)
   expect((await run('photos/a:b', '--list')).stdout).toMatch(/5 B .* deleted/)
   expect(await photos.head('a:b')).toBeUndefined()
-  expect((await run('photos/a:b')).stdout).toMatch(/^a:b was restored on 2 of 2 nodes: 5 B/)
+  expect((await run('photos/a:b')).stdout).toMatch(/^a:b was restored on 2 of 2 stores: 5 B/)
   expect(await photos.head('a:b')).toMatchObject({ sizeBytes: 5 })
   expect((await run('photos/2026/')).stderr).toContain('trash list')
   expect((await run('other/a')).stderr).toContain('There is no bucket other.')

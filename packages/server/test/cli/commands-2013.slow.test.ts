@@ -167,8 +167,8 @@ test('an id that exists is updated, with a warning on standard error', async () 
     code: 0,
     stdout: 'Made shard 1 of size 999gb that consist of nodes 2,4\n',
     stderr:
-      'Warning: Shard 1 existed already: only its nodes count, its size stays 100gb.\n' +
-      'Warning: Its nodes were 1,3 and are 2,4 now.\n',
+      'Warning: Shard 1 existed already: only its stores count, its size stays 100gb.\n' +
+      'Warning: Its stores were 1,3 and are 2,4 now.\n',
   })
   expect((await run('print-stats')).stdout).toContain('1 [2, 4]: 0b / 100gb (0%) r\n')
 })
@@ -192,7 +192,7 @@ describe('a mistake', () => {
     { name: 'add-server', args: ['a b', 'http://one:1'], says: /is no id of a server/ },
     { name: 'add-shard', args: ['2', '8,9', '1gb'], says: /no server "8".*\n.*no server "9"/ },
     { name: 'add-shard', args: ['2', '1,2', '1gb'], says: /Server 1 is in shard 1/ },
-    { name: 'add-shard', args: ['2', '2,2', '1gb'], says: /Node 2 is given more than once/ },
+    { name: 'add-shard', args: ['2', '2,2', '1gb'], says: /Store 2 is given more than once/ },
     { name: 'add-shard', args: ['2', '2,4', '0gb'], says: /must be above 0/ },
     { name: 'enable-shard', args: ['9'], says: /no shard 9/ },
     { name: 'disable-shard', args: ['9'], says: /no shard 9/ },

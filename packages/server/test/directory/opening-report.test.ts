@@ -63,7 +63,7 @@ test('a wait for the name index is reported, and lasts while the build gets furt
   })
   expect(areOver).toEqual([false, false, false, true])
   expect(lines).toHaveLength(32)
-  expect(lines[8]).toMatch(/^Building the name index of node 1: 20 %, about .* left, until /)
+  expect(lines[8]).toMatch(/^Building the name index of store 1: 20 %, about .* left, until /)
   await until(async () => (await readOpening(directory)) !== undefined, 'the file is written')
   await opening.close()
   expect(readdirSync(directory)).toEqual([])

@@ -121,16 +121,16 @@ function shardChange(
   const none: ShardChange = { entry: undefined, isNew: false, done: [], reasons: [] }
   if (present === undefined) {
     if (capacityBytes === undefined) {
-      const reason = `There is no shard ${id}: create it on nodes ${listIds(nodes)} first, or give a size for missing shards`
+      const reason = `There is no shard ${id}: create it on stores ${listIds(nodes)} first, or give a size for missing shards`
       return { ...none, reasons: [reason] }
     }
     const entry = { nodes: [...nodes], read_only: true }
     return { ...none, entry, isNew: true, done: [describeMadeShard({ id, nodes, capacityBytes })] }
   }
   if (sameNodes(present.nodes, nodes)) return none
-  const differ = `Shard ${id} has nodes ${listIds(present.nodes)}, the file says ${listIds(nodes)}`
+  const differ = `Shard ${id} has stores ${listIds(present.nodes)}, the file says ${listIds(nodes)}`
   if (!update) return { ...none, reasons: [`${differ}: correct the file, or update the shard`] }
-  const moved = `Shard ${id} has nodes ${listIds(nodes)} now, it had ${listIds(present.nodes)}`
+  const moved = `Shard ${id} has stores ${listIds(nodes)} now, it had ${listIds(present.nodes)}`
   return { ...none, entry: { ...present, nodes: [...nodes], leaving: undefined }, done: [moved] }
 }
 
@@ -179,7 +179,7 @@ export function describeRules({
   const limits = [...(maxSize > 0 ? [formatSize(maxSize)] : []), ...(maxKeys > 0 ? [`${maxKeys} blobs`] : [])]
   return [
     describeAcl(acl),
-    ...(limits.length === 0 ? [] : [`at most ${limits.join(' and ')} on each node`]),
+    ...(limits.length === 0 ? [] : [`at most ${limits.join(' and ')} on each store`]),
   ].join('; ')
 }
 

@@ -88,7 +88,7 @@ export function planRemoveServer(model: ClusterModel, { id }: RemoveServerReques
   if (present === undefined) refuse(`There is no server ${id}`)
   const [shard] = shardsOf(id, shards)
   if (shard !== undefined) {
-    refuse(`Server ${id} is still in shard ${shard[0]}: give that shard other nodes first`)
+    refuse(`Server ${id} is still in shard ${shard[0]}: give that shard other stores first`)
   }
   const left = [...shards].find(([, { leaving }]) => leaving?.includes(id) === true)
   if (left !== undefined)

@@ -15,12 +15,12 @@ export function warnOfSharedHosts(
   return [...byHost]
     .filter(([, ids]) => ids.length > 1)
     .map(([host, ids]) => {
-      return `Nodes ${ids.join(' and ')} of shard ${shardId} are both on ${host}: when it is lost, so are their copies`
+      return `Stores ${ids.join(' and ')} of shard ${shardId} are both on ${host}: when it is lost, so are their copies`
     })
 }
 
 export function warnOfSingleNode(shardId: string, nodes: readonly string[]): string[] {
   return nodes.length === 1
-    ? [`Shard ${shardId} has a single node: there is no second copy of its photos`]
+    ? [`Shard ${shardId} has a single store: there is no second copy of its photos`]
     : []
 }

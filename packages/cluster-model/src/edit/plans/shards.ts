@@ -34,7 +34,7 @@ export function planAddShard(model: ClusterModel, request: AddShardRequest): Edi
   requireId('shard', id)
   const present = shards.get(id)
   if (present !== undefined && ifExists === 'refuse') {
-    refuse(`Shard ${id} already exists, on nodes ${listIds(present.nodes)}`)
+    refuse(`Shard ${id} already exists, on stores ${listIds(present.nodes)}`)
   }
   const reasons = refuseNodes({ id, nodes, servers, shards })
   reasons.push(...refuseCapacity(capacityBytes))
@@ -48,8 +48,8 @@ export function planAddShard(model: ClusterModel, request: AddShardRequest): Edi
     return { writes, done: [made], warnings: risks }
   }
   const same = present.nodes.join() === nodes.join() && present.leaving === undefined
-  const sizeUnchanged = `Shard ${id} existed already: only its nodes count, its size stays ${describeSize(model.size)}`
-  const moved = `Its nodes were ${listIds(present.nodes)} and are ${nodes.join(',')} now`
+  const sizeUnchanged = `Shard ${id} existed already: only its stores count, its size stays ${describeSize(model.size)}`
+  const moved = `Its stores were ${listIds(present.nodes)} and are ${nodes.join(',')} now`
   const dropped = (present.leaving ?? [])
     .filter((other) => !nodes.includes(other))
     .map(
@@ -58,7 +58,7 @@ export function planAddShard(model: ClusterModel, request: AddShardRequest): Edi
     )
   return {
     writes: same ? [] : [writeShard(shards, id, { ...present, nodes: [...nodes], leaving: undefined })],
-    done: [`Shard ${id} consists of nodes ${nodes.join(',')}`],
+    done: [`Shard ${id} consists of stores ${nodes.join(',')}`],
     warnings: [sizeUnchanged, ...(same ? [] : [moved]), ...dropped, ...risks],
   }
 }
@@ -94,7 +94,7 @@ export function planDropCopies(model: ClusterModel, { id, nodes }: ShardNodesReq
   if (kept.length > 0)
     changed.set(id, { ...present, nodes: kept, leaving: leaving.length > 0 ? leaving : undefined })
   else if (isWaiting({ servers, shards, buckets, sizes: new Map([[id, size]]) }, id)) changed.delete(id)
-  else refuse(`Shard ${id} needs at least one node`)
+  else refuse(`Shard ${id} needs at least one store`)
   return {
     writes: [{ path: treePaths.shardsMap, data: shardsMapCodec.encode(changed) }],
     done: [],
@@ -121,7 +121,7 @@ export function planSetShardWritable(model: ClusterModel, { id, writable }: SetW
   const warnings: string[] = []
   if (writable) {
     const known = present.nodes.filter((node) => servers.has(node))
-    if (known.length === 0) refuse(`Shard ${id} has no nodes: nothing could be written to it`)
+    if (known.length === 0) refuse(`Shard ${id} has no stores: nothing could be written to it`)
     if (model.size === undefined || model.size.capacity === 0) {
       warnings.push(`Shard ${id} has no size: nothing is written to it until it is given one`)
     }
@@ -202,10 +202,11 @@ export function refuseNodes({
   servers,
   shards,
 }: Pick<InitialisedModel, 'servers' | 'shards'> & { id: string; nodes: readonly string[] }): string[] {
-  if (nodes.length === 0) return [`Shard ${id} needs at least one node`]
+  if (nodes.length === 0) return [`Shard ${id} needs at least one store`]
   const reasons: string[] = []
   for (const node of new Set(nodes)) {
-    if (nodes.filter((each) => each === node).length > 1) reasons.push(`Node ${node} is given more than once`)
+    if (nodes.filter((each) => each === node).length > 1)
+      reasons.push(`Store ${node} is given more than once`)
     if (!servers.has(node)) reasons.push(unknownServer(node, servers))
     for (const [other, { nodes: taken, leaving }] of shards) {
       if (other !== id && (taken.includes(node) || leaving?.includes(node) === true)) {

@@ -11,12 +11,17 @@ export interface ConfigProblem {
   readonly expected?: string | undefined
 }
 
-export function schemaProblems({ issues }: z.ZodError, schema: z.ZodType): ConfigProblem[] {
+/** `misplaced` has the advice for keys that belong in another file. */
+export function schemaProblems(
+  { issues }: z.ZodError,
+  schema: z.ZodType,
+  misplaced?: ReadonlyMap<string, string>,
+): ConfigProblem[] {
   return issues.flatMap((issue) => {
     if (issue.code === 'unrecognized_keys')
       return issue.keys.map((key) => ({
         path: [...issue.path, key],
-        message: `unknown key; ${adviceFor(key, issue.path, schema)}`,
+        message: `unknown key; ${misplaced?.get(key) ?? adviceFor(key, issue.path, schema)}`,
       }))
     const { message } = (issue.code === 'invalid_key' ? issue.issues[0] : undefined) ?? issue
     return [{ path: issue.path, message, ...(issue.code === 'invalid_type' && { expected: issue.expected }) }]

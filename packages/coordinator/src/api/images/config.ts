@@ -123,6 +123,12 @@ const schema = z.strictObject(
   'must be a map with entries such as "widths: [400, 800]"',
 )
 
+const ofDeclaration = ['buckets', 'variants', 'folders', 'posters', 'public', 'accept', 'maxAge']
+const misplaced = new Map([
+  ...ofDeclaration.map((key) => [key, 'it belongs in the file of --buckets'] as const),
+  ['ratios', 'write aspectRatios here, and ratios in the file of --buckets'],
+])
+
 type Settings = z.output<typeof schema>
 
 /** Throws INVALID_OPTIONS. */
@@ -186,7 +192,7 @@ async function readSettings(file: string) {
     throw configError([{ message }], { file })
   }
   const { data: settings, error } = schema.safeParse(value)
-  const invalid = error === undefined ? [] : schemaProblems(error, schema).map(locate)
+  const invalid = error === undefined ? [] : schemaProblems(error, schema, misplaced).map(locate)
   if (settings === undefined || problems.length > 0) throw configError([...problems, ...invalid], { file })
   if (settings.tokenFile !== undefined) settings.tokenFile = resolve(dirname(file), settings.tokenFile)
   const { marks = {} } = settings

@@ -46,7 +46,7 @@ export async function describeHealth(core: Core): Promise<Health> {
   const snapshot = core.snapshot()
   return {
     ...described,
-    servers: described.servers.map(({ id, up }) => ({ id, up, name: nameOfStore(snapshot, 'Node', id) })),
+    servers: described.servers.map(({ id, up }) => ({ id, up, name: nameOfStore(snapshot, 'Store', id) })),
     events: (described.events ?? []).map((backlog) => ({
       ...backlog,
       listCommand: commandFor(snapshot, `bucket notify ${backlog.bucket} --failed`),

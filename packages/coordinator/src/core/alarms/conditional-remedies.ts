@@ -186,7 +186,7 @@ export function catchUp(situation: Situation): string {
     up.some((each) => hasMissedWrites(copyRecord, shard, each)) && (copies !== undefined || hasRestored)
   const promote = setup === 'daemons' ? '`backpack-cluster server promote`' : command('machine promote')
   if (!canPromote && hasRestored) {
-    const names = current.map(({ id }) => nameOfStore(facts.model, 'node', id)).join(' or ')
+    const names = current.map(({ id }) => nameOfStore(facts.model, 'store', id)).join(' or ')
     return `Requests fail until you decide. Bring back ${names || 'the original disk or another copy'} if you can. To serve from the restored disk, which may lack recent writes, run ${promote}.`
   }
   if (!canPromote)

@@ -34,7 +34,7 @@ export function alarmsOfCopies(facts: ClusterFacts, others: readonly RaisedAlarm
   return [...model.shards.values()].flatMap((shard) => {
     const copies = shardCopiesOf(copyRecord, shard)
     const namesOf = (nodes: readonly ServerNode[]) =>
-      nodes.map(({ id }) => nameOfStore(model, 'node', id)).join(' or ')
+      nodes.map(({ id }) => nameOfStore(model, 'store', id)).join(' or ')
     if (copies === undefined) {
       const up = shard.nodes.filter(isUp)
       const awaited = namesOf(awaitedSiblingsOf(copyRecord, shard, up))
@@ -71,7 +71,7 @@ export function describeLag(
   { shard, node }: { readonly shard: Shard; readonly node: ServerNode },
 ): string {
   const { sinceMs, isUnmerged } = copyEntryOf(record, shard, node) ?? {}
-  const name = nameOfStore(model, 'Node', node.id)
+  const name = nameOfStore(model, 'Store', node.id)
   if (sinceMs === undefined)
     return hasMissedWrites(record, shard, node)
       ? `${name} has missed writes`

@@ -73,7 +73,7 @@ function alarmsOfSpace(about: About, figures: NodeFigures, setting: DiskSetting)
       : isCritical
         ? `full: ${left}, so it rejects larger uploads`
         : `nearly full: ${left}`
-  const disk = isServer ? setting.name : `The disk of node ${about.node}`
+  const disk = isServer ? setting.name : `The disk of store ${about.node}`
   const message = [`${disk} is ${state}`, ...describeDeletedSpace(figures)]
   // The older disks of a server that has grown are full. That matters only if their trash is about to yield.
   if (hasRoomElsewhere && !(figures.deletedSpace.yields === true && hasTrash(figures))) return []

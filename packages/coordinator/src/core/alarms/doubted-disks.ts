@@ -20,7 +20,7 @@ export function alarmsOfDoubts(facts: ClusterFacts, others: readonly RaisedAlarm
     shard.nodes.flatMap((node) => {
       const doubt = unansweredDoubtOf(facts, shard, node)
       if (doubt === undefined || isReported(node)) return []
-      const message = `${nameOfStore(facts.model, 'Node', node.id)} ${describeDoubt(doubt)}`
+      const message = `${nameOfStore(facts.model, 'Store', node.id)} ${describeDoubt(doubt)}`
       return raise('NODE_PUT_BACK', message, { shard: shard.id, node: node.id })
     }),
   )

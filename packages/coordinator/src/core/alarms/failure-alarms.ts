@@ -83,7 +83,7 @@ export function alarmsOfFailures(facts: ClusterFacts, specific: readonly RaisedA
       const causes = [code, name.replace(/-\d+$/, '')]
       const hangs = code === 'NO_RESPONSE'
       if (!hangs && causes.some((cause) => isExplained(cause, nowMs - lastError.atMs))) return []
-      const where = about.node === undefined ? '' : ` on ${nameOfStore(model, 'node', about.node)}`
+      const where = about.node === undefined ? '' : ` on ${nameOfStore(model, 'store', about.node)}`
       if (hangs || code === 'NO_PROGRESS')
         return raise(
           'JOB_FAILING',

@@ -70,7 +70,7 @@ export function judgeCluster(facts: ClusterFacts): ClusterCondition {
   })
   const specific = [
     ...unreachable.map(({ id }) =>
-      raise('SHARD_AWAY', `All nodes of shard ${id} are unreachable`, { shard: id }),
+      raise('SHARD_AWAY', `All stores of shard ${id} are unreachable`, { shard: id }),
     ),
     ...ofNodes,
     ...alarmsOfCopies(facts, ofNodes),
@@ -158,13 +158,13 @@ function alarmsOfErasure({ model, node, arePartsOverdue = false }: ClusterFacts)
     if (!isUp && model.retention?.eraseAfterMs !== undefined)
       return raise(
         'ERASURE_LATE',
-        `${nameOfStore(model, 'Node', id)} is unreachable, so it keeps what is deleted`,
+        `${nameOfStore(model, 'Store', id)} is unreachable, so it keeps what is deleted`,
         { node: id },
       )
     return figures?.isErasureFailing === true
       ? raise(
           'ERASURE_LATE',
-          `Erasure fails on ${nameOfStore(model, 'node', id)}, and its log has the cause`,
+          `Erasure fails on ${nameOfStore(model, 'store', id)}, and its log has the cause`,
           { node: id },
         )
       : []
@@ -205,9 +205,9 @@ const queueLagMsMax = 120_000
 function alarmsOfQueue(facts: ClusterFacts): RaisedAlarm[] {
   const { queue } = facts
   if (facts.model.setup === 'server' && (queue?.serversTaking ?? queue?.serversUp ?? 0) === 0)
-    return [raise('QUEUE_AWAY', 'The queue is unavailable: uploads need all nodes of a shard')]
+    return [raise('QUEUE_AWAY', 'The queue is unavailable: uploads need all stores of a shard')]
   if (queue === undefined || queue.serversUp === 0)
-    return [raise('QUEUE_AWAY', 'No queue server responds: uploads need all nodes of a shard')]
+    return [raise('QUEUE_AWAY', 'No queue server responds: uploads need all stores of a shard')]
   return [...alarmsOfServers(queue), ...alarmsOfTasks(queue, facts)]
 }
 

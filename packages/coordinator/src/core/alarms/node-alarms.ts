@@ -24,7 +24,7 @@ export function alarmsOfNode(
 ): RaisedAlarm[] {
   const about = { node: node.id, shard: shard?.id }
   const { isUp, downSinceMs, figures } = facts.node(node.id)
-  const name = nameOfStore(facts.model, 'Node', node.id)
+  const name = nameOfStore(facts.model, 'Store', node.id)
   if (!isUp) {
     const where = facts.model.setup === 'daemons' ? ` (${node.url})` : ''
     return [
@@ -73,7 +73,7 @@ function alarmsOfFigures(
     alarms.push(
       raise(
         'CLOCK_DIFFERS',
-        `The clock of ${nameOfStore(facts.model, 'node', about.node)} is ${seconds} s ${where} that of a coordinator`,
+        `The clock of ${nameOfStore(facts.model, 'store', about.node)} is ${seconds} s ${where} that of a coordinator`,
         about,
       ),
     )

@@ -12,7 +12,7 @@ export function alarmsOfProcesses(facts: ClusterFacts): RaisedAlarm[] {
     jobs.flatMap(({ name, failing, lastError }) => {
       const code = processCodes.find((each) => each === lastError?.code)
       if (!failing || code === undefined) return []
-      const where = about.node === undefined ? '' : `${nameOfStore(model, 'Node', about.node)}: `
+      const where = about.node === undefined ? '' : `${nameOfStore(model, 'Store', about.node)}: `
       return raise(code, `${where}${lastError?.message}`, { ...about, job: name })
     })
   return [

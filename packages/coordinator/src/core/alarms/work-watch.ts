@@ -87,7 +87,7 @@ export class WorkWatch {
    */
   #judgeScrub(node: string, scrub: NonNullable<NodeFigures['scrub']>, facts: ClusterFacts): Judged {
     const { startedAtMs, progress, readBytes, periodMs, totalBytes } = scrub
-    const name = nameOfStore(facts.model, 'node', node)
+    const name = nameOfStore(facts.model, 'store', node)
     const work = { kind: 'scrub', node, title: `Scrubbing ${name}`, progress } as const
     const ageMs = Math.max(0, (facts.node(node).figures?.clockMs ?? facts.atMs) - startedAtMs)
     const leftMs = periodMs - ageMs
@@ -146,7 +146,7 @@ function repairsIn({ repairs, model, atMs }: ClusterFacts): Counted[] {
 function indexBuildsIn(facts: ClusterFacts): Counted[] {
   return figuresIn(facts).flatMap(([node, { indexBuilds = [] }]) =>
     indexBuilds.map(({ kind, progress }) => {
-      const title = `${indexTitles[kind]} of ${nameOfStore(facts.model, 'node', node)}`
+      const title = `${indexTitles[kind]} of ${nameOfStore(facts.model, 'store', node)}`
       return { kind, node, title, done: progress, total: 1 }
     }),
   )

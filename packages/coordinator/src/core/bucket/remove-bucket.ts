@@ -85,7 +85,7 @@ async function close(scope: BucketWriteScope): Promise<string | undefined> {
     nodes.map((node) => context.nodes.getJson(node, '/-/stats', AbortSignal.timeout(statsTimeoutMs))),
   )
   await Promise.all(queries).catch((cause: unknown) => {
-    throw new ClusterError('NODES_AWAY', 'Some nodes of the bucket are unreachable', { cause })
+    throw new ClusterError('NODES_AWAY', 'Some stores of the bucket are unreachable', { cause })
   })
   const own = randomUUID()
   const { changed } = await closeBucket(context.tree, { name, namespace, closingId: own })

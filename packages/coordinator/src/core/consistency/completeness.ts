@@ -181,7 +181,7 @@ async function requireConfirmedClock({ context }: ConsistencyScope): Promise<voi
 
 async function requireNoIncompleteNode(scope: ConsistencyScope): Promise<void> {
   for (const { id } of bucketOf(scope).shards.flatMap((shard) => shard.nodes))
-    if (await scope.context.incompleteNodes.has(id)) throw incompleteError(`Node ${id}`)
+    if (await scope.context.incompleteNodes.has(id)) throw incompleteError(`Store ${id}`)
 }
 
 function requireNoIncompleteShard(scope: ConsistencyScope): void {
@@ -215,7 +215,7 @@ export async function queryDataLoss(
   const query = (target: string) =>
     nodes.getJson(node, target).catch((cause: unknown) => {
       if (codeOf(cause) === undefined) throw cause
-      throw new ClusterError('NODES_AWAY', `Node ${node.id} does not respond`, { cause })
+      throw new ClusterError('NODES_AWAY', `Store ${node.id} does not respond`, { cause })
     })
   const [stats, lineage] = await Promise.all([query('/-/stats'), query(lineageTarget)])
   const isReplaced = node.storeUuid !== undefined && node.storeUuid !== figuresOf(stats, 0)?.storeUuid

@@ -101,7 +101,7 @@ export class ConditionalWrite {
     if (this.#earlier.some(mayBeHidden))
       throw new ClusterError(
         'NODES_AWAY',
-        'An unreachable node may have a newer photo of this name: try again',
+        'An unreachable store may have a newer photo of this name: try again',
       )
     this.evaluate(lookup)
     return lookup

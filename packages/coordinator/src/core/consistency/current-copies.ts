@@ -268,7 +268,7 @@ export class CurrentCopies {
     const nodes = Object.keys(stores).filter(
       (id) => stores[id]?.state === 'outdated' && stores[id].revision > before.revision,
     )
-    if (nodes.length > 0) log.warn({ nodes, revision }, 'nodes are outdated until they have caught up')
+    if (nodes.length > 0) log.warn({ nodes, revision }, 'stores are outdated until they have caught up')
   }
 
   async #adopt(read: () => Promise<CopyRecord>): Promise<void> {

@@ -98,5 +98,6 @@ export function requireEveryShard({
 
 /** Throws NODES_AWAY unless all nodes have responded. */
 export function requireEveryNode({ isComplete, cause }: ShardResponses<unknown>): void {
-  if (!isComplete) throw new ClusterError('NODES_AWAY', 'Some nodes of the bucket are unreachable', { cause })
+  if (!isComplete)
+    throw new ClusterError('NODES_AWAY', 'Some stores of the bucket are unreachable', { cause })
 }

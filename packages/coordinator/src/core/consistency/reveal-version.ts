@@ -89,7 +89,7 @@ export async function revealVersion(
   if (holders.length === shard.nodes.length || isEstablished(context, revealed)) return
   const [source] = holders
   if (source === undefined)
-    throw new ClusterError('NODES_AWAY', 'The node that has the newest version has failed: try again')
+    throw new ClusterError('NODES_AWAY', 'The store that has the newest version has failed: try again')
   const hasIt = async (node: ServerNode) => {
     if (holders.includes(node)) return true
     const hasResponded = responses.some((each) => each.node === node && each.result !== unread)

@@ -131,7 +131,7 @@ export async function writeTombstones(
     return version
   }
   await deadline.check()
-  throw new ClusterError('NODES_AWAY', `The nodes of shard ${shardId} do not all take the delete: try again`)
+  throw new ClusterError('NODES_AWAY', `The stores of shard ${shardId} do not all take the delete: try again`)
 }
 
 interface Present {
@@ -169,7 +169,7 @@ async function findPresent(
   if (newestLive !== undefined) return { version: newestLive, deleted: false, allResponded }
   if (newestDead !== undefined) return { version: newestDead, deleted: true, allResponded }
   if (!allResponded)
-    throw new ClusterError('NODES_AWAY', `${unreachable} of ${nodes.length} nodes do not answer`)
+    throw new ClusterError('NODES_AWAY', `${unreachable} of ${nodes.length} stores do not answer`)
   return undefined
 }
 
@@ -193,7 +193,7 @@ export function deleteAt(
       onError?.(error)
       throw error
     })
-  return tryNode(context, node, () => context.model.send(send, mayRepeat), 'a delete failed on a node')
+  return tryNode(context, node, () => context.model.send(send, mayRepeat), 'a delete failed on a store')
 }
 
 /** Throws QUEUE_AWAY. */
@@ -213,7 +213,7 @@ export async function queueDeletes(
     return { op: 'delete', shard: shardId, path, version, from: others, to: id }
   })
   if (await context.queue.pushMissed(tasks)) return
-  throw new ClusterError('QUEUE_AWAY', 'No queue server takes tasks and not every node can be reached', {
+  throw new ClusterError('QUEUE_AWAY', 'No queue server takes tasks and not every store can be reached', {
     version,
   })
 }

@@ -24,7 +24,7 @@ export class NodeProbe {
     this.#context = context
     this.#job = context.jobs.start({
       name: 'node-probes',
-      failure: 'the nodes are not probed',
+      failure: 'the stores are not probed',
       everyMs: context.limits.probeFailedEveryMs,
       run: () => this.#round(),
     })

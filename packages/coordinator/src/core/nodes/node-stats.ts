@@ -60,7 +60,7 @@ export class NodeStats {
     })
     this.#job = context.jobs.start({
       name: 'node-statistics',
-      failure: 'the statistics of the nodes are not up to date',
+      failure: 'the statistics of the stores are not up to date',
       waitMs: () => context.everyMs() * (this.#isIdle ? context.limits.restFactor : 1),
       run: () => this.#queryAll(),
     })

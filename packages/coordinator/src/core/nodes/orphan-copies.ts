@@ -73,7 +73,7 @@ export class OrphanCopies {
       else
         log.warn(
           { node: node.id, path },
-          'an abandoned copy may remain: its node was unreachable for too long',
+          'an abandoned copy may remain: its store was unreachable for too long',
         )
     }
   }

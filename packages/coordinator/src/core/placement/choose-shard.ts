@@ -136,7 +136,7 @@ function exclusionByUser(shard: Shard, { mayUse, tried }: PlacementRequest): Exc
 
 function exclusionByCopies({ nodes }: Shard, { copies = 1 }: PlacementRequest): Exclusion | undefined {
   if (nodes.length >= copies) return undefined
-  return { code: 'too-few-nodes', reason: `it has ${nodes.length} nodes, for ${copies} copies` }
+  return { code: 'too-few-nodes', reason: `it has ${nodes.length} stores, for ${copies} copies` }
 }
 
 /**

@@ -57,7 +57,7 @@ export function exclusionOf(
   sizeBytes: number,
 ): Exclusion | undefined {
   if (shard.readOnly) return { code: 'read-only', reason: 'it is read-only' }
-  if (shard.nodes.length === 0) return { code: 'no-nodes', reason: 'it has no nodes' }
+  if (shard.nodes.length === 0) return { code: 'no-nodes', reason: 'it has no stores' }
   const { capacityBytes, usedBytesMax } = shard
   // Without a known capacity nothing may be stored.
   if (capacityBytes === undefined) return { code: 'size-unknown', reason: 'its size has not been published' }
@@ -112,13 +112,13 @@ function exclusionByNodes(
     if (figures === undefined) continue
     const { availableBytes, blobs } = figures
     if (availableBytes !== undefined && availableBytes < neededBytes) {
-      const reason = `the disk of node ${node.id} has only ${availableBytes} bytes left above its reserve`
+      const reason = `the disk of store ${node.id} has only ${availableBytes} bytes left above its reserve`
       return { code: 'disk-reserve', reason }
     }
     if (blobsMax !== undefined && blobs !== undefined && blobs + inFlightCount >= blobsMax) {
       return {
         code: 'max-key-num',
-        reason: `node ${node.id} has ${blobs + inFlightCount} blobs; its max-key-num is ${blobsMax}`,
+        reason: `store ${node.id} has ${blobs + inFlightCount} blobs; its max-key-num is ${blobsMax}`,
       }
     }
   }

@@ -13,13 +13,13 @@ export function placementError(
   { shardId, copies = 1 }: { readonly shardId?: string | undefined; readonly copies?: number | undefined },
 ): ClusterError {
   if (candidates.length > 0) {
-    const message = 'No queue server takes tasks, and no shard has all its nodes up'
+    const message = 'No queue server takes tasks, and no shard has all its stores up'
     return new ClusterError('QUEUE_AWAY', message, { copies: 0 })
   }
   const exclusions = scores.flatMap((score) => (isRated(score) ? [] : score))
   const lacksNodes = exclusions.some(({ excluded: { code } }) => code === 'too-few-nodes')
   if (lacksNodes || (shardId !== undefined && exclusions[0]?.excluded.code === 'no-nodes')) {
-    const message = `No shard that could be used has ${copies} nodes; 0 copies were made`
+    const message = `No shard that could be used has ${copies} stores; 0 copies were made`
     const inVain = exclusions.every(({ excluded: { code } }) => code === 'too-few-nodes')
     return new ClusterError('COPIES_MISSING', message, { copies: 0, inVain })
   }

@@ -79,7 +79,7 @@ export async function inspectReplicas(
   }
   const unreachable = states.filter((state) => 'unreachable' in state).length
   if (deletedVersion !== '' || unreachable === 0) throw blobMissing()
-  throw new ClusterError('NODES_AWAY', `${unreachable} of ${states.length} nodes do not answer`)
+  throw new ClusterError('NODES_AWAY', `${unreachable} of ${states.length} stores do not answer`)
 }
 
 function blobMissing(): ClusterError {

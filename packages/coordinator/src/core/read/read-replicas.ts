@@ -105,7 +105,7 @@ export async function readReplicas<Result extends AttemptResult>(
         damagedVersion = await versionAt(context, node, name).catch(() => damagedVersion)
       failures = [...(failures ?? []), result]
       const fields = { err: result.cause, status: result.status, node: node.id, shard: shard.id }
-      if (wasUp) context.log.warn(fields, 'a read failed on a node')
+      if (wasUp) context.log.warn(fields, 'a read failed on a store')
     } else {
       if (lacking.length > 0 && (result.outcome === 'found' || result.outcome === 'sent'))
         context.readRepair.note({ shardId: shard.id, name, lacking, from: node })
@@ -147,9 +147,9 @@ function failureOf(cause: unknown): Failure {
 
 function unavailable({ id, nodes }: Shard, failures: readonly Failure[]): ClusterError {
   const damaged = failures.every((failure) => failure.damaged === true)
-  const where = `${failures.length} of ${nodes.length} nodes of shard ${id}`
+  const where = `${failures.length} of ${nodes.length} stores of shard ${id}`
   const reason = damaged
-    ? `The photo is damaged on ${where}, and no other node has it`
+    ? `The photo is damaged on ${where}, and no other store has it`
     : `${where} do not answer`
   return new ClusterError('NODES_AWAY', reason, { cause: failures.at(-1)?.cause, damaged })
 }

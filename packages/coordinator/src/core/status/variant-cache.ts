@@ -40,7 +40,7 @@ export function describeVariantCache(
     .flatMap(({ id }) => {
       const figures = figuresOf(id)?.variants
       if (figures === undefined) return []
-      return { node: id, name: nameOfStore(model, 'Node', id), ...figures, summary: summarise(figures) }
+      return { node: id, name: nameOfStore(model, 'Store', id), ...figures, summary: summarise(figures) }
     })
     .sort((one, other) => ageOf(one) - ageOf(other) || other.usedRatio - one.usedRatio)
   const [worst] = stores

@@ -75,7 +75,7 @@ export async function storeSomewhere(
     }
   }
   await deadline.check()
-  throw failure ?? new ClusterError('NO_NODE_TOOK_IT', 'No node took the upload')
+  throw failure ?? new ClusterError('NO_NODE_TOOK_IT', 'No store took the upload')
 }
 
 /** Whether another shard may succeed. */

@@ -228,7 +228,7 @@ function failureOf(
   if (blame !== undefined) return blame
   const errors = errorsIn(outcomes)
   const diskFull = errors.length > 0 && errors.every(isRefusalOfFullDisk)
-  const message = `No node took the upload${diskFull ? ': their disks are full' : ''}`
+  const message = `No store took the upload${diskFull ? ': their disks are full' : ''}`
   return new ClusterError('NO_NODE_TOOK_IT', message, {
     ...(diskFull && { diskFull }),
     cause: errors.at(-1),
@@ -288,7 +288,7 @@ async function sendToNodes(
 
 /** With this code the node counts as down until it responds to the next probe. */
 function stragglerError(): ClusterError {
-  return new ClusterError('NODE_AWAY', 'The node took much longer than another one')
+  return new ClusterError('NODE_AWAY', 'The store took much longer than another one')
 }
 
 /** Also records how fast and reliable the node is, for the choice of a shard. */
@@ -331,7 +331,7 @@ async function sendTo(
   if (arrival !== undefined && arrival.wholeAtMs === undefined) arrival.wasInterrupted = true
   // A client disconnect says nothing about the node.
   if (codeOf(error) !== 'LENGTH_MISMATCH')
-    log.warn({ err: error, node: node.id }, 'an upload failed on a node')
+    log.warn({ err: error, node: node.id }, 'an upload failed on a store')
   return { node, outcome: 'failed', error, mayHaveIt: !isOutdated(error) }
 }
 
@@ -369,7 +369,7 @@ export async function secureCopies(
         throw writeConflict({ mayBeStored: true })
       made = [...made, ...outcomes.flatMap(({ node, outcome }) => (outcome === 'failed' ? [] : [node]))]
       if (made.length < shard.nodes.length) {
-        const message = `No queue server takes tasks and not every node can be reached: ${made.length} copies were made`
+        const message = `No queue server takes tasks and not every store can be reached: ${made.length} copies were made`
         throw new ClusterError('QUEUE_AWAY', message, { copies: made.length, versions })
       }
     }

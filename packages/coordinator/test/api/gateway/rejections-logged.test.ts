@@ -75,11 +75,11 @@ test('the failed keys of a bulk delete are logged as one line, with count and re
       level: 'warn',
       details: {
         code: 'NODES_AWAY',
-        error: '1 of 2 nodes do not answer',
+        error: '1 of 2 stores do not answer',
         shard: '1',
         keys: 201,
         failed: 200,
-        reasons: ['1 of 2 nodes do not answer'],
+        reasons: ['1 of 2 stores do not answer'],
       },
       message: 'keys were not deleted',
     },

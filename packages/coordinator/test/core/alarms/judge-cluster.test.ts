@@ -207,7 +207,7 @@ const cases: [string, string, string, ClusterFacts][] = [
   [
     'COPIES_TOGETHER',
     'shard 1',
-    'Nodes 1 and 2 of shard 1 are both on one',
+    'Stores 1 and 2 of shard 1 are both on one',
     someFacts({
       model: {
         ...model,

@@ -37,17 +37,17 @@ test('two coordinators send each alert once, and the second sends the end of wha
   second.onAlarms(({ begun }) => (secondKnows ||= begun.some(({ code }) => code === 'NODE_DOWN')))
 
   await cluster.node('12').stop()
-  await receiver.untilLine(/WARNING: Node 12 .* is unreachable\. Start the store/)
+  await receiver.untilLine(/WARNING: Store 12 .* is unreachable\. Start the store/)
   const isRecorded = async () => (await tree.get('/alerts'))?.data.includes('NODE_DOWN') === true
   await until(async () => secondKnows && (await isRecorded()), 'both know of it')
   await cluster.coordinator.close()
   await cluster.node('11').stop()
-  await receiver.untilLine(/CRITICAL: All nodes of shard 1/)
+  await receiver.untilLine(/CRITICAL: All stores of shard 1/)
   await cluster.node('12').restart()
-  await receiver.untilLine(/RESOLVED: Node 12 .* is unreachable/)
+  await receiver.untilLine(/RESOLVED: Store 12 .* is unreachable/)
   // With rounds this short, a store that is stopping may also be reported as not ready.
   const texts = receiver.alerts.map(({ text }) => text).join('\n')
-  expect(texts.match(/\w+(?=: Node 12 \S+ is unreachable)/g), texts).toEqual(['WARNING', 'RESOLVED'])
+  expect(texts.match(/\w+(?=: Store 12 \S+ is unreachable)/g), texts).toEqual(['WARNING', 'RESOLVED'])
 })
 
 test('an alarm that returns does not stay resolved because a coordinator has sent for itself', async () => {
@@ -57,9 +57,9 @@ test('an alarm that returns does not stay resolved because a coordinator has sen
   cluster.coordinator.notify({ alertUrl: receiver.alertUrl })
   // After this outage, the sender holds back the end of the next one.
   await node.stop()
-  await receiver.untilLine(/WARNING: Node 12 .* is unreachable/)
+  await receiver.untilLine(/WARNING: Store 12 .* is unreachable/)
   await node.restart()
-  await receiver.untilLine(/RESOLVED: Node 12 .* is unreachable/)
+  await receiver.untilLine(/RESOLVED: Store 12 .* is unreachable/)
 
   const tree = await FileTree.open({ path: cluster.treeFile })
   onTestFinished(() => tree.close())

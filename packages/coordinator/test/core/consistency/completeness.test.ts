@@ -44,21 +44,21 @@ interface Evidence {
 const ok = 'ok'
 const refused = 'refused'
 const clocks = "The stores are unreachable, or their clocks differ from this machine's"
-const node = 'Node 11 is incomplete until it has been repaired'
+const node = 'Store 11 is incomplete until it has been repaired'
 const shard = 'Shard 1 is incomplete until it has been repaired'
 
 // The results are those of: a read without node 12, a read without shard 2, part cleanup, expiry, bucket removal.
 test.each<[string, Evidence, string[]]>([
   ['nothing is wrong', {}, [ok, ok, ok, ok, ok]],
   ['the clocks differ', { storeClocksAheadMs: 60_000 }, [ok, ok, clocks, clocks, ok]],
-  ['a node has missed a write', { hasMissed: true }, [refused, ok, ok, ok, ok]],
-  ['a node has a task from before the record', { hasTask: true }, [refused, ok, ok, ok, ok]],
-  ['a node is recorded as wiped', { record: { problem: 'emptied' } }, [refused, ok, node, node, shard]],
-  ['a node was never compared', { record: { problem: 'new' } }, [refused, ok, node, node, ok]],
+  ['a store has missed a write', { hasMissed: true }, [refused, ok, ok, ok, ok]],
+  ['a store has a task from before the record', { hasTask: true }, [refused, ok, ok, ok, ok]],
+  ['a store is recorded as wiped', { record: { problem: 'emptied' } }, [refused, ok, node, node, shard]],
+  ['a store was never compared', { record: { problem: 'new' } }, [refused, ok, node, node, ok]],
   ['a shard has missed a write', { isShardIncomplete: true }, [ok, refused, ok, shard, shard]],
   ['only the epochs show a loss', { record: { run: 'an epoch that is lost' } }, [refused, ok, ok, ok, shard]],
   ['only the UUID shows a loss', { hasOtherUuid: true }, [ok, ok, ok, ok, shard]],
-  ['a node has stopped unnoticed', { isStopped: true }, [ok, ok, ok, ok, 'Node 11 does not respond']],
+  ['a store has stopped unnoticed', { isStopped: true }, [ok, ok, ok, ok, 'Store 11 does not respond']],
 ])('each level of completeness when %s', async (_, evidence, expected) => {
   const context = await contextWith(evidence)
   const { shards } = context.watch.snapshot

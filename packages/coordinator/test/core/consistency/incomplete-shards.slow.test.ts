@@ -107,7 +107,7 @@ test('a requested repair of one shard finds missed changes that nobody recorded'
   await cluster.replicate()
   expect(await repair('--shard', '1')).toMatchObject({
     code: 0,
-    stdout: 'Shard 1: 2 superseded replicas deleted, its nodes are equal\n',
+    stdout: 'Shard 1: 2 superseded replicas deleted, its stores are equal\n',
   })
   expect(await cluster.keysLeft()).toEqual(['kept'])
 })

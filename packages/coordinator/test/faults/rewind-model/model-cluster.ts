@@ -60,7 +60,7 @@ export async function modelCluster(onLoss: (id: string) => void) {
     log: {
       ...silentLog,
       warn(fields: { node?: string }, message?: string) {
-        if (message === 'a node was wiped or restored') onLoss(fields.node ?? '')
+        if (message === 'a store was wiped or restored') onLoss(fields.node ?? '')
       },
     },
   })
@@ -74,7 +74,7 @@ export async function modelCluster(onLoss: (id: string) => void) {
   const settle = async () => {
     await untilSettled({ tree, queue, coordinator })
     const isKnown = async () => (await core.status.describe()).servers.every(({ up }) => up)
-    await until(isKnown, 'the coordinator sees all nodes')
+    await until(isKnown, 'the coordinator sees all stores')
     await retain(weekMs)
   }
 

@@ -53,7 +53,7 @@ export function differenceIn({
     return `store ${firstUnreachable.nodeId} was not compared: ${firstUnreachable.reason}`
   if (!complete) return 'the comparison ended early'
   if (failed > 0) return `copies that failed: ${failed}`
-  return lacking > 0 ? 'the nodes still differ after a repair' : undefined
+  return lacking > 0 ? 'the stores still differ after a repair' : undefined
 }
 
 /** Whether every node was compared and nothing is missing any more. */

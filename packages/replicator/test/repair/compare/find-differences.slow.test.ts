@@ -135,7 +135,7 @@ test.each([
     expect([differenceIn(equal), tasks]).toEqual([undefined, []])
     await nodes[1]!.store.delete('n299', { version: hoursAgo(1) })
     const repaired = await repair({ beforeMs: beforeMs() })
-    expect(differenceIn(repaired)).toBe('the nodes still differ after a repair')
+    expect(differenceIn(repaired)).toBe('the stores still differ after a repair')
     expect(tasks).toMatchObject([{ op: 'delete', path: '/n299', to: '1' }])
   },
 )
@@ -143,7 +143,7 @@ test.each([
 test.each([{ fingerprintsMax: 1_000 }, { fingerprintsMax: 25 }])(
   'three nodes in random states get each newest needle once: %j',
   async ({ fingerprintsMax }) => {
-    const random = printedRandom('states of three nodes')
+    const random = printedRandom('states of three stores')
     const nodes = await startNodes(3)
     let lacking = 0
     for (const at of range(40)) {

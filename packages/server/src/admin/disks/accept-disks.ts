@@ -39,7 +39,7 @@ export async function promoteRefused(
   const records = await readDiskRecords(tree).catch(ignoreUnreadable)
   const disks = disksOf(snapshot).filter(({ shard }) => isRefused(records, shard))
   if (disks.length === 0) return false
-  const nameOf = ({ node }: ShardDisk) => nameOfStore(snapshot, 'Node', node.id)
+  const nameOf = ({ node }: ShardDisk) => nameOfStore(snapshot, 'Store', node.id)
   const warnings = [
     ...disks.flatMap((disk) => {
       const doubt = doubtOf(records, disk.node)
@@ -88,7 +88,7 @@ export async function dismissDoubts(server: Server, { json }: { readonly json: b
       advice: '`backpack status` shows the remedy of each alarm.',
     })
   await accept({ tree, snapshot }, disks, 'disk-accepted')
-  const names = disks.map(({ node }) => nameOfStore(snapshot, 'node', node.id))
+  const names = disks.map(({ node }) => nameOfStore(snapshot, 'store', node.id))
   if (json) return printJson({ stores: disks.map(({ node }) => node.id), dismissed: true })
   for (const name of names) printLine(showName(`Accepted ${name} as it is.`))
 }
@@ -107,7 +107,7 @@ function accept(
   const events = disks.map(({ shard, node }) => ({
     action,
     shard: shard.id,
-    details: { store: nameOfStore(snapshot, 'node', node.id) },
+    details: { store: nameOfStore(snapshot, 'store', node.id) },
   }))
   const onWarning = (warning: string) => printNote(`Warning: ${warning}.`)
   return withAudit(tree, { actor: processActor('command'), events, onWarning }, () =>

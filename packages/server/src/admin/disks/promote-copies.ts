@@ -86,7 +86,7 @@ export async function promoteCopies(
     action: 'copy-promoted',
     shard: shard.id,
     details: {
-      store: nameOfStore(snapshot, 'node', node.id),
+      store: nameOfStore(snapshot, 'store', node.id),
       outdatedSince: sinceMs && new Date(sinceMs).toISOString(),
     },
   }))
@@ -122,7 +122,7 @@ export async function untilAccepted(
   const query = async () => lineageReportSchema.parse(await client.getJson(node, lineageTarget, signal))
   const { run } = await query()
   const failure = new CliError(
-    `The promotion of ${nameOfStore(snapshot, 'node', node.id)} has not taken effect.`,
+    `The promotion of ${nameOfStore(snapshot, 'store', node.id)} has not taken effect.`,
     {
       advice: `Check \`${programFor(snapshot)} status\`, make sure that a replicator is running, and repeat the command.`,
     },

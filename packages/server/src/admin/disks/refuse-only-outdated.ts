@@ -36,7 +36,7 @@ export async function refuseOnlyOutdated(
       : kept.some(isOutdated) && !kept.some(isCurrent)
   if (!losesWrites) return
   const force = canForce ? ', or with `backpack-cluster server replace --force`' : ''
-  throw new CliError(`The nodes that would stay in shard ${shard.id} have missed writes.`, {
+  throw new CliError(`The stores that would stay in shard ${shard.id} have missed writes.`, {
     advice: `Wait for \`${programFor(model)} repair --watch\`. If the current copy is lost, give up those writes with \`backpack-cluster server promote\`${force}.`,
   })
 }

@@ -97,7 +97,7 @@ export function judgeQueue(queried: readonly ({ readonly name: string } & RedisI
     if ('problem' in server) {
       const remedy = server.isUnsuitable
         ? 'Name another server with backpack-cluster queue set'
-        : 'Start it, or check that it is reachable from here. Without a queue server, uploads need all nodes of a shard'
+        : 'Start it, or check that it is reachable from here. Without a queue server, uploads need all stores of a shard'
       return { check, state: 'fail', says: `Redis at ${name} ${server.problem}`, remedy }
     }
     if (server.settings.length === 0) {

@@ -44,17 +44,17 @@ export function storageTier({ shards }: Pick<ClusterSnapshot, 'shards'>): TierTe
     }
     const servers = shard.nodes.flatMap((node) => {
       if (node.tls === true) {
-        warnings.push(`A node of shard ${shard.id} is left out: nginx does not read ${node.url} by HTTPS`)
+        warnings.push(`A store of shard ${shard.id} is left out: nginx does not read ${node.url} by HTTPS`)
         return []
       }
       const server = showServer(node)
       if (server !== undefined) return server
       const address = showName(JSON.stringify([node.host, node.port]))
-      warnings.push(`A node of shard ${shard.id} is left out: ${address} is not a valid address`)
+      warnings.push(`A store of shard ${shard.id} is left out: ${address} is not a valid address`)
       return []
     })
     if (servers.length === 0)
-      warnings.push(`Shard ${shard.id} has no nodes: requests for its photos return 503`)
+      warnings.push(`Shard ${shard.id} has no stores: requests for its photos return 503`)
     return {
       id: shard.id,
       name: servers.length > 0 ? name : noNodes,

@@ -30,7 +30,7 @@ export async function requireLeader(tree: ClusterTree, shardId: string, signal: 
     const daemons = (await tree.children(treePaths.daemons)) ?? []
     replicators = daemons.filter((name) => name.startsWith('replicator-')).length
     if (replicators > 0) return false
-    throw new CliError('No replicator is running, so the nodes cannot be compared or repaired.', {
+    throw new CliError('No replicator is running, so the stores cannot be compared or repaired.', {
       advice:
         (await readCluster(tree)).setup === 'daemons'
           ? 'Start one: backpack-replicator <ZooKeeper servers> <root>'

@@ -44,7 +44,7 @@ export function renderResult(
       ? [`${countOf(superseded, 'superseded replica')} ${dryRun ? 'found' : 'deleted'}`]
       : []),
   ]
-  const what = result.node === undefined ? 'its nodes' : nameOfStore(model, 'server', result.node)
+  const what = result.node === undefined ? 'its stores' : nameOfStore(model, 'server', result.node)
   const sound = result.node === undefined ? 'are equal' : 'has everything'
   const isIncomplete = problems.length > 0 || result.nodesEqual === true
   const outcome = equal ? `${what} ${sound}` : isIncomplete ? 'NOT COMPLETE' : `${what} DIFFER`

@@ -175,7 +175,7 @@ async function requireAllStores(server: Server): Promise<void> {
         ? 'cannot be checked by this command'
         : await whyAbsent(resolve(dataDirectory, directory), { directory, storeUuid })
     if (doubt !== undefined)
-      throw new CliError(`${nameOfStore(snapshot, 'Node', id)} ${doubt}. It may be the only current copy.`, {
+      throw new CliError(`${nameOfStore(snapshot, 'Store', id)} ${doubt}. It may be the only current copy.`, {
         advice:
           'Make every disk and machine available, or an outdated copy may serve old photos. If you have done all you can, repeat this with --force.',
       })

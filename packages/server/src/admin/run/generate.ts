@@ -62,7 +62,7 @@ export async function runGenerate(given: unknown, signal: AbortSignal): Promise<
   const args = parseArguments(schema, given)
   const { folder, variants, yes, detach, watch, cancel, json } = args
   if (folder !== undefined && (watch || cancel))
-    throw usageError('--watch and --cancel take no bucket: a server runs one generation at a time.')
+    throw usageError('--watch and --cancel take no bucket: a server has one run at a time.')
   if (watch && cancel) throw usageError('Give --watch or --cancel, not both.')
   if (yes && folder === undefined && !cancel)
     throw usageError('Give a bucket, such as: generate photos --yes')
@@ -75,7 +75,7 @@ export async function runGenerate(given: unknown, signal: AbortSignal): Promise<
         return cancel ? exitCodes.done : exitCode
       }
       if (json) printJson(null)
-      else printLine('No generation is running.')
+      else printLine('No variants are being generated.')
       return exitCodes.done
     }
     const { name: bucket } = await findBucket(tree, folder)
@@ -151,7 +151,7 @@ async function follow(
     if (reason !== undefined && reason !== shown.reason) printNote(showName(reason))
     shown = { done, reason }
     if (performance.now() - changedAtMs > silenceMsMax)
-      throw new CliError('No server is working on the generation.', {
+      throw new CliError('No server is working on the run.', {
         advice: `It continues when the server runs. In a cluster, all coordinators need this version. ${describeControls(args)}`,
       })
     await sleep(pollMs, { signal })
@@ -159,8 +159,7 @@ async function follow(
       if (codeOf(error) !== 'TREE_AWAY') throw error
       return generation
     })
-    if (next?.id !== first.id)
-      throw new CliError('The generation has ended, and its result is no longer recorded.')
+    if (next?.id !== first.id) throw new CliError('The run has ended, and its result is no longer recorded.')
     if (next.savedAtMs !== savedAtMs) changedAtMs = performance.now()
     generation = next
   }

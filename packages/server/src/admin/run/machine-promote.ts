@@ -74,7 +74,7 @@ function promote(given: unknown, signal: AbortSignal, contextOf: typeof diskCont
     }
     const done = plan.promotions.map(({ shard, node }) =>
       showName(
-        `${nameOfStore(context.snapshot, 'Node', node.id)} is now the current copy of shard ${shard.id}.`,
+        `${nameOfStore(context.snapshot, 'Store', node.id)} is now the current copy of shard ${shard.id}.`,
       ),
     )
     if (!json) return printReport({ changed: true, done, warnings: unseen }, args)
@@ -131,13 +131,13 @@ async function planPromotions(context: DiskContext): Promise<Plan> {
   const warnings = [
     ...promotions.map((promotion) =>
       promotion.isRestored && !hasMissedWrites(record, promotion.shard, promotion.node)
-        ? `${nameOfStore(snapshot, 'Node', promotion.node.id)} may be a copy or snapshot, and then lacks any writes since that was made`
+        ? `${nameOfStore(snapshot, 'Store', promotion.node.id)} may be a copy or snapshot, and then lacks any writes since that was made`
         : describeLag(snapshot, record, promotion),
     ),
     costOfMissedWrites,
     ...[...new Set([...passedOver, ...siblingsOfRestored])].map(
       ({ id }) =>
-        `Until ${nameOfStore(snapshot, 'node', id)} is merged or removed, rewinds and lifecycle deletions are refused, and backups are uncertain. If it returns, the newest version of each name wins`,
+        `Until ${nameOfStore(snapshot, 'store', id)} is merged or removed, rewinds and lifecycle deletions are refused, and backups are uncertain. If it returns, the newest version of each name wins`,
     ),
     ...unserved,
   ]

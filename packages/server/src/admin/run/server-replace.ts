@@ -184,7 +184,7 @@ async function replace(
   }
   if (oldResponse !== 'silent')
     warnings.push(
-      `The old store still responds at ${old?.url}: stop it, and keep its disk until the nodes are in sync`,
+      `The old store still responds at ${old?.url}: stop it, and keep its disk until the stores are in sync`,
     )
   const done = shard === undefined ? [] : [`The replicators copy the photos of shard ${shard.id} to it`]
   if (shard !== undefined) {

@@ -100,7 +100,7 @@ export async function runShardList(given: unknown): Promise<number | void> {
   const { shards } = await readConfiguration(args)
   const all = [...shards.values()]
   if (json) return printJson(all.map(describeShard))
-  const headings = ['shard', 'state', 'access', '>used', '>size', 'nodes']
+  const headings = ['shard', 'state', 'access', '>used', '>size', 'stores']
   for (const line of formatTable(headings, all.map(shardRow))) printLine(line)
   printLine(countOf(all.length, 'shard'))
 }

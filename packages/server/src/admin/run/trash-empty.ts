@@ -62,15 +62,15 @@ export async function runTrashEmpty(given: unknown, signal: AbortSignal): Promis
   const obstacles = nodes.flatMap((node) => obstacleOf(node, model, yes) ?? [])
   const warnings = [...result.warnings, ...obstacles, ...(mayLeaveParts ? [partsWarning] : [])]
   for (const { node } of unplanned)
-    warnings.push(`The cost does not include ${nameOfStore(model, 'node', node)}, which is unreachable`)
+    warnings.push(`The cost does not include ${nameOfStore(model, 'store', node)}, which is unreachable`)
   if (json) {
     const figures = { trashBytes, freedBytes, skippedBytes, ...costs, nodes, warnings }
     printJson({ bucket: name, namespace, dryRun: !yes, emptiedAtMs: emptiedAtMs ?? null, ...figures })
   } else {
     const rows = nodes.map((each) => [each.node, formatBytes(yes ? each.freedBytes : each.trashBytes)])
     if (rows.length > 1)
-      for (const line of formatTable(['node', yes ? '>freed' : '>trash'], rows)) printLine(line)
-    const where = rows.length > 1 ? ` on ${countOf(rows.length, 'node')}` : ''
+      for (const line of formatTable(['store', yes ? '>freed' : '>trash'], rows)) printLine(line)
+    const where = rows.length > 1 ? ` on ${countOf(rows.length, 'store')}` : ''
     printLine(
       yes
         ? `Emptied the trash of bucket ${name}, and freed ${formatBytes(freedBytes)}${where}`
@@ -91,15 +91,15 @@ export async function runTrashEmpty(given: unknown, signal: AbortSignal): Promis
 }
 
 const partsWarning =
-  'A node is down or incomplete, so the parts of multipart objects that were deleted recently may remain. Repeat the command when all nodes are healthy'
+  'A store is down or incomplete, so the parts of multipart objects that were deleted recently may remain. Repeat the command when all stores are healthy'
 
 function obstacleOf(
   { node, obstacle, trashBytes, freedBytes, skippedBytes = 0, lackingBytes = 0 }: NodeTrash,
   model: NamedStores,
   isEmptied: boolean,
 ): string | undefined {
-  const subject = nameOfStore(model, 'Node', node)
-  const name = nameOfStore(model, 'node', node)
+  const subject = nameOfStore(model, 'Store', node)
+  const name = nameOfStore(model, 'store', node)
   switch (obstacle) {
     case 'unreachable':
       return `${subject} does not respond. It frees the space of an emptied trash when it is back`

@@ -74,7 +74,7 @@ async function listOrUndelete(
     if (json) printJson(listed)
     else for (const line of linesOf(name, listed)) printLine(line)
     if (!json && listed.versions.length === 0 && bucketName !== undefined) printNote(trashAdvice)
-    if (listed.away.length > 0) printNote(`Unreachable nodes: ${listed.away.join(', ')}`)
+    if (listed.away.length > 0) printNote(`Unreachable stores: ${listed.away.join(', ')}`)
     return
   }
   const undeleted = await target.undelete(version)
@@ -82,7 +82,7 @@ async function listOrUndelete(
   const { nodes } = undeleted
   const nodeCount = (shards.get(undeleted.shard)?.nodes ?? nodes).length
   printLine(
-    `${showName(name)} was restored on ${nodes.length} of ${nodeCount} nodes: ${formatBytes(undeleted.sizeBytes)}, version ${undeleted.version}`,
+    `${showName(name)} was restored on ${nodes.length} of ${nodeCount} stores: ${formatBytes(undeleted.sizeBytes)}, version ${undeleted.version}`,
   )
   if (undeleted.isPublic === true) printLine('It is public: anybody may read it.')
   if (undeleted.isPublic === false)
@@ -131,5 +131,5 @@ function linesOf(name: string, { versions }: ListedPhoto): string[] {
       ? 'is there now'
       : `${deleted ? 'deleted' : 'overwritten'} ${formatTime(replacedAtMs)}`,
   ])
-  return formatTable(['version', 'stored', '>size', 'nodes', 'until'], rows)
+  return formatTable(['version', 'stored', '>size', 'stores', 'until'], rows)
 }

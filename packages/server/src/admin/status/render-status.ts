@@ -88,7 +88,7 @@ function renderSummary(status: ClusterStatus, owner: OwnerView | undefined, mode
 function summariseStores(servers: readonly ServerStatus[]): string {
   const others = servers
     .filter(({ state }) => state !== 'up')
-    .map((server) => `node ${showNode(server, server.id)}`)
+    .map((server) => `store ${showNode(server, server.id)}`)
   return [`${servers.length - others.length} of ${servers.length} up`, ...others].join(', ')
 }
 
@@ -226,7 +226,7 @@ function renderWork({ work = [], atMs }: ClusterStatus, { allScrubs }: { allScru
 function renderRepair({ id, repair }: ShardStatus, atMs: number): string[] {
   if (repair === null) return []
   const { phase, done, total, restMs } = repair
-  if (phase === 'comparing') return [`the nodes of shard ${id} are being compared`]
+  if (phase === 'comparing') return [`the stores of shard ${id} are being compared`]
   const rest = describeRest(restMs, atMs)
   return [`shard ${id} is being repaired: ${formatCount(done)} of ${formatCount(total)} copies made${rest}`]
 }
@@ -256,7 +256,7 @@ function renderShards(shards: readonly ShardStatus[], servers?: readonly ServerS
     return [shard.id, shard.writable ? 'rw' : 'r', ...showUse(shard), servers ? nodes : '']
   })
   const overall = ['all', '', ...showUse(sumOfUse(shards)), '']
-  return formatTable(['shard', '', 'use', '>', '>used', '>size', servers ? 'nodes' : ''], [...rows, overall])
+  return formatTable(['shard', '', 'use', '>', '>used', '>size', servers ? 'stores' : ''], [...rows, overall])
 }
 
 type Use = Pick<ShardStatus, 'capacityBytes' | 'currentBytes'>

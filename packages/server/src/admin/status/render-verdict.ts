@@ -79,7 +79,7 @@ function listUnchecked(status: ClusterStatus, model: NamedStores, disks: readonl
   for (const { id, state } of servers) {
     const seen = state === 'up' ? (disks.find((disk) => disk.id === id)?.state ?? state) : state
     if (seen !== 'up' && !alarms.some(({ node, severity }) => node === id && severity !== 'info'))
-      lines.push(`${nameOfStore(model, 'Node', id)} appears to be ${seen}, but has no alarm yet`)
+      lines.push(`${nameOfStore(model, 'Store', id)} appears to be ${seen}, but has no alarm yet`)
   }
   for (const { id, host, nodes } of machinesOf(model)) {
     const isServing = daemons.some(({ kind, machine }) => kind === 'coordinator' && machine === id)
@@ -108,7 +108,7 @@ function listNotices({ backups = [] }: ClusterStatus): string[] {
 
 function describeRolledBack({ rolledBack = [] }: ClusterStatus, model: NamedStores): string[] {
   return rolledBack.flatMap(({ node, count, names }) => [
-    `${nameOfStore(model, 'Node', node)} has rolled back ${countOf(count, 'incomplete write')} after a crash, so an earlier version may be served. Repeat any that was acknowledged.`,
+    `${nameOfStore(model, 'Store', node)} has rolled back ${countOf(count, 'incomplete write')} after a crash, so an earlier version may be served. Repeat any that was acknowledged.`,
     ...names.map((name) => `  ${name}`),
     ...(names.length < count ? ['  The log of the store has all names.'] : []),
   ])

@@ -39,8 +39,8 @@ function warnOfUncounted({ nodes }: ShardExplanation, blobsMax: number | undefin
   const silent = nodes.filter(({ blobs }) => blobs === null).map(({ node }) => node)
   if (blobsMax === undefined || silent.length === 0) return []
   return [
-    `Warning: max-key-num, ${blobsMax}, cannot be enforced on ${silent.join(', ')}: a node with its key map on Redis does not ` +
-      'report its number of blobs, nor does an unreachable node',
+    `Warning: max-key-num, ${blobsMax}, cannot be enforced on ${silent.join(', ')}: a store with its key map on Redis does not ` +
+      'report its number of blobs, nor does an unreachable store',
   ]
 }
 
@@ -62,9 +62,9 @@ function describeScore({
   const rows = [
     [`${percent(free)} free`, spacePain],
     ['write latency, and its increase over the usual', writePain],
-    ['unreachable nodes', awayPain],
-    ['nodes that report no statistics', unknownPain],
-    ['nodes with missing blobs', imbalancePain],
+    ['unreachable stores', awayPain],
+    ['stores that report no statistics', unknownPain],
+    ['stores with missing blobs', imbalancePain],
     ['pain', pain],
   ] as const
   return [
@@ -86,7 +86,7 @@ function renderNodes({ nodes }: ShardExplanation): string[] {
     availableBytes === null ? '' : formatBytes(availableBytes),
     blobs === null ? '' : formatCount(blobs),
   ])
-  return formatTable(['node', '', '>us/byte', '>believed', '>used', '>disk takes', '>blobs'], rows)
+  return formatTable(['store', '', '>us/byte', '>believed', '>used', '>disk takes', '>blobs'], rows)
 }
 
 /** Shows who has a blob of this name, and where a new upload of it would go. */
@@ -96,7 +96,7 @@ export function renderName(
 ): string[] {
   const having = holders.filter(({ nodes }) => nodes.some(({ state }) => state !== 'missing'))
   const where = having.some(({ nodes }) => nodes.some(({ state }) => state === 'found'))
-    ? `${name} is in these shards; nodes are read in this order`
+    ? `${name} is in these shards; stores are read in this order`
     : `${name} is in no reachable shard`
   const rows = having.flatMap(({ shard, nodes }) =>
     nodes.map(({ node, url, state, status, code, sizeBytes, version }, at) => [
@@ -108,7 +108,7 @@ export function renderName(
       version ?? '',
     ]),
   )
-  const table = formatTable(['shard', 'node', 'address', '', '>size', 'version'], rows)
+  const table = formatTable(['shard', 'store', 'address', '', '>size', 'version'], rows)
   return [where, ...(rows.length === 0 ? [] : table), ...responses.flatMap(renderUploads)].map(showName)
 }
 

@@ -39,7 +39,7 @@ export const undeleteCommand: Command = {
   },
   examples: [
     ['$0 undelete photos/cat.jpg', 'Restore the photo as it was before it was deleted or overwritten'],
-    ['$0 undelete 1:cat.jpg --list', 'List its versions and the nodes that hold them'],
+    ['$0 undelete 1:cat.jpg --list', 'List its versions and the stores that hold them'],
     ['$0 undelete 1:cat.jpg --version 019b7ca990700007', 'Restore a specific version'],
   ],
   epilogue: [
@@ -47,7 +47,7 @@ export const undeleteCommand: Command = {
     '',
     'Stores retain deleted and overwritten photos for the period set by `backpack serve --keep-deleted`. Without that option, they retain them until compaction reclaims the space.',
     '',
-    'Exit code 1: there is nothing to restore, or some nodes are unreachable.',
+    'Exit code 1: there is nothing to restore, or some stores are unreachable.',
   ].join('\n'),
   load: serverWork.undelete,
 }

@@ -93,7 +93,7 @@ const drainCommand: Command = {
   epilogue: [
     'The command compares the servers of the shard and copies missing photos to the remaining ones. It then stops uploads to the server and compares again. All photos stay readable throughout. If the command is interrupted, run it again.',
     '',
-    "Exit code 1: the server cannot be removed yet (see standard error). To cancel a drain, set the shard's nodes again with shard add --update.",
+    "Exit code 1: the server cannot be removed yet (see standard error). To cancel a drain, set the shard's stores again with shard add --update.",
   ].join('\n'),
   load: async () => (await import('../../admin/run/server-drain.js')).runServerDrain,
 }

@@ -91,7 +91,7 @@ export const undeleteCommand: Command = {
     '',
     'A store keeps deleted and overwritten blobs for the time set by `backpack retention` or `backpack serve --keep-deleted`, or otherwise until compaction reclaims their space.',
     '',
-    'With separate daemons, use `backpack-cluster undelete`, which restores the blob on all nodes of its shard.',
+    'With separate daemons, use `backpack-cluster undelete`, which restores the blob on all stores of its shard.',
     '',
     'Exit code 1: there is nothing to restore, or the store rejected the request.',
   ].join('\n'),

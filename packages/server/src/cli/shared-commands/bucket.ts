@@ -415,13 +415,13 @@ const importCommand: SharedCommand = {
   options: {
     size: {
       type: 'string',
-      describe: 'Create missing shards with this capacity per node, such as 100gb',
+      describe: 'Create missing shards with this capacity per store, such as 100gb',
     },
     update: {
       type: 'boolean',
       default: false,
       describe:
-        "Replace a shard's nodes where they differ from the file, and replace ACLs that cannot be parsed",
+        "Replace a shard's stores where they differ from the file, and replace ACLs that cannot be parsed",
     },
     ...askingEditOptions,
   },

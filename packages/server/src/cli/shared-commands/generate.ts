@@ -6,8 +6,7 @@ export const generateCommand: SharedCommand = {
   positionals: {
     folder: {
       type: 'string',
-      describe:
-        'BUCKET, or BUCKET/PREFIX for the names that begin with PREFIX; default: show the latest generation',
+      describe: 'BUCKET, or BUCKET/PREFIX for the names that begin with PREFIX; default: show the latest run',
     },
     variants: {
       type: 'string',
@@ -26,21 +25,21 @@ export const generateCommand: SharedCommand = {
     watch: {
       type: 'boolean',
       default: false,
-      describe: 'Show the progress of the running generation until it ends',
+      describe: 'Show the progress of the current run until it ends',
     },
-    cancel: { type: 'boolean', default: false, describe: 'End the running generation; its variants stay' },
+    cancel: { type: 'boolean', default: false, describe: 'End the current run; its variants stay' },
     ...jsonOption,
   },
   examples: [
     ['$0 generate photos', 'Estimate the time and the space that the presets of a bucket need'],
     ['$0 generate photos --yes', 'Generate them'],
     ["$0 generate photos/2026/ w=800 'w=200&h=200&fit=crop' --yes", 'Generate two variants for one folder'],
-    ['$0 generate --watch', 'Follow the running generation'],
+    ['$0 generate --watch', 'Follow the current run'],
     ['$0 generate --cancel', 'End it'],
   ],
   epilogue: [
-    'The server does the work, one generation at a time. It continues if you interrupt this command, and after a restart. It skips the variants that exist, gives way to visitors and uploads, and stops before it would evict other variants.',
+    'The server does the work, one run at a time. It continues if you interrupt this command, and after a restart. It skips the variants that exist, gives way to visitors and uploads, and stops before it would evict other variants.',
     '',
-    'Exit code 1: the generation has stopped early, or was cancelled. Exit code 3: it has finished, but some photos have failed.',
+    'Exit code 1: the run has stopped early, or was cancelled. Exit code 3: it has finished, but some photos have failed.',
   ].join('\n'),
 }

@@ -25,6 +25,6 @@ export const repairCommand: SharedCommand = {
     '',
     'A repair also compares the shards of each bucket, and deletes objects that were replaced or deleted in another shard. When it has finished, the command verifies multipart objects, as `check` does. That lists every name, and you can interrupt it.',
     '',
-    'Exit code 1: the nodes differ, a node or bucket could not be compared, or parts are missing. Without --watch, exit code 0 can also mean that the repair has only started.',
+    'Exit code 1: the stores differ, a store or bucket could not be compared, or parts are missing. Without --watch, exit code 0 can also mean that the repair has only started.',
   ].join('\n'),
 }

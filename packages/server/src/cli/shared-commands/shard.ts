@@ -7,7 +7,7 @@ const id = {
 const ids = { type: 'string', array: true, describe: 'The IDs of the shards' } as const
 const size = {
   type: 'string',
-  describe: "The shard's capacity on each node, such as 100gb or 1.5tb",
+  describe: "The shard's capacity on each store, such as 100gb or 1.5tb",
 } as const
 
 const addCommand: SharedCommand = {
@@ -22,7 +22,7 @@ const addCommand: SharedCommand = {
     update: {
       type: 'boolean',
       default: false,
-      describe: 'Change the nodes of an existing shard, keeping its size and other settings',
+      describe: 'Change the stores of an existing shard, keeping its size and other settings',
     },
     ...editOptions,
   },
@@ -34,7 +34,7 @@ const addCommand: SharedCommand = {
 
 const listCommand: SharedCommand = {
   usage: 'list',
-  describe: 'List the shards with their nodes and usage',
+  describe: 'List the shards with their stores and usage',
   options: jsonOption,
   examples: [
     ['$0 shard list', 'Print a table'],
@@ -66,7 +66,7 @@ const disableCommand: SharedCommand = {
 
 const resizeCommand: SharedCommand = {
   usage: 'resize <id> <size>',
-  describe: "Change a shard's capacity on each node",
+  describe: "Change a shard's capacity on each store",
   positionals: { id, size },
   options: editOptions,
   examples: [

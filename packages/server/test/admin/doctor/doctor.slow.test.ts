@@ -73,7 +73,7 @@ test('every alarm is reported once, as are shards with one node', () => {
   const remedy = 'Mend it.'
   const findings = judgeCondition({
     alarms: [
-      { code: 'NODE_DOWN', severity: 'warning', node: '2', message: 'Node 2 does not answer.', remedy },
+      { code: 'NODE_DOWN', severity: 'warning', node: '2', message: 'Store 2 does not answer.', remedy },
       { code: 'OF_A_NEWER_RELEASE', severity: 'critical', message: 'Something is wrong.', remedy },
     ],
     servers: [],
@@ -90,7 +90,7 @@ test('every alarm is reported once, as are shards with one node', () => {
     ],
   })
   expect(findings.filter(({ state }) => state !== 'ok')).toEqual([
-    { check: 'stores', state: 'warn', says: 'Node 2 does not answer.', remedy },
+    { check: 'stores', state: 'warn', says: 'Store 2 does not answer.', remedy },
     {
       check: 'copies',
       state: 'warn',

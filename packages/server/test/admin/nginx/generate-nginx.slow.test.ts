@@ -34,10 +34,10 @@ describe('nginx -t passes without a warning', () => {
 
   test.each<[string, ReturnType<typeof snapshotOf>]>([
     ['no shards', snapshotOf({})],
-    ['a shard without nodes', snapshotOf({ 1: [] })],
-    ['only one node', snapshotOf({ 1: [node(9001)] })],
+    ['a shard without stores', snapshotOf({ 1: [] })],
+    ['only one store', snapshotOf({ 1: [node(9001)] })],
     ['three shards of two', snapshotOf({ 1: some, 2: some, 3: some })],
-    ['a node twice', snapshotOf({ 1: [node(9001), node(9001)] })],
+    ['a store twice', snapshotOf({ 1: [node(9001), node(9001)] })],
     ['IPv6 addresses', snapshotOf({ 1: [node(9001, '::1'), node(9002, 'fd00::5')] })],
     [
       'ids that nginx has a meaning for',

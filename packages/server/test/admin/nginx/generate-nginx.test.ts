@@ -31,7 +31,7 @@ describe('hostile values of the model', () => {
     const { text, warnings } = generateNginx({ shards }, nginxOptions())
     expect(text).toBe(generateNginx(snapshotOf({ 1: [node(9002)] }), nginxOptions()).text)
     expect(warnings).toHaveLength(1)
-    expect(warnings[0]).toContain('A node of shard 1 is left out')
+    expect(warnings[0]).toContain('A store of shard 1 is left out')
     expect(warnings[0]).not.toMatch(/[\u0000-\u001f]/)
   })
 
@@ -134,7 +134,7 @@ test('each tier waits longer than the one behind it may take for all its attempt
 
 test('warnings report a shard without nodes, and a cluster without shards', () => {
   expect(generateNginx(snapshotOf({ 1: some, 7: [] }), nginxOptions()).warnings).toEqual([
-    'Shard 7 has no nodes: requests for its photos return 503',
+    'Shard 7 has no stores: requests for its photos return 503',
   ])
   expect(generateNginx(snapshotOf({}), nginxOptions()).warnings).toEqual([
     'The cluster has no shards: every request for a photo returns 404',

@@ -188,7 +188,7 @@ test('warnings are logged once for as long as they apply', async () => {
   await kept.bringUpTo(lacking)
   await kept.bringUpTo({ ...lacking })
   expect(said.filter((text) => text.includes('Shard 2'))).toEqual([
-    'Warning: Shard 2 names server 9, which is unknown.\nWarning: Shard 2 has no nodes: requests for its photos return 503.',
+    'Warning: Shard 2 names server 9, which is unknown.\nWarning: Shard 2 has no stores: requests for its photos return 503.',
   ])
 })
 

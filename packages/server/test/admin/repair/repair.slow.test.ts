@@ -25,7 +25,7 @@ describe.each(['file', 'zookeeper'] as const)('with the model in a %s', (kind) =
     const compared = await run('repair', '--dry-run')
     expect(compared).toMatchObject({
       code: 1,
-      stdout: 'Shard 1: its nodes DIFFER\n  server 1 lacks 1 photo\n  server 2 lacks 3 photos\n',
+      stdout: 'Shard 1: its stores DIFFER\n  server 1 lacks 1 photo\n  server 2 lacks 3 photos\n',
     })
     expect(await two.read('a')).toBeUndefined()
 
@@ -39,7 +39,7 @@ describe.each(['file', 'zookeeper'] as const)('with the model in a %s', (kind) =
     expect((await two.read('a'))?.toString()).toBe('a')
     expect(await run('repair', '--dry-run')).toMatchObject({
       code: 0,
-      stdout: 'Shard 1: its nodes are equal\n',
+      stdout: 'Shard 1: its stores are equal\n',
     })
 
     await two.stop()
@@ -55,7 +55,7 @@ test('reports at once that no replicator runs, and leaves no request behind', as
     code: 1,
     stdout: '',
     stderr:
-      'No replicator is running, so the nodes cannot be compared or repaired.\n' +
+      'No replicator is running, so the stores cannot be compared or repaired.\n' +
       'Start one: backpack-replicator <ZooKeeper servers> <root>\n',
   })
   expect((await tree.children('/repair-requests')) ?? []).toEqual([])

@@ -75,7 +75,7 @@ const status: ClusterStatus = {
       shard: '1',
       node: '4',
       sinceMs: atMs - 720_000,
-      message: 'Node 4 does not answer',
+      message: 'Store 4 does not answer',
       remedy: 'Start the store.',
     },
     {
@@ -111,19 +111,19 @@ test('--verbose shows the verdict and the problems, and then shards, nodes, queu
     `Not healthy: 2 problems.
 
 Problems
-  WARNING: Node 4 does not answer (for 12 min)
+  WARNING: Store 4 does not answer (for 12 min)
     Start the store.
   WARNING: There is no /shard-size-3
     Correct the model.
 
 Not checked
-  Node 2 appears to be not ready, but has no alarm yet
-  Node 7 appears to be down, but has no alarm yet
+  Store 2 appears to be not ready, but has no alarm yet
+  Store 7 appears to be down, but has no alarm yet
 
 Cluster one:2181/backpack at 2026-01-02T03:04:05Z
 
 Shards
-  shard      use                              used     size  nodes
+  shard      use                              used     size  stores
   1      rw  [##########----------]   50 %   50 GB   100 GB  1 up, 4 DOWN
   2      r   [####################]  120 %  120 GB   100 GB  2 NOT READY, 5 up
   3      r                                     0 B  unknown  9 DOWN
@@ -228,7 +228,7 @@ test('reports that all copies exist only after a comparison', () => {
   const compared = status.shards.map((shard) => ({ ...shard, underReplicated: 0, repair: null }))
   const unverified = {
     severity: 'warning',
-    message: 'Node 4 was restored from a backup',
+    message: 'Store 4 was restored from a backup',
     remedy: 'Nothing',
   } as const
   expect(copiesOf({ shards: compared })).toBe('  every photo has all its copies')

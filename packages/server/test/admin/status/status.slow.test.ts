@@ -111,7 +111,7 @@ test('status --json has the same data in machine-readable form', async () => {
 test('status computes the problems itself if no coordinator reports them', async () => {
   await setUpShard()
   const { stdout } = await run('status')
-  expect(stdout).toMatch(/^ {2}WARNING: Node 3 \(.*\) is unreachable\n {4}Start the store/m)
+  expect(stdout).toMatch(/^ {2}WARNING: Store 3 \(.*\) is unreachable\n {4}Start the store/m)
   const { alarms, underReplicated } = JSON.parse((await run('status', '--json')).stdout) as ClusterStatus
   expect(alarms.map(({ code, node }) => [code, node])).toContainEqual(['NODE_DOWN', '3'])
   expect(underReplicated).toBeNull()

@@ -67,7 +67,7 @@ beforeAll(async () => {
         .sort()
         .join() === '0,0,1,1'
     )
-  }, 'the coordinator has the figures of all nodes, with the photo')
+  }, 'the coordinator has the figures of all stores, with the photo')
 })
 
 afterAll(async () => {
@@ -85,7 +85,7 @@ describe('of a shard', () => {
     expect(code).toBe(0)
     expect(stdout).toMatch(`Coordinator ${url}, an upload of 64 KB, soft limit 0.0 %, hard limit 0.0 %\n`)
     expect(stdout).toMatch(/Shard 1 gets \d+\.\d % of uploads\n/)
-    for (const term of ['% free', 'write latency', 'unreachable nodes', 'missing blobs', 'pain'])
+    for (const term of ['% free', 'write latency', 'unreachable stores', 'missing blobs', 'pain'])
       expect(stdout).toContain(term)
     expect(stdout).toMatch(/^ {2}12 +up +\d+\.\d{3} +\d+\.\d % +\S+ \S+ +\S+ \S+ +1$/m)
   })
@@ -113,7 +113,7 @@ describe('of a name', () => {
   test('it prints the nodes that have it in read order, and where a new upload would go', async () => {
     const { code, stdout } = await why(name)
     expect(code).toBe(0)
-    expect(stdout).toContain(`${name} is in these shards; nodes are read in this order\n`)
+    expect(stdout).toContain(`${name} is in these shards; stores are read in this order\n`)
     expect(stdout.match(/found +4 B/g)).toHaveLength(2)
     expect(stdout).toContain(`A new upload of 64 KB by ${url} would go to\n`)
     expect(stdout).toMatch(/^full +0\.0 % +\d+ bytes would be more/m)

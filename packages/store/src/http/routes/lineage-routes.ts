@@ -55,7 +55,7 @@ const meanings: Readonly<Record<Exclude<LineageVerdict, 'known'>, string>> = {
   [unverifiedVerdict]:
     'this store was restored from a copy. It serves its older photos once a replicator has repaired it',
   alone:
-    'this store was restored from a copy. It serves everything, because no other node of its shard is reachable',
+    'this store was restored from a copy. It serves everything, because no other store of its shard is reachable',
   misplaced:
     'this store has the disk of another shard, and serves nothing. Return the disks to their own stores, or keep these files and start it with another, empty directory',
 }

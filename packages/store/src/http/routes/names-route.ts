@@ -56,7 +56,7 @@ export async function namesBody(store: Store, given: object): Promise<string> {
   if (store.lineage.refusesUnverified) {
     throw new StoreError(
       'STORE_IN_DOUBT',
-      'This store was restored from a copy and may contain deleted blobs. Use another node until a replicator has repaired it',
+      'This store was restored from a copy and may contain deleted blobs. Use another store until a replicator has repaired it',
     )
   }
   await store.fences.olderWrites

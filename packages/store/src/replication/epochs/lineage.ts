@@ -165,7 +165,7 @@ export class Lineage {
     if (!wasMoved && offsetBytes >= (this.#ends.get(volumeId) ?? 0)) return
     throw new StoreError(
       'STORE_IN_DOUBT',
-      'This store was restored from a copy and may contain deleted blobs. Use another node until a replicator has repaired it. If there is no other node, start it with --standalone',
+      'This store was restored from a copy and may contain deleted blobs. Use another store until a replicator has repaired it. If there is no other store, start it with --standalone',
     )
   }
 

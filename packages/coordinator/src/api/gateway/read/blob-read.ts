@@ -128,10 +128,10 @@ export function errorResponseOfRead(
       return rangeInvalid(headers['content-range'])
     case 400:
     case 414:
-      return new ClusterError('NODE_REFUSED', `A node refused with ${status}`, { status })
+      return new ClusterError('NODE_REFUSED', `A store refused with ${status}`, { status })
     default:
       // For example, the node expects another secret. The client is not to blame.
-      return new ClusterError('NODES_AWAY', `A node refused with ${status}`)
+      return new ClusterError('NODES_AWAY', `A store refused with ${status}`)
   }
 }
 

@@ -184,7 +184,7 @@ async function requestHead(core: Core, read: BlobRead): Promise<BlobHead> {
       const { etag = '', 'content-length': length } = passedOn
       const sizeBytes = Number(length)
       if (status === 200 && (etag === '' || !Number.isSafeInteger(sizeBytes))) {
-        return { outcome: 'failed', status, cause: new Error('The node does not answer as a store does') }
+        return { outcome: 'failed', status, cause: new Error('The response is not that of a store') }
       }
       head = {
         status,
@@ -200,7 +200,7 @@ async function requestHead(core: Core, read: BlobRead): Promise<BlobHead> {
     }
   })
   if (result.outcome === 'missing' || result.outcome === 'refused') throw errorResponseOfRead(result)
-  if (head === undefined) throw new Error('A node that was requested left nothing')
+  if (head === undefined) throw new Error('A store that was requested left nothing')
   return head
 }
 

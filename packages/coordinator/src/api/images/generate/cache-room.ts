@@ -35,7 +35,7 @@ export function findShortage(
   const caches = shard.nodes
     .filter((node) => core.status.isUp(node))
     .map(({ id }) => {
-      const name = nameOfStore(core.snapshot(), 'node', id)
+      const name = nameOfStore(core.snapshot(), 'store', id)
       const figures = core.status.nodeFigures(id)?.variants
       if (figures !== undefined) return { ...figures, name }
       throw new ClusterError(

@@ -91,12 +91,12 @@ export class GenerationRun {
         error instanceof CacheFull
           ? `It would have evicted other variants. ${error.message}`
           : messageOf(error)
-      core.log.warn({ bucket, reason }, 'the generation of variants has stopped')
+      core.log.warn({ bucket, reason }, 'generating variants has stopped')
       return this.#save({ state: 'stopped', reason })
     }
     if (isFinished && error === undefined) {
       const { generated, failed } = this.#progress
-      core.log.info({ bucket, generated, failed }, 'the generation of variants has finished')
+      core.log.info({ bucket, generated, failed }, 'generating variants has finished')
       return this.#save({ state: 'finished' })
     }
     if (!core.status.isLeader) return

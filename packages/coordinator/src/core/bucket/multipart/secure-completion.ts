@@ -16,13 +16,13 @@ export async function secureCompletion(scope: BucketWriteScope, photo: ListedPho
     ({ shard, result }) => shard.id === shardId && versionIn(result) >= version,
   )
   if (holders[0] === undefined)
-    throw new ClusterError('NODES_AWAY', 'The nodes that have the photo are unreachable', { cause })
+    throw new ClusterError('NODES_AWAY', 'The stores that have the photo are unreachable', { cause })
   const from = holders.map(({ node }) => node.id)
   const tasks = holders[0].shard.nodes
     .filter(({ id }) => !from.includes(id))
     .map(({ id }): Task => ({ op: 'copy', shard: shardId, path: pathOfName(name), version, from, to: id }))
   if (tasks.length > 0 && !(await scope.context.queue.pushMissed(tasks))) {
-    const message = 'No queue server takes tasks and not every node has the photo'
+    const message = 'No queue server takes tasks and not every store has the photo'
     throw new ClusterError('QUEUE_AWAY', message, { copies: from.length })
   }
   await removeOlderCopies(scope, name, photo)

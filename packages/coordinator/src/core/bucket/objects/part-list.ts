@@ -137,5 +137,5 @@ function indexOfByte(parts: readonly PlacedPart[], byte: number): number {
 }
 
 function partMissing(): ClusterError {
-  return new ClusterError('NODES_AWAY', 'A part of the photo is missing on every node', { damaged: true })
+  return new ClusterError('NODES_AWAY', 'A part of the photo is missing on every store', { damaged: true })
 }

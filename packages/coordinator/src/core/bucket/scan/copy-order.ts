@@ -79,7 +79,7 @@ async function requireFilled(scope: BucketScope, shard: Shard, node: ServerNode)
   const { context } = scope
   const { hasLostData } = await queryDataLoss(context, node, await readEpochRecord(context.tree, node))
   if (hasLostData)
-    throw new ClusterError('NODES_AWAY', `Node ${node.id} is incomplete until it has been repaired`)
+    throw new ClusterError('NODES_AWAY', `Store ${node.id} is incomplete until it has been repaired`)
   await requireCaughtUp(scope, [node], [shard])
 }
 

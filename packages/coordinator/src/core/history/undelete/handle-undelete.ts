@@ -74,7 +74,7 @@ export async function restoreVersion(
     await deadline.check()
     const options = { version: chosen.version, newVersion, fence: deadline }
     const undeleteAt = (node: ServerNode) =>
-      tryNode(context, node, () => context.nodes.undelete(node, path, options), 'a restore failed on a node')
+      tryNode(context, node, () => context.nodes.undelete(node, path, options), 'a restore failed on a store')
     const results = await Promise.all(holders.map(undeleteAt))
     // The photo was written since. This undelete still came after that.
     if (results.some((result) => result?.outcome === 'older')) continue
@@ -94,7 +94,7 @@ export async function restoreVersion(
     const { etag } = stored
     return { shardId: shard.id, version: newVersion, etag, sizeBytes: chosen.sizeBytes, nodes }
   }
-  throw new ClusterError('NODES_AWAY', `The nodes of ${where} could not restore the photo: try again`)
+  throw new ClusterError('NODES_AWAY', `The stores of ${where} could not restore the photo: try again`)
 }
 
 /** Without `wanted`, it is the newest version that is older than the current one. */
@@ -131,7 +131,7 @@ function placeOf(context: DeleteContext, { shardId, name }: BlobAddress): PhotoP
 async function requireQueue({ queue }: DeleteContext): Promise<void> {
   const figures = await queue.figures()
   if (figures !== undefined && (figures.serversTaking ?? figures.serversUp) > 0) return
-  throw new ClusterError('QUEUE_AWAY', 'No queue server accepts tasks, and some nodes need a copy')
+  throw new ClusterError('QUEUE_AWAY', 'No queue server accepts tasks, and some stores need a copy')
 }
 
 async function queueCopies(
@@ -148,6 +148,6 @@ async function queueCopies(
     .filter((node) => !nodes.includes(node))
     .map(({ id }): Task => ({ op: 'copy', shard: shard.id, path, version, from, to: id }))
   if (tasks.length === 0 || (await context.queue.pushMissed(tasks))) return
-  const message = `The photo was restored on ${nodes.length} of ${shard.nodes.length} nodes. No queue server accepts tasks, so the next repair will copy it to the others`
+  const message = `The photo was restored on ${nodes.length} of ${shard.nodes.length} stores. No queue server accepts tasks, so the next repair will copy it to the others`
   throw new ClusterError('QUEUE_AWAY', message, { version, copies: nodes.length })
 }

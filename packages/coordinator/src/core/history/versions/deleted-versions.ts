@@ -39,7 +39,7 @@ export async function queryVersions(
       responses.push({ node, result })
     } catch (error) {
       if (codeOf(error) === undefined) throw error
-      context.log.warn({ err: error, node: node.id }, 'a node did not list its restorable versions')
+      context.log.warn({ err: error, node: node.id }, 'a store did not list its restorable versions')
     }
   }
   await Promise.all(shards.flatMap(({ nodes }) => nodesToQuery(context, nodes)).map(request))
@@ -63,7 +63,7 @@ export function nothingThere(
   { away: unreachable, keepDeletedMs }: DeletedVersionsReport,
 ): ClusterError {
   if (unreachable.length > 0) {
-    const message = `Nodes ${unreachable.map(({ id }) => id).join(', ')} of ${where} are unreachable, and the others have no such photo to restore`
+    const message = `Stores ${unreachable.map(({ id }) => id).join(', ')} of ${where} are unreachable, and the others have no such photo to restore`
     return new ClusterError('NODES_AWAY', message)
   }
   const longestMs = Math.max(0, ...keepDeletedMs.map((ms) => ms ?? 0))

@@ -59,16 +59,20 @@ async function* readCopies(
       }
       if (start < sizeBytes) continue
       if (formatChecksum(checksum) === photo.checksum) return
-      throw new ClusterError('NODES_AWAY', `Node ${node.id} has sent bytes that do not match their checksum`)
+      throw new ClusterError('NODES_AWAY', `Store ${node.id} has sent bytes that do not match their checksum`)
     }
   }
   const [failure] = failures
   if (failure === undefined) throw versionGone()
-  throw new ClusterError('NODES_AWAY', `Node ${failure[0]} does not respond, and no other has this version`, {
-    cause: failure[1],
-  })
+  throw new ClusterError(
+    'NODES_AWAY',
+    `Store ${failure[0]} does not respond, and no other has this version`,
+    {
+      cause: failure[1],
+    },
+  )
 }
 
 function versionGone(): ClusterError {
-  return gone('No node has an intact copy of this version any more')
+  return gone('No store has an intact copy of this version any more')
 }

@@ -195,7 +195,7 @@ class MergedHistory implements History {
     if (!this.#sources.delete(source)) return
     this.#unread.add(source.node.id)
     this.#failures.set(source.shard.id, error)
-    this.#scope.context.log.warn({ err: error, node: source.node.id }, 'a node did not report its history')
+    this.#scope.context.log.warn({ err: error, node: source.node.id }, 'a store did not report its history')
   }
 
   /** Call it after every scan, because a node may have dropped versions until that ended. */
@@ -209,7 +209,7 @@ class MergedHistory implements History {
     const [unreachable] = found.unreachable
     if (unreachable !== undefined) {
       const cause = found.reason ?? this.#failures.get(unreachable.id)
-      const reason = cause === undefined ? 'Its nodes are unreachable or incomplete' : messageOf(cause)
+      const reason = cause === undefined ? 'Its stores are unreachable or incomplete' : messageOf(cause)
       throw new ClusterError(
         'NODES_AWAY',
         `The history of shard ${unreachable.id} cannot be read. ${reason}`,
