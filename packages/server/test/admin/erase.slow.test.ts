@@ -1,15 +1,19 @@
 // `backpack erase` and its client function: nothing erased returns, and nothing else is lost.
-import { enableErasure } from '@backpack/cluster-model'
+import { enableErasure, processActor } from '@backpack/cluster-model'
+import type { Core } from '@backpack/coordinator/core'
+import { silentLog } from '@backpack/system'
 import { runHosted } from '@backpack/test-cluster/command-host'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { TestServer } from '@backpack/test-cluster/test-server'
 import { untilSettled } from '@backpack/test-cluster/until-settled'
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import pMap from 'p-map'
 import sharp from 'sharp'
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test } from 'vitest'
 import { erase } from '../../../coordinator/src/client.js'
 import { openServerTree } from '../../src/directory/server-tree.js'
+import { openServer } from '../../src/start/open-server.js'
 import { filesBelow, unmount } from '../backup/machine.js'
 import { keyVariables } from '../start/started.js'
 
@@ -95,6 +99,28 @@ test('no undelete or rewind brings an erased folder back, unless the owner undoe
   await server.write('users/10/cat.jpg', 'longer name')
   await server.run('erase', 'photos/users/10/cat', '--yes')
   expect(await textsOf(server, 'users/10/cat', 'users/10/cat.jpg')).toEqual([undefined, 'longer name'])
+})
+
+test('an object that is written again during its erasure, as by a rewind, does not stay', async () => {
+  const server = await openServer({
+    directory: temporaryDirectory(),
+    log: silentLog,
+    onFatal: (error) => expect.unreachable(error.message),
+    retention: {},
+  })
+  onTestFinished(server.close)
+  const bucket = (server.coordinator.core as Core).bucket('photos')
+  const names = Array.from({ length: 1_000 }, (_, at) => `users/1/${at}`)
+  await pMap(names, (name) => bucket.put(name, Buffer.from(secret)), { concurrency: 32 })
+  let written: Promise<unknown> | undefined
+  await bucket.erase({
+    target: 'users/1/',
+    actor: processActor('command'),
+    onWarning: (warning) => expect.unreachable(warning),
+    onName: () => void (written ??= bucket.put(names.toSorted().at(-1)!, Buffer.from(secret))),
+  })
+  await written
+  expect(await bucket.planErasure({ target: 'users/1/' })).toMatchObject({ objects: 0 })
 })
 
 test('the bytes leave every disk, also one that was absent, and other photos keep their trash', async () => {

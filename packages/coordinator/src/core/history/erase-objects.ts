@@ -22,6 +22,7 @@ import { recordErasure } from '../bucket/erase/erasure-records.js'
 
 const namesAtOnce = 32
 const uploadIdLength = 32
+const attemptsMax = 5
 
 export interface ErasureOptions {
   /** The key of one object, or a folder with its final slash. */
@@ -101,10 +102,7 @@ export async function eraseObjects(
       await enableErasure(context.tree, defaultErasureMs)
       await deliverRetention(context, signal)
     }
-    const version = await context.versions.next(highestVersion || undefined)
-    await withShards(scope, () => recordErasure(scope, storedNameOf(scope, target), version))
-    await deleteNames(scope, { ...options, version, guard })
-    return msOfVersion(version)
+    return msOfVersion(await eraseAbove(scope, highestVersion, { ...options, guard, attempts: attemptsMax }))
   }
   const erasedAtMs = await withAudit(context.tree, { actor, events, onWarning }, erase, () => plan)
   const { erasureMs = defaultErasureMs } = context.watch.snapshot.retention ?? {}
@@ -121,32 +119,50 @@ export async function eraseObjects(
   }
 }
 
-/** The history is read again, so that it has every write from before the record. Open uploads come first, because they could complete. */
-async function deleteNames(
+/**
+ * Returns the version of the record. The history is read again, so that it has every write from before the record. Open uploads come
+ * first, because they could complete.
+ */
+async function eraseAbove(
   scope: BucketWriteScope,
-  options: ErasureOptions & { readonly version: string; readonly guard: EventGuard },
-): Promise<void> {
-  const { version, guard, onName } = options
+  highestVersion: string,
+  options: ErasureOptions & { readonly guard: EventGuard; readonly attempts: number },
+): Promise<string> {
+  const { target, guard, attempts, onName, signal } = options
+  if (attempts === 0)
+    throw new ClusterError(
+      'COORDINATOR_BUSY',
+      `${JSON.stringify(target)} keeps changing, so it is not erased`,
+    )
+  const version = await scope.context.versions.next(highestVersion || undefined)
+  await withShards(scope, () => recordErasure(scope, storedNameOf(scope, target), version))
   const isEarlier = (each: { readonly version: string }) => each.version < version
+  const erasedUploads = new Set<string>()
   const eraseUpload = async ({ name, versions }: ObjectHistory) => {
     if (!versions.some(isEarlier)) return
-    await eraseName(scope, prefixOf(scope, 'upload') + name, {
-      version,
-      uploadIds: [name.slice(-uploadIdLength)],
-    })
+    const uploadId = name.slice(-uploadIdLength)
+    erasedUploads.add(uploadId)
+    await eraseName(scope, prefixOf(scope, 'upload') + name, { version, uploadIds: [uploadId] })
   }
   const eraseObject = async ({ name, versions }: ObjectHistory) => {
-    if (!versions.some(isEarlier)) return
+    if (!versions.some(isEarlier) && !erasedUploads.has(versions[0].pointer?.uploadId ?? '')) return
     const uploadIds = versions.filter(isEarlier).flatMap(({ pointer }) => pointer?.uploadId ?? [])
-    await guard.run(name, async () => {
+    const isDone = await guard.run(name, async () => {
       const existed = await eraseName(scope, prefixOf(scope, 'photo') + name, { version, uploadIds })
       if (existed === true) countDeletion(scope)
       if (existed !== undefined) await reportRemoval(scope, { name, version })
+      return existed !== undefined
     })
+    // A rewind or a completion may just have given the erased content a later version.
+    if (!isDone) {
+      const again = { target: name, guard, signal, attempts: attempts - 1 }
+      await eraseAbove(scope, (await planErasure(scope, again)).highestVersion, again)
+    }
     onName?.()
   }
   await pMap(historyOf(scope, 'upload', options), eraseUpload, { concurrency: namesAtOnce })
   await pMap(historyOf(scope, 'photo', options), eraseObject, { concurrency: namesAtOnce })
+  return version
 }
 
 /** All that the stores know of the target, which may have been erased before. */
