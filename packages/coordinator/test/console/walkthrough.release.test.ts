@@ -127,7 +127,7 @@ test.each([
     await page.getByRole('link', { name: 'Buckets' }).click()
     await page.getByRole('link', { name: /^trips/ }).click()
     await tile(page, markup).locator('img.loaded').waitFor()
-    expect((await page.getByRole('button').allTextContents()).filter(Boolean)).toEqual(['Sign out'])
+    expect((await page.getByRole('button').allTextContents()).filter(Boolean)).toEqual(['Sign out', 'Sizes'])
     expect(await page.getByRole('link', { name: 'Trash' }).count()).toBe(0)
     expect(await page.getByRole('navigation').textContent()).toBe('Buckets')
 
