@@ -101,6 +101,35 @@ test('no undelete or rewind brings an erased folder back, unless the owner undoe
   expect(await textsOf(server, 'users/10/cat', 'users/10/cat.jpg')).toEqual([undefined, 'longer name'])
 })
 
+test('an erasure that is dated in the future does not cover later uploads', async () => {
+  const preload = join(import.meta.dirname, '../../../../test-cluster/src/helpers/shifted-clock.cjs')
+  const ahead = await new TestServer({
+    preload,
+    env: { TEST_CLOCK_AHEAD_MS: String(90 * 86_400_000) },
+  }).start()
+  await ahead.write('users/1/future', secret)
+  await ahead.stop()
+  const server = new TestServer({ directory: ahead.directory })
+  const receipt = await server.run('erase', 'photos/users/1/', '--yes', '--json')
+  expect((JSON.parse(receipt) as { goneFromDisksByMs: number }).goneFromDisksByMs).toBeLessThan(
+    Date.now() + 86_400_001,
+  )
+
+  await server.start()
+  await server.write('users/1/plain', 'later')
+  await server.request('users/1/conditional', {
+    method: 'PUT',
+    body: 'later',
+    headers: { 'if-none-match': '*' },
+  })
+  await putInParts(server, 'users/1/parts', 'later')
+  await server.write('users/1/plain', undefined)
+  await server.run('undelete', 'photos/users/1/plain')
+  const restored = await (await server.restore()).start()
+  const names = ['future', 'plain', 'conditional', 'parts'].map((name) => `users/1/${name}`)
+  expect(await textsOf(restored, ...names)).toEqual([undefined, 'later', 'later', 'later'])
+})
+
 test('an object that is written again during its erasure, as by a rewind, does not stay', async () => {
   const server = await openServer({
     directory: temporaryDirectory(),
@@ -182,6 +211,12 @@ test('a target keeps its generations, and applies the erasure to a restore of ea
   await rewind(server, 'photos')
   expect(await server.names()).toEqual(namesOf('users/10').toSpliced(2, 1))
   expect(await backUp()).toMatchObject({ generations: 2 })
+
+  // This server has no record of its own.
+  const other = await new TestServer().start()
+  for (const folder of ['photos/users/1/deep/', 'photos/users/1/cat', 'photos/users/'])
+    await rewind(other, folder)
+  expect(await other.names()).toEqual(namesOf('users/10').toSpliced(2, 1))
 
   const restored = new TestServer()
   expect(

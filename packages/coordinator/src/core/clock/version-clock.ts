@@ -45,6 +45,8 @@ export class VersionClock {
   #last = 0n
   /** The time of the highest version that a store has reported. */
   #storedMs = 0
+  /** The same, even if it is absurd. */
+  #highestMs = 0
   /** When the cluster's time catches up with this clock, in ms since 1970. */
   #aheadUntilMs = 0
   #isUnshared = false
@@ -81,10 +83,17 @@ export class VersionClock {
     const nowMs = this.#nowMs()
     const plausible = highestMs.filter((ms) => ms - nowMs <= this.#context.limits.versionAheadMsMax)
     this.#storedMs = Math.max(0, ...plausible)
+    this.#highestMs = Math.max(this.#highestMs, ...highestMs)
     for (const ms of [this.#storedMs, this.#lastMs]) this.#advance(ms, this.#nowMs())
     // The tree was unreachable.
     const isDue = this.#sharedText === undefined || this.#isUnshared
     if (isDue && this.#context.tree.state === 'connected') void this.#sync()
+  }
+
+  /** Whether a store has a version that a new one would not exceed, because its lead is too large to follow. */
+  async trailsStores(): Promise<boolean> {
+    await this.#context.clock.settle()
+    return this.#highestMs > this.timeMs + slackMs
   }
 
   /** The time that a version would get now, unless its name has a later one. */

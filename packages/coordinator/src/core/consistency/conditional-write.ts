@@ -37,6 +37,8 @@ export interface ConditionalOptions {
   readonly name: string
   /** Throws if the condition does not hold. It is called again if the name changes before the write. */
   readonly condition: (lookup: NameLookup) => void
+  /** The write also exceeds this version, which the name itself need not have. */
+  readonly newerThan?: string | undefined
   /** Replaces the clock. It gets the version that the check saw, and those of all known intents. */
   readonly chooseVersion?: (seen: string, intended: readonly string[]) => string
 }
@@ -171,7 +173,9 @@ export class ConditionalWrite {
     const known = [this.#seen, ...[...this.#earlier, ...this.#own].map(({ version }) => version)]
     const version =
       this.#options.chooseVersion?.(this.#seen, known.slice(1)) ??
-      asConditional(await this.#scope.context.versions.next(known.sort().at(-1)))
+      asConditional(
+        await this.#scope.context.versions.next([...known, this.#options.newerThan ?? ''].sort().at(-1)),
+      )
     // The only node of a bucket sees every write, and decides between them. But it would take two with the same chosen version for one.
     const isDecidedByNode =
       this.#options.chooseVersion === undefined &&

@@ -1,7 +1,7 @@
 // Erases an object or a folder: choose a version above all that it has → record that in every shard → delete every name as of that
 // version. The stores overwrite the bytes later. See docs/design/erasure.md.
 import { type Actor, enableErasure, readBackupRecords, withAudit } from '@backpack/cluster-model'
-import { ClusterError, defaultErasureMs, msOfVersion } from '@backpack/protocol'
+import { ClusterError, defaultErasureMs, effectiveRetention, msOfVersion } from '@backpack/protocol'
 import pMap from 'p-map'
 import { requireMerged } from '../consistency/completeness.js'
 import { withShards } from '../consistency/current-bucket.js'
@@ -17,8 +17,8 @@ import {
 import { EventGuard } from '../bucket/objects/event-guard.js'
 import { listNames } from '../bucket/objects/list-names.js'
 import { reportRemoval } from '../bucket/objects/report-change.js'
-import { eraseName } from '../bucket/erase/erase-name.js'
-import { recordErasure } from '../bucket/erase/erasure-records.js'
+import { eraseName } from '../bucket/objects/erase-name.js'
+import { recordErasure } from '../bucket/objects/erasure-records.js'
 
 const namesAtOnce = 32
 const uploadIdLength = 32
@@ -29,6 +29,8 @@ export interface ErasureOptions {
   readonly target: string
   /** More names are refused before anything is changed. */
   readonly namesMax?: number | undefined
+  /** For a plan: it leaves out the versions that are erased already. */
+  readonly skipsErased?: boolean | undefined
   readonly signal?: AbortSignal | undefined
   /** Called for each name that is done. */
   readonly onName?: (() => void) | undefined
@@ -45,8 +47,8 @@ export interface ErasurePlan {
 
 export interface ErasureReceipt extends ErasurePlan {
   readonly erasedAtMs: number
-  /** Until then, a rewind of the owner can undo it from the disks. */
-  readonly undoUntilMs: number
+  /** Until then, a rewind of the owner can undo it from the disks. Null without a trash. */
+  readonly undoUntilMs: number | null
   readonly goneFromDisksByMs: number
   /** When the last generation with these bytes ends, if every target runs daily. Null without a backup. */
   readonly goneFromBackupsByMs: number | null
@@ -104,16 +106,21 @@ export async function eraseObjects(
     }
     return msOfVersion(await eraseAbove(scope, highestVersion, { ...options, guard, attempts: attemptsMax }))
   }
-  const erasedAtMs = await withAudit(context.tree, { actor, events, onWarning }, erase, () => plan)
-  const { erasureMs = defaultErasureMs } = context.watch.snapshot.retention ?? {}
-  const goneFromDisksByMs = erasedAtMs + erasureMs
+  const versionMs = await withAudit(context.tree, { actor, events, onWarning }, erase, () => plan)
+  const erasedAtMs = (await context.versions.times()).clockMsOf(versionMs)
+  // The stores do not wait for a version from the future.
+  const sinceMs = Math.min(erasedAtMs, Date.now())
+  const { retention } = context.watch.snapshot
+  const { erasureMs = defaultErasureMs } = retention ?? {}
+  const { keepDeletedMs } = effectiveRetention(retention)
+  const goneFromDisksByMs = sinceMs + erasureMs
   // A target that keeps only the latest state drops the bytes with its next run.
   const keptMs = backups.map(({ keepsMs = 0 }) => keepsMs + defaultErasureMs)
   const goneFromBackupsByMs = backups.length === 0 ? null : goneFromDisksByMs + Math.max(...keptMs)
   return {
     ...plan,
     erasedAtMs,
-    undoUntilMs: erasedAtMs + erasureMs / 2,
+    undoUntilMs: keepDeletedMs === undefined ? null : sinceMs + Math.min(erasureMs / 2, keepDeletedMs),
     goneFromDisksByMs,
     goneFromBackupsByMs,
   }
@@ -169,14 +176,14 @@ async function eraseAbove(
 async function* historyOf(
   scope: BucketWriteScope,
   kind: 'photo' | 'upload',
-  { target, signal }: ErasureOptions,
+  { target, skipsErased, signal }: ErasureOptions,
 ): AsyncGenerator<ObjectHistory, void, undefined> {
   const isFolder = target.endsWith('/')
   const query = {
     kind,
     prefix: target,
     sinceMs: 0,
-    includesErased: true,
+    includesErased: skipsErased !== true,
     signal,
     firstLimit: isFolder ? undefined : namesAtOnce,
   }

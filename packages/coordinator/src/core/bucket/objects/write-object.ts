@@ -5,6 +5,7 @@ import { findName, type NameLookup } from '../../consistency/find-name.js'
 import { UnconditionalWrite } from '../../consistency/unconditional-write.js'
 import { writeConflict } from '../../consistency/write-conflict.js'
 import { type AclSettings, aclToStore, isPublicObject, withStoredAcl } from '../../object-attributes.js'
+import { erasureToExceed } from './erasure-records.js'
 import { type Admission, checkAnnounced, requireAdmitted } from './admit-image.js'
 import { type BucketWriteScope, countDeletion, storedNameOf } from './bucket-scope.js'
 import type { InternalOptions, ListedPhoto, WriteConditions } from './bucket.js'
@@ -111,10 +112,12 @@ async function writeUnconditionally(
   // Even with a clock that was set back, the write must outrank a fetch that is in flight.
   const { origin } = bucketOf(scope)
   const review = new UnconditionalWrite(scope, blob.name, before)
+  const replaced = before.newest?.version ?? (origin && fetchedVersionOf(origin))
+  const erased = await erasureToExceed(scope, blob.name)
   const receipt = await uploadToBucket(scope, blob, {
     kind: 'unconditional',
     preferredShardId: object.preferredShardId ?? before.newest?.shard.id,
-    newerThan: before.newest?.version ?? (origin && fetchedVersionOf(origin)),
+    newerThan: (erased ?? '') > (replaced ?? '') ? erased : replaced,
     review,
   })
   releaseReplacedParts(scope, object.name, before)
@@ -128,7 +131,8 @@ export async function writeConditionally(
   { object, blob, before, isRestored }: GuardedWrite,
   condition: ConditionalOptions['condition'],
 ): Promise<BucketReceipt> {
-  const guard = new ConditionalWrite(scope, { name: blob.name, condition })
+  const newerThan = await erasureToExceed(scope, blob.name)
+  const guard = new ConditionalWrite(scope, { name: blob.name, condition, newerThan })
   // If the condition fails already, the client need not send its body.
   if (before !== undefined) guard.evaluate(before)
   try {

@@ -5,7 +5,7 @@ import { findName, isLive } from '../../consistency/find-name.js'
 import { requireEveryShard } from '../../consistency/query-shards.js'
 import { WriteDeadline } from '../../consistency/write-deadline.js'
 import { secureCopies, writeReplicas } from '../../upload/write-replicas.js'
-import type { BucketWriteScope } from '../objects/bucket-scope.js'
+import type { BucketWriteScope } from './bucket-scope.js'
 
 /** Takes the stored name of an object or a folder. Throws like an upload. */
 export async function recordErasure(scope: BucketWriteScope, target: string, version: string): Promise<void> {
@@ -38,4 +38,11 @@ export async function findErasure(scope: BucketWriteScope, name: string): Promis
     return [record, isLive(lookup.newest) ? lookup.newest.version : ''] as const
   })
   return erasedBeforeIn(new Map(await Promise.all(lookups)), name)
+}
+
+/** A new object must exceed a record that a wrong clock has dated in the future, or it would count as erased. Throws like findErasure(). */
+export async function erasureToExceed(scope: BucketWriteScope, name: string): Promise<string | undefined> {
+  const { watch, versions } = scope.context
+  if (watch.snapshot.retention?.erasureMs === undefined || !(await versions.trailsStores())) return undefined
+  return (await findErasure(scope, name)) || undefined
 }

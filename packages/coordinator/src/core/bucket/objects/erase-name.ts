@@ -1,9 +1,9 @@
 // Deletes one name as of an erasure, together with the parts of its multipart uploads.
 import { codeOf } from '@backpack/protocol'
 import { isLive, type NameLookup } from '../../consistency/find-name.js'
-import { type BucketWriteScope, folderOfUpload } from '../objects/bucket-scope.js'
-import { deleteAsOf } from '../objects/delete-object.js'
-import { walkNames } from '../objects/list-names.js'
+import { type BucketWriteScope, folderOfUpload } from './bucket-scope.js'
+import { deleteAsOf } from './delete-object.js'
+import { walkNames } from './list-names.js'
 import { recordErasure } from './erasure-records.js'
 
 /**
