@@ -101,6 +101,16 @@ test('no undelete or rewind brings an erased folder back, unless the owner undoe
   expect(await textsOf(server, 'users/10/cat', 'users/10/cat.jpg')).toEqual([undefined, 'longer name'])
 })
 
+test('undoing the erasure of an object leaves alone the names that begin like it', async () => {
+  const server = await new TestServer().start()
+  for (const name of ['users/1', 'users/10/cat', 'users/11']) await server.write(name, 'old')
+  const receipt = await server.run('erase', 'photos/users/1', '--yes')
+  await server.run('erase', 'photos/users/10/', '--yes')
+  await server.write('users/11', 'new')
+  await server.run(.../backpack (rewind .*)/.exec(receipt)![1]!.split(' '), '--yes')
+  expect(await textsOf(server, 'users/1', 'users/10/cat', 'users/11')).toEqual(['old', undefined, 'new'])
+})
+
 test('an erasure that is dated in the future does not cover later uploads', async () => {
   const preload = join(import.meta.dirname, '../../../../test-cluster/src/helpers/shifted-clock.cjs')
   const ahead = await new TestServer({

@@ -155,7 +155,10 @@ async function readChanges(scope: BucketWriteScope, rewind: Rewind): Promise<Cha
       return changes.unchanged
     },
     async *[Symbol.asyncIterator]() {
+      // Like the erasure of `users/1`, its undoing must leave `users/10/` alone.
+      const isOneObject = rewind.includeErased === true && rewind.prefix?.endsWith('/') !== true
       for await (const found of changes) {
+        if (isOneObject && found.name !== rewind.prefix) continue
         const wanted = rewind.restoreNewer === true ? withNewer(found) : found
         const bucket = bucketOf(scope)
         yield bucket.objectAcls === undefined
