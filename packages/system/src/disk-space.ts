@@ -134,6 +134,8 @@ export class SpaceGuard {
 
   /** Throws the error from `full()` if this many bytes would use the reserve, or more of it than an urgent write may. */
   check(bytes: number, isUrgent = false): void {
+    // An urgent write without data is as small as a deletion, which a full disk takes too.
+    if (isUrgent && bytes === 0) return
     if (bytes <= this.#availableBytes + (isUrgent ? this.#urgentBytes : 0)) return
     throw this.#disk.full({ availableBytes: Math.floor(this.#availableBytes), neededBytes: bytes })
   }

@@ -140,6 +140,16 @@ test('an erasure that is dated in the future does not cover later uploads', asyn
   expect(await textsOf(restored, ...names)).toEqual([undefined, 'later', 'later', 'later'])
 })
 
+test('a full disk takes an erasure, as it takes a deletion', async () => {
+  const server = await new TestServer().start()
+  await twoUsers(server)
+  await server.stop()
+  await server.start('--reserve-bytes=1000tb')
+  expect((await server.request('cat', { method: 'PUT', body: 'meow' })).status).toBe(507)
+  await server.run('erase', 'photos/users/1/', '--yes')
+  expect(await server.names()).toEqual(namesOf('users/10').toSpliced(2, 1))
+})
+
 test('an object that is written again during its erasure, as by a rewind, does not stay', async () => {
   const server = await openServer({
     directory: temporaryDirectory(),

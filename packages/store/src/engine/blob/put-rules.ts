@@ -3,6 +3,7 @@ import {
   type BlobHeaders,
   expirySecondsMax,
   formatChecksum,
+  isErasureRecord,
   isEtagListed,
   isModifiedSince,
   mayBeWithdrawal,
@@ -89,7 +90,7 @@ export function encodePut(name: string, options: PutOptions): EncodedPut {
     contentType: encodeContentType(contentType),
     metadata: encodeMetadata(headers),
     expirySeconds: expirySecondsOf(expiresAtMs),
-    isUrgent: mayBeWithdrawal(headers) && namespaceInName(name) !== undefined,
+    isUrgent: isErasureRecord(name) || (mayBeWithdrawal(headers) && namespaceInName(name) !== undefined),
   }
 }
 
