@@ -111,7 +111,9 @@ export interface Core {
   /** Like bucket(), but an object without the ACL `public-read` counts as missing. */
   readonly publicObjects: (bucket: string) => Pick<CoreBucket, 'open' | 'head' | 'layout'>
   /** The history of a bucket that is no longer in the model. Sends no request. */
-  readonly removedBucket: (removed: RemovedBucket) => Pick<CoreBucket, 'listTrash' | 'planRewind'>
+  readonly removedBucket: (
+    removed: RemovedBucket,
+  ) => Pick<CoreBucket, 'listTrash' | 'planRewind' | 'planErasure' | 'erase'>
   /** The last counts, by bucket name. A bucket that was not counted yet has no entry. Calls keep the counts fresh. Never rejects. */
   readonly usage: () => Promise<ReadonlyMap<string, BucketUsage>>
   /** Sends the retention setting to all stores now, and returns those that lack it. Throws the errors of the tree. */

@@ -150,6 +150,20 @@ test('a full disk takes an erasure, as it takes a deletion', async () => {
   expect(await server.names()).toEqual(namesOf('users/10').toSpliced(2, 1))
 })
 
+test('an erasure names the removed bucket that still has the objects, and can erase there', async () => {
+  const server = await new TestServer().start()
+  const time = await twoUsers(server)
+  for (const name of await server.names()) await server.write(name, undefined)
+  for (const method of ['DELETE', 'PUT'])
+    expect((await fetch(`${server.url}/photos`, { method })).ok).toBe(true)
+  const { code, stderr } = await server.attempt('erase', 'photos/users/1/', '--yes')
+  expect(code).toBe(1)
+  await server.run('erase', /backpack erase (\S+)/.exec(stderr)![1]!, '--yes')
+  await server.run('erase', 'photos/users/1/', '--yes')
+  await server.run('rewind', 'photos', '--to', time, '--yes')
+  expect((await server.run('list', 'photos-recovered')).trim().split('\n')).toEqual(namesOf('users/10'))
+})
+
 test('an object that is written again during its erasure, as by a rewind, does not stay', async () => {
   const server = await openServer({
     directory: temporaryDirectory(),

@@ -1,6 +1,7 @@
 // `backpack erase`.
 import { processActor } from '@backpack/cluster-model'
 import {
+  CliError,
   parseArguments,
   printJson,
   printLine,
@@ -15,7 +16,7 @@ import { countOf, formatBytes, formatLocalTime } from '@backpack/system'
 import * as z from 'zod'
 import { coreShape } from '../cluster-options.js'
 import { commandText, folderText } from '../command-text.js'
-import { folderArgument } from '../history/find-bucket.js'
+import { findBucket, folderArgument } from '../history/find-bucket.js'
 import { withServer } from '../with-server.js'
 
 const schema = z.object({ target: folderArgument, yes: z.boolean(), json: z.boolean(), ...coreShape })
@@ -30,14 +31,26 @@ export async function runErase(given: unknown, signal: AbortSignal): Promise<voi
 }
 
 async function planOrErase(core: Core, args: z.output<typeof schema>, signal: AbortSignal): Promise<void> {
-  const { bucket: name, prefix: target } = args.target
-  const bucket = core.bucket(name)
-  const text = folderText(name, target)
+  const { bucket: given, prefix: target } = args.target
+  const { name, removed, namesakes } = await findBucket(core.tree, args.target)
+  const bucket = removed === undefined ? core.bucket(name) : core.removedBucket(removed)
+  const text = folderText(given, target)
+  // A removed bucket may have been somebody else's, so the owner must name it.
+  const others: string[] = []
+  for (const other of namesakes) {
+    const { objects, versions } = await core
+      .removedBucket(other)
+      .planErasure({ target, skipsErased: true, signal })
+    if (objects + versions > 0) others.push(commandText(args, ['erase', folderText(other.namespace, target)]))
+  }
+  const left = `A removed bucket ${name} has such objects in its trash too, and a rewind can bring them back.`
+  const advice = `To erase them, run:\n  ${others.join('\n  ')}`
   const command = commandText(args, ['erase', text, '--yes'])
   const describe = ({ objects, versions, sizeBytes }: Record<'objects' | 'versions' | 'sizeBytes', number>) =>
     `${showName(text)}: ${countOf(objects, 'object')} and ${countOf(versions, 'earlier version')}, ${formatBytes(sizeBytes)}.`
   if (!args.yes) {
     const plan = await bucket.planErasure({ target, signal })
+    if (others.length > 0) printNote(`Warning: ${left} ${advice}`)
     if (args.json) return printJson({ dryRun: true, bucket: name, target, ...plan })
     for (const line of [
       `Plan to erase ${describe(plan)}`,
@@ -58,7 +71,6 @@ async function planOrErase(core: Core, args: z.output<typeof schema>, signal: Ab
       throw error
     })
   progress.stop()
-  if (args.json) return printJson({ dryRun: false, bucket: name, target, ...receipt })
   const { erasedAtMs, undoUntilMs, goneFromDisksByMs, goneFromBackupsByMs } = receipt
   const undo = ['rewind', text, '--to', new Date(erasedAtMs - 1).toISOString(), '--include-erased']
   const lines = [
@@ -66,10 +78,14 @@ async function planOrErase(core: Core, args: z.output<typeof schema>, signal: Ab
     `The bytes leave the disks by ${formatLocalTime(goneFromDisksByMs)}.`,
     goneFromBackupsByMs !== null &&
       `No restore brings them back after the next backup. The last generation with these bytes ends by ${formatLocalTime(goneFromBackupsByMs)}, if the backups run daily.`,
-    bucket.model().origin !== undefined &&
+    removed === undefined &&
+      core.bucket(name).model().origin !== undefined &&
       'The origin of the bucket keeps its files, so delete them there too.',
-    `To undo a mistake until ${formatLocalTime(undoUntilMs)}, plan this rewind:`,
-    `  ${commandText(args, undo)}`,
+    undoUntilMs !== null &&
+      removed === undefined &&
+      `To undo a mistake until ${formatLocalTime(undoUntilMs)}, plan this rewind:\n  ${commandText(args, undo)}`,
   ]
-  for (const line of lines) if (line !== false) printLine(line)
+  if (args.json) printJson({ dryRun: false, bucket: name, target, ...receipt })
+  else for (const line of lines) if (line !== false) printLine(line)
+  if (others.length > 0) throw new CliError(left, { advice })
 }
