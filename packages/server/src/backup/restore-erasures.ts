@@ -10,23 +10,40 @@ import { restoredNeedles } from './restore-losses.js'
 import type { BackupFiles } from './volumes/backup-files.js'
 import { type IndexFile, SegmentFiles } from './volumes/segment-files.js'
 
-/** The version of each record, by its name. It also searches the earlier generations, because the server may have been restored since. */
+/**
+ * The version of each record, by its name. It also searches the earlier generations, because the server may have been restored since.
+ * `mayLackSome`: a generation after the restored one is damaged, and may have had further records.
+ */
 export async function readErasures(
   files: BackupFiles,
-  generations: readonly Generation[],
+  {
+    generations,
+    restored,
+  }: { readonly generations: readonly Generation[]; readonly restored: BackupContents },
   signal: AbortSignal,
-): Promise<Map<string, string>> {
+): Promise<{ records: Map<string, string>; mayLackSome: boolean }> {
   const states = generations.flatMap(({ contents }) =>
     contents !== undefined && hasErased(contents) ? contents : [],
   )
-  const index = new NameIndex(new SegmentFiles(writingToMemory(files), { signal }), { listsDamaged: true })
+  const later = generations.slice(
+    0,
+    generations.findIndex(({ contents }) => contents === restored),
+  )
+  let mayLackSome = states.length > 0 && later.some(({ contents }) => contents === undefined)
+  let isLater = false
+  const onDamage = () => void (mayLackSome ||= isLater)
+  const segments = new SegmentFiles(writingToMemory(files), { signal })
+  const index = new NameIndex(segments, { listsDamaged: true, onScan: onDamage, onLostVolume: onDamage })
   return index.repairing(async () => {
     const catalogue: IndexFile[] = []
-    for (const state of states) catalogue.push(...indexesOf(await index.complete(state, [])))
+    for (const state of states) {
+      isLater = later.some(({ contents }) => contents === state)
+      catalogue.push(...indexesOf(await index.complete(state, [])))
+    }
     const records = new Map<string, string>()
     for await (const { name, needles } of index.names(catalogue, '-/e/'))
       records.set(name, needles[0]?.version ?? '')
-    return records
+    return { records, mayLackSome }
   })
 }
 

@@ -129,7 +129,11 @@ async function restore(
   const marker = await readManifest(directoryFiles(directory))
   const { contents, choice, note } = planRestore(generations, { at: options.atText, atMs, marker })
   const { createdAt, isSingleStore } = contents
-  const erasures = await readErasures(target.files, generations, signal)
+  const { records: erasures, mayLackSome } = await readErasures(
+    target.files,
+    { generations, restored: contents },
+    signal,
+  )
   const disks = options.disk.map((disk) => resolve(disk))
   if (isSingleStore && disks.length > 0) throw usageError('disk: the backup is that of a single store')
   checkDisks(disks, [directory])
@@ -142,8 +146,7 @@ async function restore(
   const earlier = generations.slice(generations.findIndex((each) => each.contents === contents) + 1)
   const problems = [
     ...ofManifests,
-    ...(erasures.size > 0 &&
-    generations.slice(0, -earlier.length - 1).some((each) => each.contents === undefined)
+    ...(mayLackSome
       ? [
           'A later generation is damaged, so the restore may bring back objects that were erased. Repeat the latest erasures',
         ]

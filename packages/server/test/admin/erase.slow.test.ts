@@ -6,7 +6,7 @@ import { runHosted } from '@backpack/test-cluster/command-host'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { TestServer } from '@backpack/test-cluster/test-server'
 import { untilSettled } from '@backpack/test-cluster/until-settled'
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import pMap from 'p-map'
 import sharp from 'sharp'
@@ -264,6 +264,22 @@ test('a target keeps its generations, and applies the erasure to a restore of ea
 
   await rewind(restored, 'photos/users/1/', '--include-erased')
   expect(await textsOf(restored, 'users/1/cat', 'users/1/deep/parts')).toEqual(textsThen(secret).slice(0, 2))
+})
+
+test('a restore reports that it may lack the erasures of a damaged later generation', async () => {
+  const server = await new TestServer().start()
+  const target = temporaryDirectory()
+  await twoUsers(server)
+  const { createdAt } = JSON.parse(await server.run('backup', server.directory, target, '--json')) as {
+    createdAt: string
+  }
+  const before = filesBelow(join(target, 'segments'))
+  await server.run('erase', 'photos/users/1/', '--yes')
+  await server.run('backup', server.directory, target)
+  for (const path of filesBelow(join(target, 'segments'))) if (!before.includes(path)) rmSync(path)
+  expect(
+    await server.command('restore', target, new TestServer().directory, '--at', createdAt),
+  ).toMatchObject(saying(3, 'Repeat the latest erasures'))
 })
 
 test('an origin does not bring back what is erased, even if that was never fetched', async () => {

@@ -4,6 +4,7 @@ import {
   attributeHeaders,
   compareCodePoints,
   erasedBeforeIn,
+  erasureRecordsFor,
   formatVersion,
   msOfVersion,
   type NamespaceKind,
@@ -23,7 +24,7 @@ import { type BucketWriteScope, prefixOf, storedNameOf } from '../../bucket/obje
 import { walkNames } from '../../bucket/objects/list-names.js'
 import { type BlobFacts, photoOf, pointerIn } from '../../bucket/objects/photo-of.js'
 import type { LeftOut, RewindOptions } from '../../bucket/objects/rewind-types.js'
-import { findErasure } from '../../bucket/erase/erasure-records.js'
+import { findErasure } from '../../bucket/objects/erasure-records.js'
 import { hasSameContent } from './decide-object.js'
 import { laterStatesFinder, withAttributes } from './keep-private.js'
 import { type DamageCheck, damageCheck } from '../../bucket/find-damage.js'
@@ -111,9 +112,7 @@ export function savedSource(
           isAbsenceLoss && change.current.version === noVersion && versions[0]?.kind === 'blob'
         return { ...change, savedVersions, lastPhoto: hasLatest ? savedVersions[0]?.photo : undefined }
       }
-      const records = new Map<string, string>()
-      for await (const { name, versions } of from.names('erasure', ''))
-        records.set(prefixOf(scope, 'erasure') + name, versions[0]?.blob.version ?? '')
+      const records = await savedErasures(scope, from, prefix)
       const compare = async (found: Pair) => {
         signal?.throwIfAborted()
         const pair =
@@ -151,6 +150,23 @@ export function savedSource(
         }
       }),
   }
+}
+
+/** The records of the folders above the prefix, and all below it. The backup may have millions of others. */
+async function savedErasures(
+  scope: BucketWriteScope,
+  from: SavedBucket,
+  prefix = '',
+): Promise<Map<string, string>> {
+  const start = prefixOf(scope, 'erasure')
+  const above = erasureRecordsFor(prefixOf(scope, 'photo') + prefix).slice(0, -1)
+  const records = new Map<string, string>()
+  for (const wanted of [...above, `${start}b/${prefix}`])
+    for await (const { name, versions } of from.names('erasure', wanted.slice(start.length))) {
+      records.set(start + name, versions[0]?.blob.version ?? '')
+      if (above.includes(wanted)) break
+    }
+  return records
 }
 
 /** The records of the backup count as well as those of the bucket, because either may have lost the other's. */
