@@ -6,7 +6,7 @@ import { runHosted } from '@backpack/test-cluster/command-host'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { TestServer } from '@backpack/test-cluster/test-server'
 import { untilSettled } from '@backpack/test-cluster/until-settled'
-import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import pMap from 'p-map'
 import sharp from 'sharp'
@@ -18,6 +18,7 @@ import { filesBelow, unmount } from '../backup/machine.js'
 import { keyVariables } from '../start/started.js'
 
 const secret = 'only user 1 has this'
+const preload = join(import.meta.dirname, '../../../../test-cluster/src/helpers/shifted-clock.cjs')
 const saying = (code: number, text: string) => ({ code, stderr: expect.stringContaining(text) as unknown })
 const filesWith = (text: string | Buffer, ...directories: string[]) =>
   directories.flatMap(filesBelow).filter((path) => readFileSync(path).includes(text))
@@ -112,7 +113,6 @@ test('undoing the erasure of an object leaves alone the names that begin like it
 })
 
 test('an erasure that is dated in the future does not cover later uploads', async () => {
-  const preload = join(import.meta.dirname, '../../../../test-cluster/src/helpers/shifted-clock.cjs')
   const ahead = await new TestServer({
     preload,
     env: { TEST_CLOCK_AHEAD_MS: String(90 * 86_400_000) },
@@ -300,6 +300,20 @@ test('an origin does not bring back what is erased, even if that was never fetch
   await server.attempt('rewind', 'photos', '--to', time, '--yes')
   await server.attempt('undelete', 'photos/1/unfetched')
   expect(await read()).toEqual([undefined, undefined, 'unfetched'])
+})
+
+test('an origin that is set after an erasure brings only newer files into the folder', async () => {
+  const earlier = await new TestServer({ preload, env: { TEST_CLOCK_AHEAD_MS: '-3600000' } }).start()
+  await earlier.stop()
+  const words = ['erase', 'photos/1/', '--yes', '--file', earlier.directory]
+  expect(await runHosted('backpack', words, { clockAheadMs: -3_600_000 })).toMatchObject({ code: 0 })
+  const origin = temporaryDirectory()
+  mkdirSync(join(origin, '1'))
+  for (const name of ['old', 'new']) writeFileSync(join(origin, '1', name), name)
+  utimesSync(join(origin, '1/old'), 1e9, 1e9)
+  const server = await new TestServer({ directory: earlier.directory }).start()
+  await server.run('bucket', 'origin', 'photos', origin)
+  expect(await textsOf(server, '1/old', '1/new')).toEqual([undefined, 'new'])
 })
 
 test('an application erases only with its own key, and only below the prefix', async () => {

@@ -1,6 +1,6 @@
 // Stores an object from the origin of its bucket.
 import { type BucketOrigin, hasKeptOrigin } from '@backpack/cluster-model'
-import { ClusterError, codeOf, crc32, messageOf } from '@backpack/protocol'
+import { ClusterError, codeOf, crc32, messageOf, msOfVersion } from '@backpack/protocol'
 import type { AdaptedMetadata, SourceItem } from '@backpack/transfer'
 import { bucketOf } from '../../consistency/current-bucket.js'
 import { findName, isLive } from '../../consistency/find-name.js'
@@ -65,7 +65,7 @@ export async function storeFetched(
 ): Promise<string | undefined> {
   const { sizeBytes, expiresAtMs } = item
   if (expiresAtMs !== undefined && expiresAtMs <= Date.now()) return 'It has expired'
-  if (await deleteIfErased(scope, origin, item.name)) return undefined
+  if (await deleteIfErased(scope, origin, item)) return undefined
   const { contentType, headers, attributes, note } = metadataOfItem(scope, item)
   const oversize = oversizeOf(scope, item)
   if (oversize !== undefined) throw originAway(new Error(oversize))
@@ -84,7 +84,7 @@ export async function storeFetched(
         needsAdmission: true,
       })
     // An erasure that began during the download has not seen this name.
-    await deleteIfErased(scope, origin, item.name)
+    await deleteIfErased(scope, origin, item)
     if (note !== undefined)
       scope.context.log.warn(
         { bucket: scope.bucketName, key: item.name, reason: note },
@@ -101,11 +101,13 @@ export async function storeFetched(
 async function deleteIfErased(
   scope: BucketWriteScope,
   origin: BucketOrigin,
-  objectName: string,
+  { name: objectName, modifiedAtMs = Infinity }: SourceItem,
 ): Promise<boolean> {
   const name = storedNameOf(scope, objectName)
   const version = await findErasure(scope, name)
-  if (version < fetchedVersionOf(origin)) return false
+  // An origin that was set after the erasure may still have the erased file.
+  if (version === '' || (version < fetchedVersionOf(origin) && modifiedAtMs > msOfVersion(version)))
+    return false
   const { newest } = await findName(scope, name, 'write')
   const uploadId = isLive(newest) && newest.version < version ? pointerIn(newest.blob)?.uploadId : undefined
   await eraseName(scope, name, { version, uploadIds: uploadId === undefined ? [] : [uploadId] })
