@@ -8,7 +8,6 @@ import { randomBytes, randomUUID } from 'node:crypto'
 import { Readable } from 'node:stream'
 import { buffer } from 'node:stream/consumers'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
-import { BodySums } from '../../src/engine/blob/incoming/body-sums.js'
 import { slotsPerStore } from '../../src/engine/disk/thread-share.js'
 import { CallResponse } from '../../src/http/direct/call-streams.js'
 import { memoryLog, runDaemon, type RunOptions } from '../helpers/daemon.js'
@@ -384,22 +383,16 @@ describe.each(['socket', 'direct'])('over the %s transport', (transport) => {
     const { daemon, put } = await start({ storeOptions: { files: disk } })
     await put('/other', large)
     hold()
-    // The disk copies what it holds, so the body must wait behind another write.
-    const earlier = put('/b', small)
-    await reached()
-    const summed = vi.spyOn(BodySums.prototype, 'finish')
-    onTestFinished(() => summed.mockRestore())
     const pool = new ReusedBuffers({ isReadOnly: true })
     const own = pool.take(large.length).fill(large)
     const abort = new AbortController()
     const aborted = put('/a', own, { signal: abort.signal }).catch((error: unknown) => error)
-    await until(() => summed.mock.calls.length > 0, 'the store has the body')
+    await reached()
     abort.abort()
     await aborted
     pool.giveBack(own)
-    pool.take(large.length).fill(0)
+    expect(pool.take(large.length).fill(0).buffer !== own.buffer).toBe(transport === 'direct')
     release()
-    await earlier
     await until(async () => (await daemon.store.head('a')) !== undefined, 'the write has ended')
     expect((await daemon.store.get('a'))?.data.equals(large)).toBe(true)
   })
