@@ -1,4 +1,4 @@
-// The messages about the history of a store. See docs/design/formats/history.md.
+// The messages about the history of a store. A page has a line of JSON for each NameHistory, in UTF-8 byte order, and a HistoryEnd.
 import type { BlobHeaders } from '@backpack/protocol'
 
 /** Says which names are not needed. A store may report them all the same. */
@@ -39,7 +39,7 @@ export interface StoredVersion {
   readonly writtenAtMs: number
   /** For a tombstone, and for a blob that has expired. */
   readonly deleted?: true | undefined
-  /** Missing if the version cannot be read. */
+  /** Missing if the version is erased, has a damaged header, or was emptied from the trash. */
   readonly blob?:
     | {
         readonly etag: string
@@ -47,7 +47,7 @@ export interface StoredVersion {
         readonly contentType?: string | undefined
         readonly headers?: BlobHeaders | undefined
         readonly expiresAtMs?: number | undefined
-        /** Undefined: it is the current version. */
+        /** The location, which is stale once compaction has removed the volume. Undefined: it is the current version. */
         readonly hint?: string | undefined
       }
     | undefined
@@ -67,7 +67,7 @@ export interface NameHistory {
 export interface HistoryEnd {
   /** The `after` of the next page. Undefined if this is the last one. */
   readonly next?: string | undefined
-  /** How many blobs with the prefix exist and have a version up to `sinceMs`, in all pages together. */
+  /** How many blobs with the prefix exist and have a version up to `sinceMs`, in all pages together. Approximate during a compaction. */
   readonly older?: number | undefined
   /** Set if `latest` or `newest` has left out the changes up to this time. */
   readonly omittedUntilMs?: number | undefined

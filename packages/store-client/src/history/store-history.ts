@@ -1,4 +1,4 @@
-// The requests for the history of a store. See docs/design/formats/history.md.
+// The requests for the history of a store. history-messages.ts describes their fields.
 import { detailOf, versionPattern } from '@backpack/protocol'
 import { parseJson } from '@backpack/system'
 import * as z from 'zod'

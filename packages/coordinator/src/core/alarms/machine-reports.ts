@@ -1,5 +1,5 @@
 // What the other members report about themselves. The reports come through the ports of their stores, because they matter most while
-// ZooKeeper is unreachable. See docs/design/formats/alerts.md.
+// ZooKeeper is unreachable. A report is not stored.
 import { type ClusterWatch, type Machine, machinesOf, ownMachineId } from '@backpack/cluster-model'
 import type { NodeClient } from '@backpack/store-client'
 import { within } from '@backpack/system'
@@ -13,8 +13,11 @@ import { Lasting } from './lasting.js'
 const reportSchema = z.object({
   format: z.literal(1),
   alarms: alarmsSchema,
+  /** It is the elected sender, its last alert was accepted, and it evaluates its alarms. */
   sendsAlerts: z.boolean(),
+  /** Set if the clocks of the machines differ, and a client or a third machine has shown which one is wrong. */
   clock: z.enum(['right', 'wrong']).optional(),
+  /** Only for `?fitness`: it is ready, has no fault, and has no recent failures of requests. */
   isFit: z.boolean().optional(),
 })
 

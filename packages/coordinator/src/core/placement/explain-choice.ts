@@ -19,7 +19,7 @@ export interface ChoiceExplanation {
   readonly sizeBytes: number
   /** Where the upload goes. Null if no shard was drawn. */
   readonly pick: string | null
-  /** The group that the shard was drawn from: those with all nodes up, those with enough nodes up, or any. */
+  /** The group that the shard was drawn from: those with all nodes up, those with enough nodes up, or any. 'wanted': `X-Backpack-Shard`. */
   readonly among: Among
   readonly freeSpaceLimits: FreeSpaceLimits
   /** The time per byte that is assumed for a node without uploads, in microseconds. */

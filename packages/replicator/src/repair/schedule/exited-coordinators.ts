@@ -18,11 +18,16 @@ import * as z from 'zod'
 /** For each ms of such a comparison, the stores get this many ms without one, even if a coordinator exits repeatedly. */
 const restPerMs = 4
 
+/** `/shard-coordinators/<shard>` */
 const noteSchema = z.object({
   /** Their names below `/daemons`. */
   running: z.array(z.string()),
   /** How many have exited since the shard was last compared for that reason. */
   ended: z.int().min(0),
+  /**
+   * When the wait for the next scheduled repair began. Records from before 1.6.0 lack it, and then the end of the last repair counts. If it
+   * is more than a minute in the future, a new leader repairs the shard at once.
+   */
   roundAtMs: z.number().optional(),
 })
 

@@ -1,4 +1,4 @@
-// Serves the history of the store to coordinators: docs/design/formats/history.md. The routes change nothing, but show what was
+// Serves the history of the store to coordinators. The routes change nothing, but show what was
 // deleted. They are POSTs, so that whoever may only read, for example through a proxy, cannot use them.
 import { historyPageBytesMax, historyTargets } from '@backpack/store-client'
 import type { DaemonLog } from '@backpack/system'

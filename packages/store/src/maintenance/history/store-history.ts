@@ -1,4 +1,4 @@
-// The history of a store: which versions its names have had since some time, and their bytes. See docs/design/formats/history.md.
+// The history of a store: which versions its names have had since some time, and their bytes.
 import { namespaceInName } from '@backpack/protocol'
 import type { HistoryEnd, HistoryQuery } from '@backpack/store-client'
 import { ThreadSlices } from '@backpack/system'

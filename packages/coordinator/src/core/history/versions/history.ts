@@ -1,4 +1,4 @@
-// The types of a bucket's history: the versions that its objects have had since some time. See docs/design/formats/history.md.
+// The types of a bucket's history: the versions that its objects have had since some time.
 import type { ServerNode } from '@backpack/cluster-model'
 import type { NamespaceKind } from '@backpack/protocol'
 import type { HistorySelection } from '@backpack/store-client'
