@@ -7,7 +7,7 @@ export interface HistorySelection {
   readonly isTrashOnly?: boolean | undefined
   /** Only names that have a change after `sinceMs` and up to this time. */
   readonly untilMs?: number | undefined
-  /** Only one name in so many. See isInSample(). */
+  /** Only one name in so many. See isInSample(). HistoryEnd.older still counts all names. */
   readonly sample?: number | undefined
   /** Only the names that are deleted now are needed, back to this many of their overwrites and deletes. See HistoryEnd.omittedUntilMs. */
   readonly latest?: number | undefined

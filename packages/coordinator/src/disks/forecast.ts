@@ -1,4 +1,4 @@
-// Forecasts from daily samples when the space runs out. See docs/design/formats/alerts.md#the-forecast-of-space. Pure.
+// Forecasts from daily samples when the space runs out. See docs/reference/alerts.md#the-forecast-of-space. Pure.
 
 export const dayMs = 86_400_000
 /** Whole weeks, so that the day of the week does not matter. */
