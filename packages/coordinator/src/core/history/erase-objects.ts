@@ -2,6 +2,7 @@
 // version. The stores overwrite the bytes later. See docs/design/erasure.md.
 import { type Actor, enableErasure, readBackupRecords, withAudit } from '@backpack/cluster-model'
 import { ClusterError, defaultErasureMs, effectiveRetention, msOfVersion } from '@backpack/protocol'
+import { sleep } from '@backpack/system'
 import pMap from 'p-map'
 import { requireMerged } from '../consistency/completeness.js'
 import { withShards } from '../consistency/current-bucket.js'
@@ -23,6 +24,8 @@ import { recordErasure } from '../bucket/objects/erasure-records.js'
 const namesAtOnce = 32
 const uploadIdLength = 32
 const attemptsMax = 5
+/** Coordinators measure the cluster's time a little differently. After this long, a new object of any of them exceeds the record. */
+const clockErrorMs = 100
 
 export interface ErasureOptions {
   /** The key of one object, or a folder with its final slash. */
@@ -107,6 +110,7 @@ export async function eraseObjects(
     return msOfVersion(await eraseAbove(scope, highestVersion, { ...options, guard, attempts: attemptsMax }))
   }
   const versionMs = await withAudit(context.tree, { actor, events, onWarning }, erase, () => plan)
+  await sleep(clockErrorMs)
   const erasedAtMs = (await context.versions.times()).clockMsOf(versionMs)
   // The stores do not wait for a version from the future.
   const sinceMs = Math.min(erasedAtMs, Date.now())
