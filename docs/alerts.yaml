@@ -299,7 +299,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "Deleted objects may not be erased within the period of --erase-after"
+          summary: "Deleted objects may not be erased in time"
           description: *remedy
       - alert: BackpackTimeInFuture
         expr: max(backpack_coordinator_alarms{code="TIME_IN_FUTURE"}) > 0
