@@ -121,6 +121,7 @@ test('a later run writes only what is new or erased, and frees what is gone', as
   await using store = await Store.open({
     path: join(directory, 'store-1'),
     compactGraceMs: 0,
+    eraseAfterMs: 200,
     reserveBytes: 0,
   })
   await store.compact()
