@@ -81,6 +81,9 @@ test('a move raises no alarm and an upload counts no error, but a later wipe rai
   await page.locator('input[type=file]').first().setInputFiles(file)
   await page.getByText('Uploaded 1 of 1 file').waitFor()
 
+  // In the second of a move, its objects count under both names, so the same wipe would be a smaller share.
+  const nextSecondMs = Math.ceil(Date.now() / 1_000) * 1_000
+  await until(() => Date.now() > nextSecondMs, 'the next second has begun')
   // The alarm for this wipe proves that the moves were judged. It must count only the wipe.
   const keys = manyKeys.slice(150, 280).map((key) => `rest/${key}`)
   await ask('POST', '/-/ui/delete?bucket=photos', { body: JSON.stringify({ keys }) })
