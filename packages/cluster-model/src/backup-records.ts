@@ -1,5 +1,5 @@
-// The znode in which backups record their results. It is no part of a saved model, so a restored server inherits none of it. See
-// docs/design/formats/backup.md.
+// The znode in which backups record their results. It is no part of a saved model, so a restored server inherits none of it.
+// Each member changes only its own records, and a failure creates none.
 import * as z from 'zod'
 import { changeNode } from './change-node.js'
 import type { ClusterTree } from './tree/cluster-tree.js'
@@ -31,7 +31,7 @@ const recordSchema = z.object({
   failedAtMs: z.number().optional(),
   /** When an error last stopped a verification. Only a run that verifies without an error removes the field. */
   verificationFailedAtMs: z.number().optional(),
-  /** The damage that the last run could not repair. */
+  /** The damage that the last run could not repair. A record with it has neither `verifiedAtMs` nor `verifying`. */
   damage: z
     .object({
       /** The times of the generations that cannot be restored completely. */

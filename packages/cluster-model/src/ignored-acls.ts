@@ -1,5 +1,5 @@
-// The znode in which coordinators tell `doctor` of uploads whose ACL their bucket has ignored. See "Ignored ACLs" in
-// docs/design/formats/buckets.md.
+// The znode in which coordinators tell `doctor` of uploads whose ACL their bucket has ignored. Those asked for a private ACL although anybody
+// could read them or their variants, or for a public ACL although strangers could not read the original.
 import * as z from 'zod'
 import { changeNode } from './change-node.js'
 import type { ClusterTree } from './tree/cluster-tree.js'

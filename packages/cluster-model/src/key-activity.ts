@@ -1,5 +1,5 @@
-// The znode in which coordinators record when each key was last used, and which keys have deleted objects. See
-// docs/design/formats/alerts.md.
+// The znode in which coordinators record when each key was last used, and which keys have deleted objects. A refused request
+// counts as a use. Commands borrow a key for their requests to the `/-/` routes, so the signatures of the plain API do not count there.
 import * as z from 'zod'
 import type { AclEntry } from './cluster-snapshot.js'
 import { keyDigest } from './edit/plans/access-lists.js'
@@ -13,7 +13,7 @@ const activitySchema = z.object({
   format: z.literal(1),
   /** By keyIdOf(): the start of the day in UTC. */
   lastUsedMs: z.record(z.string(), timeMs),
-  /** The key is null for requests without one. */
+  /** Overwrites with another content count too. The key is null for requests without one. */
   deletions: z.array(
     z.object({ namespace: z.string(), key: z.string().nullable(), fromMs: timeMs, objects: z.int().min(0) }),
   ),

@@ -1,6 +1,6 @@
 // What a store knows about the completeness of its history. See "History" in docs/design/protocol.md.
 
-/** `POST /-/history-gap?nodes=<id>,<id>&from=<ms>&until=<ms>`. See docs/design/formats/history-bounds.md. */
+/** `POST /-/history-gap?nodes=<id>,<id>&from=<ms>&until=<ms>`. Without `nodes`, the store was wiped. The period defaults to 0 until now. */
 export const historyGapTarget = '/-/history-gap'
 
 /** From `fromMs` up to, but not including, `untilMs`. In ms since 1970. */

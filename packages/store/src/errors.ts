@@ -82,7 +82,7 @@ export const errorCatalogue = {
    * Remedy: No action is needed: the newer version wins.
    */
   VERSION_CONFLICT: { status: 409 },
-  /** `X-Backpack-Fence` is malformed. See docs/design/formats/fences.md. Remedy: Correct or remove the header. */
+  /** `X-Backpack-Fence` is malformed. Remedy: Correct or remove the header. */
   FENCE_INVALID: { status: 400 },
   /** A coordinator's write arrived after its deadline. Nothing was stored. Remedy: No action is needed: its client gets a 503. */
   DEADLINE_EXCEEDED: { status: 412 },

@@ -1,5 +1,5 @@
 // Counts how often in a row a daemon has ended without a clean stop. No time of day is recorded, so a wrong clock changes nothing. See
-// "Crash loops" in docs/design/formats/alerts.md.
+// "Crash loops" in docs/design/formats/records.md.
 import { readdir, rename, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { DaemonLog } from './log.js'

@@ -13,6 +13,7 @@ const count = z.int().min(0)
 const folderSchema = z.object({ inode: z.number(), existsSinceMs: z.number().optional() })
 
 const recordSchema = z.object({
+  /** The entry counts only while the store has this UUID. */
   uuid: z.string(),
   /** When the figures were taken, in ms since 1970. It is shown to the owner, and orders nothing. */
   atMs: z.number(),

@@ -1,4 +1,5 @@
-// The children of /mass-deletions. See docs/design/formats/alerts.md.
+// The children of /mass-deletions. The leader writes a record only if its version is unchanged since it began to read the history, so it
+// never undoes a dismissal.
 import * as z from 'zod'
 
 const timeMs = z.int().min(0).max(8.64e15)
@@ -8,7 +9,7 @@ export const massDeletionSchema = z.object({
   format: z.literal([1, 2]),
   /** The name of the bucket, which may have been removed. */
   bucket: z.string(),
-  /** Changes until this time were dismissed or undone. */
+  /** Changes until this time were dismissed or undone. A time in the future is ignored. */
   settledUntilMs: timeMs.optional(),
   /** The owner has turned the alarm off for this bucket. */
   isIgnored: z.boolean().optional(),

@@ -1,12 +1,12 @@
 // A fence states the assumptions of a request, so that a store can reject it when they are out of date. It is sent as
-// `X-Backpack-Fence: <model>:<clock>:<deadline>:<expected>`, with `-` for each missing field. See docs/design/formats/fences.md.
+// `X-Backpack-Fence: <model>:<clock>:<deadline>:<expected>`, with `-` for each missing field. Copies by replicators have none.
 
 export const fenceHeader = 'x-backpack-fence'
 /** In a response that rejects a model version: the highest that the store has seen. */
 export const modelHeader = 'x-backpack-model'
 /** Every real version is newer. As `expected` it means that the writer saw no version. */
 export const noVersion = '0'.repeat(16)
-/** The length of a deadline that follows a body, in decimal digits. */
+/** The length of a deadline that follows a body, in decimal digits. It counts towards Content-Length, and the MAC covers it. */
 export const trailingDeadlineBytes = 15
 /** Nobody adopts a higher model version, so that a fence always has room for later ones. */
 export const plausibleModelMax = 10 ** 14
@@ -27,7 +27,10 @@ export interface FenceDeadline {
   readonly clock: string
   /** Whole milliseconds on that clock. Undefined: they follow the body. */
   readonly atMs: number | undefined
-  /** If they follow the body: the length of the header lines that follow them, and replace the stored headers of the request. */
+  /**
+   * If they follow the body: the length of the header lines that follow them, and replace the stored headers of the request. The checksums
+   * of a forwarded body are known only at its end, so the request has placeholders. The store has left room for exactly their length.
+   */
   readonly metadataBytes?: number | undefined
 }
 

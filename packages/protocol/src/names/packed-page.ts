@@ -1,5 +1,5 @@
 // A page of names as stores send it to coordinators: two lines of JSON, with the entries as the name index keeps them.
-// docs/design/formats/names.md describes it.
+// `GET /-/names?format=packed` returns it. A page with pending attributes has no sum, so the siblings send their pages too.
 
 /** The first line. */
 export interface PackedHead {

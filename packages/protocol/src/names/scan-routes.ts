@@ -1,4 +1,4 @@
-// The routes of a store for the scan of a bucket. docs/design/formats/scan.md has the requests.
+// The routes of a store for the scan of a bucket.
 
 /** `GET` lists names in the order of the volumes. */
 export const scanOrderTarget = '/-/scan'

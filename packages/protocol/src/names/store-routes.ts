@@ -41,12 +41,12 @@ export const unverifiedVerdict = 'doubt'
 export const lineageVerdicts = ['known', verifiedVerdict, unverifiedVerdict, 'alone', 'misplaced'] as const
 export type LineageVerdict = (typeof lineageVerdicts)[number]
 
-/** The key follows, then the name of the original as in every other target of a blob. docs/design/formats/variants.md has the requests. */
+/** The key follows, then the name of the original as in every other target of a blob. X-Backpack-Version has its version. */
 export const variantsTarget = '/-/sizes/'
 export const variantKeyPattern = /^[a-z0-9_.-]{1,64}$/
 export const storedVariantBytesMax = 16 * 1024 * 1024
 
-/** See docs/design/formats/fences.md. */
+/** A coordinator sends the digests with POST. GET returns the newest that the store has received since its start. */
 export const bucketDigestsTarget = '/-/bucket-digests'
 /** The length of one digest, in characters of base64url. */
 export const bucketDigestLength = 8
@@ -57,12 +57,12 @@ export interface BucketDigests {
   readonly digests: string
 }
 
-/** See docs/design/quotas.md. */
+/** For each namespace: its objects, their bytes, the bytes of parts and lists, and the open uploads. See docs/design/quotas.md. */
 export const bucketSizesTarget = '/-/bucket-sizes'
 
 export type BucketFigures = readonly [objects: number, bytes: number, partBytes: number, uploads: number]
 
-/** See docs/design/formats/leases.md. */
+/** POST returns a LeaseGrant, and GET how long the leases granted so far can still be valid. */
 export const leaseTarget = '/-/lease'
 /** The term of a read lease. All daemons must agree on it. */
 export const readLeaseMs = 100
@@ -73,7 +73,10 @@ export const leaseGroupCount = 4_096
 export interface LeaseGrant {
   /** The `after` of the next request. */
   readonly cursor: number
-  /** The CRC-32 of each name that was written since `after`. Undefined if the store cannot tell. */
+  /**
+   * The CRC-32 of each name that was written since `after`. Undefined without `after`, after a restart or a scan for the sums,
+   * at midnight UTC, and after too many writes.
+   */
   readonly changed?: readonly number[] | undefined
   /** The lowest 48 bits of the version of each write in `changed`. */
   readonly versions?: readonly number[] | undefined

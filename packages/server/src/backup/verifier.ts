@@ -27,14 +27,18 @@ const damagedMax = 100_000
 /** Takes the place of a volume for the files of the catalogue and the watermarks, and comes first. */
 const catalogue = '0'
 
+/** `volume` is the creation time of a volume in 16 digits, a dash, and bytes 12 to 31 of its superblock in hex. */
 const positionSchema = z.object({ volume: z.string(), sha256: z.string() })
 const stateSchema = z.object({
   format: z.literal(1),
+  /** When the last complete pass began. */
   completeSinceMs: z.number().optional(),
+  /** That pass has accepted the checksum of the service for some files. */
   isSampled: z.boolean().optional(),
   pass: z
     .object({
       sinceMs: z.number(),
+      /** Later volumes were written during the pass. */
       lastVolume: z.string(),
       after: positionSchema,
       share: z.number(),
@@ -44,7 +48,6 @@ const stateSchema = z.object({
   damaged: z.array(positionSchema),
 })
 
-/** docs/design/formats/backup.md describes the fields. */
 export type Verification = z.output<typeof stateSchema>
 
 export interface DamagedGeneration {

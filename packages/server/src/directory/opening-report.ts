@@ -1,5 +1,5 @@
-// Reports how far a server is with opening its stores. It has no port yet, so other processes read that from a file. See
-// docs/design/formats/store-directory.md.
+// Reports how far a server is with opening its stores. It has no port yet, so other processes read that from a file.
+// `steps` grows with any progress, and `stalledMs` is the time since it last grew.
 import { describeWork, parseJson, ProgressMeter, replacePrivateFile, within } from '@backpack/system'
 import { readFile, rm } from 'node:fs/promises'
 import { join } from 'node:path'

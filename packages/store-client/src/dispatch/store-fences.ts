@@ -1,4 +1,4 @@
-// Makes the fences of requests: docs/design/formats/fences.md. It learns from a store's statistics how the
+// Makes the fences of requests. It learns from a store's statistics how the
 // store's clock relates to the monotonic clock of this process.
 import {
   ClusterError,

@@ -1,4 +1,4 @@
-// Grants read leases to coordinators. See "Leases and rechecks" in docs/design/protocol.md, and formats/leases.md for the messages.
+// Grants read leases to coordinators. See "Leases and rechecks" in docs/design/protocol.md, and LeaseGrant for the messages.
 //
 // The store keeps nothing per coordinator, and no write waits here. It numbers the writes to buckets, and remembers their names and the
 // time of its latest grant. A coordinator that renews with cursor 40 after two more writes gets their names and cursor 42. If the store

@@ -1,6 +1,6 @@
 // Sums a hash of the name and version of the current needles in buckets, for each group of names. Nodes with the same sum have the
 // same versions of those names. The opening of the store or a scan computes the sums, and every write updates them.
-// See docs/design/formats/leases.md.
+// A store that is standalone, read-only or known to have damage makes that scan at its first report or listing.
 import { leaseGroupCount } from '@backpack/protocol'
 import type { KeyMap, Publication } from '../engine/key-map/key-map.js'
 import type { IndexCursor } from '../engine/volume/index-format.js'

@@ -1,4 +1,4 @@
-// The pages of names and the digests of a simulated store. The formats are in docs/design/formats/names.md and digest.md.
+// The pages of names and the digests of a simulated store. The formats are in packed-page.ts and digest-lines.ts.
 import {
   attributeHeaders,
   crc32,

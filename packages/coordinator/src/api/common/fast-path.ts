@@ -456,6 +456,7 @@ function acceptHeaders(lines: readonly HeaderLine[]) {
   const expectsContinue = headers.has('expect')
   const connection = headers.get('connection')?.toLowerCase() ?? 'keep-alive'
   // The SDK for JavaScript sends each upload from 2 MiB on in this way.
+  // The AWS SDK for JavaScript sends both headers with uploads from 2 MiB on.
   const closes = expectsContinue && connection === 'close'
   if (!closes && connection !== 'keep-alive') return undefined
   if (expectsContinue && headers.get('expect')?.toLowerCase() !== '100-continue') return undefined

@@ -1,6 +1,6 @@
 // Sends an alert when an alarm begins or ends. Of the coordinators of a cluster that have a URL, one is elected to do so. It records in the
 // tree what it has sent, so that neither a restart nor the next sender repeats that. A coordinator that knows of no working
-// sender sends for itself, because a repeated alert is better than none. See docs/design/formats/alerts.md.
+// sender sends for itself, because a repeated alert is better than none. See docs/design/formats/records.md.
 import { hostname } from 'node:os'
 import {
   changeNode,

@@ -1,5 +1,5 @@
 // Stores keep a digest of every bucket in the newest model, so that a coordinator that is cut off from the tree can tell which
-// buckets were edited. See docs/design/formats/fences.md.
+// buckets were edited. See docs/design/protocol.md#configuration-versions.
 import { type ClusterWatch, digestOfBucket } from '@backpack/cluster-model'
 import { type BucketDigests, bucketDigestsTarget } from '@backpack/protocol'
 import type { NodeClient } from '@backpack/store-client'

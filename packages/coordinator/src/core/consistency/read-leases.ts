@@ -1,5 +1,5 @@
 // Leases spare a read the queries to the other nodes of its bucket. See docs/design/protocol.md#leases-and-rechecks for why that is
-// safe, and docs/design/formats/leases.md for the messages.
+// safe, and LeaseGrant for the messages.
 //
 // A lease does not say that a node is unchanged. It says that a write which the last grant did not report is either on every node of
 // its shard, or not acknowledged yet. This class has both sides of that promise:

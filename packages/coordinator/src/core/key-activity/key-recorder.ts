@@ -21,7 +21,7 @@ const dayMs = 86_400_000
 const periodMs = 900_000
 const keptMs = dayMs + 2 * periodMs
 const entriesMax = 2_000
-/** Fewer deletions wait for more, for up to a minute. */
+/** Fewer deletions wait for more, for up to a minute. So a crash can lose their count. */
 const deletionsMin = 10
 const delayMsMax = 60_000
 const closeMsMax = 2_000

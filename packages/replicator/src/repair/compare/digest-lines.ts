@@ -1,4 +1,4 @@
-// Checks the lines of a store's digest and of its listings (docs/design/formats/digest.md).
+// Checks the lines of a store's digest and of its listings (docs/design/formats/digest.md has the sums).
 import { versionPattern } from '@backpack/protocol'
 import * as z from 'zod'
 

@@ -1,4 +1,5 @@
-// The owner's choice to serve from a copy that has missed writes, or was restored. See docs/design/protocol.md#lost-nodes-and-the-owners-choice.
+// The owner's choice to serve from a copy that has missed writes, or was restored. See
+// docs/design/protocol.md#lost-stores-and-the-owners-choice.
 import {
   acceptDisks,
   type ClusterSnapshot,

@@ -107,7 +107,7 @@ export class Reader {
   }
 }
 
-/** docs/design/formats/scan.md has the elements of a cursor. */
+/** The coordinator's scan-cursor.ts has the elements of a cursor. */
 function placeOf(cursor: string | undefined) {
   const elements =
     cursor === undefined ? [] : (JSON.parse(Buffer.from(cursor, 'base64url').toString()) as string[])

@@ -1,6 +1,6 @@
 // Rejects requests whose fence is out of date. A fence states what a coordinator assumed when it sent the request: its configuration
 // version (`model`), a deadline, and for a conditional write the version that it saw. The coordinator checks these too, but it can be
-// paused between its check and the send, so only the store's check is final. See docs/design/protocol.md and formats/fences.md.
+// paused between its check and the send, so only the store's check is final. See docs/design/protocol.md.
 import { type BucketDigests, type Fence, formatVersion, plausibleModelMax } from '@backpack/protocol'
 import { Sequence, SuspendedTime, within } from '@backpack/system'
 import { randomBytes } from 'node:crypto'

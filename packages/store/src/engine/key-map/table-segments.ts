@@ -6,7 +6,8 @@ import type { NeedleLocation, Place } from '../volume/needle-location.js'
 
 /**
  * This is low enough that, with some millions of names, each segment is an allocation of its own. Its memory is freed when it
- * grows.
+ * grows. More segments would fragment the memory: with 4,096, a name took 21 bytes instead of at most 18, measured with 5 and 10
+ * million names.
  */
 export const segmentCount = 256
 /** The segment of a name is the upper half of its hash, shifted right by this. */

@@ -1,5 +1,8 @@
 // Handles POST /-/blobs/head: returns for each name what the response to a HEAD would contain, and a variant of the photo if the
 // record names one. A record can also ask only for what the store knows without its disk.
+//
+// The key of the variant is in the field for the content type. The data of a result is JSON, in which `variantType` is null if the variant
+// is not stored, and missing if it must be requested by itself. With the status 203, the data is the variant, and the JSON is the name.
 import {
   batchBytesMax,
   type BatchRecord,

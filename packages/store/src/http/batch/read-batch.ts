@@ -1,4 +1,6 @@
 // Handles POST /-/blobs/read: many photos in one body. Each is verified, and its record has what the response to a single GET would.
+// The records follow the order of the volumes, and have a `place` instead of a name. The status 412 means that the store has only an
+// older version than the requested one, and 413 that the photo must be requested by itself.
 import {
   batchBlobBytesMax,
   type BatchRecord,

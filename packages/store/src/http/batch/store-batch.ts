@@ -1,4 +1,5 @@
-// Stores the photos of a batch, and reports for each what the response to a single PUT would contain.
+// Handles POST /-/blobs: stores the photos of a batch, and reports for each what the response to a single PUT would contain. Each photo
+// succeeds or fails independently, and after a 503 it may still be stored later. A truncated body stores nothing.
 import {
   batchBlobBytesMax,
   type BatchRecord,

@@ -1,5 +1,5 @@
 // Handles POST /-/blobs/tombstones: stores the tombstones of names that the store does not know, which then share their syncs. A known
-// name would cost a seek, so it is left to a DELETE.
+// name would cost a seek, so it gets the status 202, and is left to a DELETE. 404 means that a tombstone of this age may be dropped already.
 import {
   type BatchRecord,
   encodeBatch,

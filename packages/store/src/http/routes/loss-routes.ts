@@ -1,5 +1,5 @@
 // GET /-/losses lists the names whose newest version the store cannot serve. POST marks a version as lost, so that the store no longer
-// serves an older one. See docs/design/formats/losses.md.
+// serves an older one. Pages follow the order of the volumes, so a name that compaction moves may appear twice.
 import { endUnread } from '@backpack/http-server'
 import { expirySecondsMax, lossesPerPageMax, lossesTarget, versionPattern } from '@backpack/protocol'
 import type { FastifyInstance } from 'fastify'
@@ -26,6 +26,7 @@ const recordQuery = z.strictObject({
 export function registerLossRoutes(app: FastifyInstance, { store }: { store: Store }): void {
   app.get(lossesTarget, (request) => store.losses.page(parsedQuery(listQuery, request)))
 
+  // The marker is synced before the response. None is written if the name has that version or a newer one.
   app.post(lossesTarget, async (request, reply) => {
     const { name, version, expiry } = parsedQuery(recordQuery, request)
     endUnread(request.raw, reply.raw)

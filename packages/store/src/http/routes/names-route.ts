@@ -21,7 +21,7 @@ const namesQuery = z.strictObject({
     .optional(),
 })
 
-/** For coordinators; see docs/design/formats/names.md. */
+/** For coordinators. `sum=` requests the version sum. A store that has the given sum sends only the first line of the page. */
 const packedQuery = namesQuery.extend({
   format: z.literal('packed'),
   hidden: z.literal('1').optional(),

@@ -13,6 +13,7 @@ import { readOptions } from './read-options.js'
 /** Null confirms that the cluster has no setting. */
 const offerSchema = z.strictObject({
   retention: retentionSchema.nullable(),
+  /** Whether each bucket of the store's shard has another shard with room. The trash then does not yield. It is kept only in memory. */
   hasRoomElsewhere: z.boolean().optional(),
 })
 const offerBytesMax = 256 * 1024

@@ -1,5 +1,5 @@
 // Serves the scan of a bucket: the names in the order of the volumes, and large blobs from the scan's read-ahead. batch-route.ts serves
-// the small ones. docs/design/formats/scan.md has the requests.
+// the small ones.
 import {
   formatVersion,
   scanOrderTarget,

@@ -1,4 +1,4 @@
-// PUT and GET of /-/sizes/<key>/<name>: the variants that image servers have made of a photo. See docs/design/formats/variants.md.
+// PUT and GET of /-/sizes/<key>/<name>: the variants that image servers have made of a photo.
 import { type BodyReader, clientOfAddress, endUnread } from '@backpack/http-server'
 import { variantsTarget, uncached } from '@backpack/protocol'
 import type { DaemonLog } from '@backpack/system'

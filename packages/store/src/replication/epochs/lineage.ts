@@ -32,7 +32,7 @@ const stateSchema = z.object({
   inDoubt: z.boolean(),
   /** The copied volumes that were compared. */
   copies: z.record(z.string(), z.string()),
-  /** A random text that is renewed whenever the store becomes unverified. */
+  /** A random text that is renewed whenever the store becomes unverified. If it is dropped, a scan begins its shard again. */
   restoreId: z.string().optional(),
 })
 

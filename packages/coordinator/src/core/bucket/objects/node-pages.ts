@@ -1,4 +1,5 @@
-// Requests a page of names from the nodes of a bucket. docs/design/formats/names.md describes the requests.
+// Requests a page of names from the nodes of a bucket. See packed-page.ts for the responses.
+// An unverified store can have the only copy of a recent write. Its page only adds names to look up, and cannot replace a sibling's.
 import type { CopyRecord, ServerNode, Shard } from '@backpack/cluster-model'
 import { ClusterError, detailOf, type PackedHead } from '@backpack/protocol'
 import { isOutrun } from '@backpack/store-client'

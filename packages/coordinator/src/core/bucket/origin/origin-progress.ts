@@ -18,7 +18,7 @@ export type TalliesByCause = Partial<Record<LeftBehindCause, Tally>>
 
 /** What one pass over the origin has found. */
 export interface Tallies {
-  /** How many entries the pass has finished, and the bytes of their objects. */
+  /** How many entries the pass has finished, and the bytes of their objects. The order is fixed, so `done` is also the position. */
   done: number
   doneBytes: number
   hiddenCount: number
@@ -33,11 +33,12 @@ export interface Tallies {
 
 /** What a pass takes over from the earlier ones. */
 interface Basis {
-  /** Identifies the origin. */
+  /** The JSON of `source` and `versionMs`. If they are not those of the bucket, the copy begins again. */
   readonly of: string
   /** The last change of the setting with which the pass was made. An old record lacks these two. */
   readonly changedAtMs?: number | undefined
   readonly options?: string | undefined
+  /** What the previous pass has found. */
   readonly total: number
   readonly totalBytes: number
   /** The most entries that a pass has found, without hidden files. With fewer, a part of the origin may be unmounted. */
@@ -63,6 +64,7 @@ export interface OriginProgress extends Tallies, Basis {
 const tallySchema = z.object({ count: z.int(), examples: z.array(z.string()) })
 const causesSchema = z.partialRecord(z.enum(leftBehindCauses), tallySchema).default(() => ({}))
 
+/** A record of 1.4.0 lacks the fields with a default, and the optional ones except `endsAtMs` and `problem`. */
 const progressSchema = z.object({
   format: z.literal(1),
   of: z.string(),

@@ -30,6 +30,7 @@ export interface ScanSelection {
 }
 
 const start = [z.literal(format), z.string(), idTextSchema] as const
+/** A cursor is the Base64url of this JSON: the format, the hash of the selection, the shard, and the fields of a CopyPosition. */
 const cursorSchema = z.union([
   z.tuple(start),
   z.tuple([

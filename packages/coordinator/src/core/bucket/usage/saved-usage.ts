@@ -1,4 +1,4 @@
-// The counts of the buckets in the tree, and the request to update them. docs/design/formats/buckets.md describes both znodes.
+// The counts of the buckets in the tree, and the request to update them.
 import { type ClusterTree, type NamedBucket, treePaths, writeNode } from '@backpack/cluster-model'
 import { parseJson, pollUntil } from '@backpack/system'
 import * as z from 'zod'
