@@ -1,7 +1,7 @@
 // The references of the error codes, the metrics and the alarms.
 import { type AlarmCode, alarmCodes, alarmKinds } from '../../packages/coordinator/src/core/alarms/alarm.js'
 import { generalRemedy } from '../../packages/coordinator/src/core/alarms/remedies.js'
-import { code, prose, readText, table } from './markdown.js'
+import { code, DistinctTables, prose, readText, table } from './markdown.js'
 import { readCalls, readMembers } from './read-source.js'
 
 const errorSections = {
@@ -16,6 +16,7 @@ const errorSections = {
 
 /** The doc comment of a code is its meaning, followed by "Remedy: …". */
 export function renderErrors(): string[] {
+  const tables = new DistinctTables()
   return Object.entries(errorSections).flatMap(([title, catalogues]) => {
     const members = catalogues.flatMap(([path, name]) => readMembers(path, name))
     const rows = [...new Map(members.map((each) => [each.name, each])).values()].map((member) => {
@@ -23,7 +24,10 @@ export function renderErrors(): string[] {
       if (remedy === undefined) throw new Error(`The code ${member.name} needs a doc comment with a remedy`)
       return [code(member.name), /\d{3}/.exec(member.source)?.[0] ?? '', meaning, remedy]
     })
-    return [`## ${title}`, table(['Code', 'Status', 'Meaning', 'Remedy'], rows.toSorted(byFirstCell))]
+    return [
+      `## ${title}`,
+      ...tables.render(title, ['Code', 'Status', 'Meaning', 'Remedy'], rows.toSorted(byFirstCell)),
+    ]
   })
 }
 
@@ -74,7 +78,8 @@ function metricRows(path: string): string[][] {
       [
         code(`${prefix}${name}${suffix}${labels.length === 0 ? '' : `{${labels.join(',')}}`}`),
         type,
-        prose(help),
+        // The page says once that every counter begins at the start.
+        prose(type === 'counter' ? help.replace(' since the start', '') : help),
       ],
     ]
   })

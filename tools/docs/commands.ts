@@ -14,8 +14,8 @@ import { backpackReplicator, pushCommand } from '../../packages/replicator/src/c
 import { backpack } from '../../packages/server/src/cli/backpack.js'
 import { commandsOf2013 as storeCommands } from '../../packages/store/src/cli/commands-2013.js'
 import { everydayCommands, occasionalCommands } from '../../packages/server/src/cli/server-commands/shared.js'
-import { OptionLists } from './option-lists.js'
-import { code, fence, prose, table } from './markdown.js'
+import { OptionLists, usualOptions } from './option-lists.js'
+import { code, fence, linkTo, prose, table } from './markdown.js'
 
 const daemons = [backpackCoordinator, backpackReplicator, backpackImages]
 const sharedCommands = new Map(
@@ -29,8 +29,13 @@ export function renderCommands(): string[] {
     ...renderProgram(backpack),
     ...renderDetails(backpack.name, backpack),
     '### Common options',
-    'These options mean the same in many commands. Each command below names the ones that it accepts.',
+    'These options mean the same in many commands:',
     lists.renderCommon(),
+    ...usualOptions.map(
+      (name) =>
+        `Every command of \`backpack\` accepts ${code(`--${name}`)}, except ${lacking(name, inOrder(backpack))}.`,
+    ),
+    'Each command below names the other common options that it accepts. An argument that has no description is the name of a bucket.',
     ...inOrder(backpack).flatMap((each) => renderCommand(backpack.name, each, lists)),
     ...renderProgram(backpackCluster),
     'Every command accepts these options:',
@@ -38,11 +43,17 @@ export function renderCommands(): string[] {
     'The commands that it shares with `backpack` are described above. Here, some of them accept further [common options](#common-options):',
     renderFurtherOptions(),
     ...renderDetails(backpackCluster.name, backpackCluster),
+    `The following commands accept \`--json\`, except ${lacking('json', ownOfCluster)}.`,
     ...ownOfCluster.flatMap((each) => renderCommand(backpackCluster.name, each, lists)),
     ...daemons.flatMap((each) => renderDaemon(each, lists)),
     '## Commands of the original Backpack',
     renderCommandsOf2013(),
   ]
+}
+
+function lacking(option: string, commands: readonly Command[]): string {
+  const others = commands.filter(({ options = {} }) => !(option in options))
+  return new Intl.ListFormat('en-GB').format(others.map((each) => code(titleOf(each))))
 }
 
 /** In the order of the help. */
@@ -51,13 +62,11 @@ function inOrder(program: ProgramOfCommands): Command[] {
 }
 
 function renderProgram(program: ProgramOfCommands): string[] {
-  const linkTo = (title: string) => {
-    const { name } = sharedCommands.has(title) ? backpack : program
-    return `[${code(title)}](#${name}-${title.replaceAll(' ', '-')})`
-  }
+  const linkToCommand = (title: string) =>
+    linkTo(`${(sharedCommands.has(title) ? backpack : program).name} ${title}`, code(title))
   const rows = program.sections.map((section) => [
     section.heading,
-    flatten(commandsIn(program, section)).map(titleOf).map(linkTo).join(', '),
+    flatten(commandsIn(program, section)).map(titleOf).map(linkToCommand).join(', '),
   ])
   return [`## ${program.name}`, prose(program.about), table(['Task', 'Commands'], rows)]
 }
@@ -94,7 +103,12 @@ function renderCommand(program: string, command: Command, lists: OptionLists): s
     `${prose(command.describe)}.`,
     usage === heading ? '' : code(usage),
     ...lists.render(heading, command),
-    ...renderDetails(program, command),
+    // An example without arguments would only repeat the heading.
+    ...renderDetails(
+      program,
+      { ...command, examples: command.examples[0]?.[0] === `$0 ${titleOf(command)}` ? [] : command.examples },
+      sameNotes(program, command),
+    ),
   ]
 }
 
@@ -114,14 +128,24 @@ function renderDaemon(daemon: ProgramOfArguments, lists: OptionLists): string[] 
   ]
 }
 
+/** The command of `backpack` whose notes include all notes of its namesake in another program. */
+function sameNotes(program: string, command: Command): string | undefined {
+  const { epilogue } = inOrder(backpack).find((each) => titleOf(each) === titleOf(command)) ?? {}
+  const isRepeated =
+    program !== backpack.name && command.epilogue?.split('\n\n').every((note) => epilogue?.includes(note))
+  return isRepeated ? `${backpack.name} ${titleOf(command)}` : undefined
+}
+
+/** The help has the further examples. `notesOf` is the heading under which the page already has the notes. */
 function renderDetails(
   program: string,
-  { examples, epilogue = '' }: Pick<Command, 'examples' | 'epilogue'>,
+  { examples: [example], epilogue = '' }: Pick<Command, 'examples' | 'epilogue'>,
+  notesOf?: string,
 ): string[] {
-  const lines = examples.flatMap(([line, meaning]) => [`# ${meaning}`, line.replaceAll('$0', program)])
+  const notes = epilogue.split('\n\n').map((text) => (/^ /m.test(text) ? fence('text', [text]) : prose(text)))
   return [
-    ...epilogue.split('\n\n').map((text) => (/^ /m.test(text) ? fence('text', [text]) : prose(text))),
-    lines.length === 0 ? '' : fence('sh', lines),
+    ...(notesOf === undefined ? notes : [`The notes of ${linkTo(notesOf, code(notesOf))} apply.`]),
+    example === undefined ? '' : fence('sh', [`# ${example[1]}`, example[0].replaceAll('$0', program)]),
   ]
 }
 

@@ -2,7 +2,7 @@
 import * as z from 'zod'
 import { fileSchema } from '../../packages/coordinator/src/api/gateway/config/config-schema.js'
 import { imageLimits } from '../../packages/coordinator/src/core/image-options.js'
-import { code, prose, table } from './markdown.js'
+import { code, DistinctTables, prose, table } from './markdown.js'
 import { type Member, readMembers } from './read-source.js'
 
 const headers = ['Name', 'Type', 'Description', 'Default']
@@ -18,6 +18,7 @@ const libraryOptions = [
 ] as const
 
 export function renderConfiguration(): string[] {
+  const tables = new DistinctTables()
   return [
     '## Gateway configuration file',
     table(headers, gatewayRows()),
@@ -26,7 +27,7 @@ export function renderConfiguration(): string[] {
     '## Library options',
     ...libraryOptions.flatMap(([title, path, name]) => [
       `### ${title}`,
-      table(headers, optionRows(path, name)),
+      ...tables.render(title, headers, optionRows(path, name)),
     ]),
   ]
 }

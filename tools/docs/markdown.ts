@@ -34,3 +34,27 @@ export function table(headers: readonly string[], rows: readonly (readonly strin
     .map((cells) => `| ${cells.map((cell) => cell.replaceAll('|', '\\|')).join(' | ')} |`)
     .join('\n')
 }
+
+/** The tables of one page. A row that an earlier table has is only named, by its first cell. */
+export class DistinctTables {
+  readonly #titlesByRow = new Map<string, string>()
+
+  /** `title` is the heading above the table. */
+  render(title: string, headers: readonly string[], rows: readonly (readonly string[])[]): string[] {
+    const rowsByTitle = Map.groupBy(rows, (row) => this.#titlesByRow.getOrInsert(row.join('|'), title))
+    const references = [...rowsByTitle]
+      .filter(([earlier]) => earlier !== title)
+      .map(
+        ([earlier, repeated]) => `- As in ${linkTo(earlier)}: ${repeated.map(([name]) => name).join(', ')}`,
+      )
+    return [table(headers, rowsByTitle.get(title) ?? []), references.join('\n')]
+  }
+}
+
+/** A link to a heading of the same page. */
+export function linkTo(heading: string, text = heading): string {
+  return `[${text}](#${heading
+    .toLowerCase()
+    .replace(/[^\w -]/g, '')
+    .replaceAll(' ', '-')})`
+}

@@ -1,7 +1,7 @@
 // The options in the reference of the commands. Each is described once, and later commands link to that description.
 import type { Command } from '@backpack/command-line'
 import type { Options } from 'yargs'
-import { code, prose } from './markdown.js'
+import { code, linkTo, prose } from './markdown.js'
 
 type Declaration = Pick<Command, 'positionals' | 'options' | 'optionGroups'>
 
@@ -14,6 +14,9 @@ interface Entry {
 
 /** An option of at least this many commands is common. */
 const commonCountMin = 8
+
+/** Nearly every command has these options, so the page names the commands that lack them instead. */
+export const usualOptions = ['file', 'json']
 
 export class OptionLists {
   readonly #common: readonly string[]
@@ -34,10 +37,14 @@ export class OptionLists {
 
   /** Call it in the order of the page. `heading` is the heading of the command's section. */
   render(heading: string, command: Declaration): string[] {
-    const positionals = Object.entries(command.positionals ?? {}).map(([name, each]) =>
-      itemOf(`<${name}>`, each),
+    const positionals = Object.entries(command.positionals ?? {})
+      .filter(([, { describe }]) => describe !== 'The name of the bucket')
+      .map(([name, each]) => itemOf(`<${name}>`, each))
+    // A group says in which form of the command an option applies.
+    const entries = entriesOf(command).filter(
+      ({ name, group, text }) =>
+        !(usualOptions.includes(name) && group === undefined && this.#common.includes(text)),
     )
-    const entries = entriesOf(command)
     const itemsOf = (group: string | undefined) =>
       this.#items(
         heading,
@@ -57,7 +64,7 @@ export class OptionLists {
       const link = this.#links.get(text)
       if (link === undefined) {
         described.push(text)
-        this.#links.set(text, `As in [${code(heading)}](#${heading.replaceAll(' ', '-')})`)
+        this.#links.set(text, `As in ${linkTo(heading, code(heading))}`)
       } else namesByLink.set(link, [...(namesByLink.get(link) ?? []), code(`--${name}`)])
     }
     return [...described, ...[...namesByLink].map(([link, names]) => `- ${link}: ${names.join(', ')}`)]

@@ -165,7 +165,7 @@ export const errorCatalogue = {
   BLOB_DAMAGED: { status: 500 },
   /**
    * The store was restored from a copy and may contain photos that were deleted since. Proxies and coordinators try the next
-   * store. See docs/appendix/daemons-operations.md#wiped-or-restored-nodes.
+   * store. See docs/appendix/daemons-operations.md#wiped-or-restored-stores.
    * Remedy: Wait for a replicator to repair it. Start a store that has no replicas with `--standalone`.
    */
   STORE_IN_DOUBT: { status: 502 },

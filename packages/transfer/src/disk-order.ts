@@ -1,5 +1,5 @@
 // Exports a bucket in the order of its disks, where that saves seeks. A scan copies what it can. The listing then decides what is
-// left, and that is copied by name. docs/reference/moves.md#the-order-of-an-export has the rules.
+// left, and that is copied by name. docs/reference/moves.md#the-order-of-an-export has what users notice.
 import { compareCodePoints, crc32 } from '@backpack/protocol'
 import { randomInt, randomUUID } from 'node:crypto'
 import { join } from 'node:path'

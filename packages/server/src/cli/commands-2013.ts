@@ -33,7 +33,7 @@ export const commandsOf2013 = {
   },
   'add-shard': {
     arguments: [...cluster, '<id>', '<node,node>', '<size such as 100gb>'],
-    about: "Creates a shard, read-only until enabled, or changes an existing shard's nodes.",
+    about: "Creates a shard, read-only until enabled, or changes an existing shard's stores.",
     firstSteps: stepsOf(3),
     load: async () => (await import('../admin/run/commands-2013.js')).runAddShard,
   },
@@ -51,7 +51,7 @@ export const commandsOf2013 = {
   },
   'dump-shards': {
     arguments: cluster,
-    about: 'Prints the shards and their nodes as JSON.',
+    about: 'Prints the shards and their stores as JSON.',
     firstSteps: stepsOf(3, `backpack-coordinator-dump-shards ${place}`),
     load: async () => (await import('../admin/run/commands-2013.js')).runDumpShards,
   },
