@@ -25,13 +25,12 @@ export function renderRecords(): string[] {
   ]
 }
 
-/** Records with the same fates share a row. Those that end with their process are left out. */
+/** Records with the same fates share a row. */
 function renderTable(
   records: Readonly<Record<string, RecordRules>>,
   nameOf: (key: string) => string,
 ): string {
-  const lasting = Object.entries(records).filter(([, { restart }]) => restart !== 'drop')
-  const groups = Map.groupBy(lasting, ([, { restore, takeover, migration }]) =>
+  const groups = Map.groupBy(Object.entries(records), ([, { restore, takeover, migration }]) =>
     [restore, takeover, migration].map((fate) => (typeof fate === 'string' ? fate : 'part')).join(),
   )
   const rows = [...groups].map(([fates, group]) => [
