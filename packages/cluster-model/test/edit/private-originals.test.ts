@@ -74,3 +74,8 @@ test('the user * that a text editor adds is ignored, and denying it ends all pub
     [],
   ])
 })
+
+test('a cache lifetime is confirmed in the largest unit that fits', async () => {
+  const { done } = await setBucketSettings(tree, { name, settings: { maxAgeSeconds: 365 * 86_400 } })
+  expect(done).toEqual([expect.stringContaining('for 365 days, even after a delete')])
+})

@@ -88,7 +88,14 @@ const acceptSection = z.strictObject({
 const { variants: sizes, widths, qualities, ratios, crops, posters, mark } = variantsSchema.shape
 const variantsSection = z.strictObject(
   {
-    sizes: z.preprocess((given) => [given].flat(), sizes).default([]),
+    sizes: z
+      .unknown()
+      .refine(
+        (given) => !isSection(given),
+        'must be a list such as [w=200]; a map of names belongs in the file of --images-config',
+      )
+      .pipe(z.preprocess((given) => [given].flat(), sizes))
+      .default([]),
     widths: widths.default([]),
     qualities: qualities.default([]),
     ratios: ratios.default([]),
@@ -148,6 +155,8 @@ const misplaced = new Map([
         "it belongs under a bucket's variants, or for the whole server in the file of --images-config",
       ] as const,
   ),
+  ['ratios', "it belongs under a bucket's variants"],
+  ['presets', 'it belongs directly under a bucket, or for the whole server in the file of --images-config'],
   ['aspectRatios', 'write ratios under variants here, and aspectRatios in the file of --images-config'],
 ])
 

@@ -1,4 +1,5 @@
 // Plans the one edit that changes settings of a bucket. Pure.
+import { describePeriod } from '@backpack/protocol'
 import { formatBytes, problemsOf } from '@backpack/system'
 import { isDeepStrictEqual } from 'node:util'
 import * as z from 'zod'
@@ -59,7 +60,7 @@ const rules: Readonly<Record<keyof PlainSettings, SettingRule>> = {
   },
   maxAgeSeconds: {
     describe: (name, { maxAgeSeconds }) =>
-      `Caches may keep what is public in bucket ${name} for ${maxAgeSeconds === undefined ? 'the default time' : `${maxAgeSeconds} s`}, even after a delete`,
+      `Caches may keep what is public in bucket ${name} for ${maxAgeSeconds === undefined ? 'the default time' : describePeriod(maxAgeSeconds * 1_000)}, even after a delete`,
   },
   requiredMark: {
     describe: (name, { requiredMark }) =>
