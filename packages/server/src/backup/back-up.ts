@@ -382,7 +382,7 @@ async function writeGeneration({ segments }: Run, { contents, path }: Generation
 function describeProtected({ createdAtMs, lossAtMs = 0, contents }: Generation, keep: Keep): string {
   const lost = `${formatCount(contents?.loss?.objects ?? 0)} of ${countOf(contents?.objects ?? 0, 'object')}`
   const until = formatLocalTime(lossAtMs + periodMsOf(keep)).slice(0, 10)
-  return `${lost} were deleted or overwritten after the backup of ${formatLocalTime(createdAtMs)}, so that generation is kept until ${until}. \`backpack rewind --from-backup\` brings them back`
+  return `${lost} were deleted or overwritten after the backup of ${formatLocalTime(createdAtMs)}, so that generation is kept until ${until}. \`backpack rewind --from-backup\` brings back those that were not erased`
 }
 
 function describeDamage({ target, pruner, segments }: Run, { generation, files }: DamagedGeneration): string {

@@ -279,9 +279,17 @@ function allowCompaction({ deletedSpace }: NodeFigures, { storeCommand, storeDir
   }
 }
 
-export function undoDeletion({ alarm: { bucket = 'BUCKET', rewindToMs }, command }: Situation): string {
+export function undoDeletion({
+  alarm: { bucket = 'BUCKET', rewindToMs },
+  facts,
+  command,
+}: Situation): string {
   const time = rewindToMs === undefined ? 'TIME' : formatLocalTime(rewindToMs)
-  return `To undo it, run ${command(`rewind ${bucket} --to ${time} --restore-newer`)}, which first shows its plan. If it was intended, run ${command(`alarm dismiss ${bucket}`)}.`
+  const ofErased =
+    facts.model.retention?.erasureMs === undefined
+      ? ''
+      : ` It leaves erased objects out. ${command('audit')} names their folders, and ${command(`rewind ${bucket}/FOLDER/ --to ${time} --include-erased`)} brings one back.`
+  return `To undo it, run ${command(`rewind ${bucket} --to ${time} --restore-newer`)}, which first shows its plan.${ofErased} If it was intended, run ${command(`alarm dismiss ${bucket}`)}.`
 }
 
 /** `ofQueue` applies if the queue of events does not respond. */

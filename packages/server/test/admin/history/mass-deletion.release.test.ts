@@ -55,6 +55,7 @@ test('after a dismissal only further deletions count, and an emptied trash ends 
   const { bucket, each, backpack, check, untilAlarm } = await setUp()
   await each(names.slice(0, 110), (name) => bucket.put(name, Buffer.from('edited')))
   const [, dismiss = []] = await untilAlarm('110 of the 520')
+  expect((await backpack('status')).stdout).not.toContain('--include-erased')
   expect((await runHosted('backpack', dismiss)).stdout).toContain('Dismissed the alarm for bucket photos')
   await expect.poll(check, { interval: 500 }).toBe('')
   expect(await backpack('alarm', 'dismiss', 'potos')).toMatchObject({ code: 1 })
@@ -88,7 +89,12 @@ test('erasures count towards the alarm, which then stops the erasures of a key',
   await each(names.slice(0, 200), (name) => bucket.put(`users/1/${name}`, Buffer.from(name)))
   await bucket.put('users/2/cat', Buffer.from('cat'))
   expect(await eraseUser(1)).toMatchObject({ objects: 200 })
-  const [, dismiss = []] = await untilAlarm('200 of the 721')
+  const [, , undo = [], dismiss = []] = await untilAlarm('200 of the 721')
+  const planned = await runHosted('backpack', [
+    ...undo.map((word) => word.replace('FOLDER', 'users/1')),
+    '--json',
+  ])
+  expect(JSON.parse(planned.stdout)).toMatchObject({ restored: 200 })
   await expect(eraseUser(2)).rejects.toThrow('MASS_DELETION')
   await runHosted('backpack', dismiss)
   expect(await eraseUser(2)).toMatchObject({ objects: 1 })

@@ -124,7 +124,7 @@ function storedAt(version: bigint): string {
 /** A folder may have very many needles. The JSON lists them. */
 function printSummary(needles: readonly NeedleOnDisk[], doubts: readonly string[]): void {
   printLine(
-    `The disks have ${countOf(new Set(needles.map(({ name }) => name)).size, 'name')} of this folder, without those since its erasure.`,
+    `The disks have ${countOf(new Set(needles.map(({ name }) => name)).size, 'name')} of this folder, not counting uploads after an erasure.`,
   )
   for (const line of doubts.length > 0 ? doubts : ['None of their data remains on the disks.'])
     printLine(line)
