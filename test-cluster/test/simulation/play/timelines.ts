@@ -248,6 +248,31 @@ export const timelines = {
       ...send(2, 'get', 1_100),
     ],
   },
+  // An upload is late or has failed, so a later one of the same name in another shard does not see it. Then a reader cannot reach that shard.
+  'rival in a lost shard': {
+    shards: 2,
+    cacheMs: 60_000,
+    round: ({ a, b, shard, otherShards, replicators }, random) => [
+      ...send(2, 'delete', 0),
+      fault('refuse', c1, otherShards, 100, 2_000),
+      ...send(1, 'put', 150),
+      ...random.pick([
+        after('arrival', 100, [
+          fault('hang disk', shard, [], 0, random.between(60, 300)),
+          ...send(2, 'put', random.between(1, 30)),
+        ]),
+        [
+          fault('pause', replicators, [], 0, 2_900),
+          fault('refuse', c1, b, 100, 2_000),
+          ...after('write', 100, [fault('kill', c1, [], 0, 100)]),
+          fault('refuse', c2, a, 100, 900),
+          ...send(2, 'put', 300),
+        ],
+      ]),
+      ...send(1, random.pick(['get', 'conditional put']), 1_300),
+      ...send(2, 'get', 2_300),
+    ],
+  },
   // A shard takes an upload, but its responses are lost. C2 reads and replaces the object before C1 turns to another shard.
   'lost responses': {
     shards: 2,

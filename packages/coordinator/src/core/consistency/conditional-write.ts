@@ -78,6 +78,8 @@ export class ConditionalWrite {
 
   /** Throws if the condition does not hold. Without the lock, this can only refuse a write early: check() must still follow. */
   evaluate(lookup: NameLookup): void {
+    // Without a shard, the newest version may be a failed write that a later one has replaced there. The writers of one server see each other.
+    if (this.#scope.context.tree.servers !== undefined) requireEveryShard(lookup)
     this.#options.condition(lookup)
     this.#lookup = lookup
   }

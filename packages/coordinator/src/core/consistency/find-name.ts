@@ -18,7 +18,7 @@ import { bucketOf, withShards } from './current-bucket.js'
 import type { ConsistencyContext, ConsistencyScope } from './consistency-context.js'
 import { NameQuery, type NameQueryOptions, unread, versionIn } from './name-query.js'
 import { queryNode } from '../nodes/node-health.js'
-import { againIfOvertaken, revealFromOne, revealVersion } from './reveal-version.js'
+import { againIfOvertaken, overtaken, revealFromOne, revealVersion } from './reveal-version.js'
 
 export interface Needle {
   readonly shard: Shard
@@ -105,6 +105,7 @@ async function findOnce(
     if (newest === undefined || outranks(needle, newest)) newest = needle
   }
   if (purpose !== 'write' && newest !== undefined && !isLost(newest)) {
+    if (unreachable.length > 0) requireOnCurrentNodes(before, newest, responses)
     if (purpose === 'read') queueReadRepair(context, { name, newest, responses })
     if (!vouched.some((node) => newest.shard.nodes.includes(node)))
       await reveal(context, { name, newest, responses }, before)
@@ -117,6 +118,22 @@ async function findOnce(
       (await mayBeSuperseded(context, newest.shard, unreachable)))
   const isAllRead = isComplete && responses.every(({ result }) => result !== unread)
   return { responses, unreachable, isComplete: isAllRead, cause, newest, mayBeSuperseded: mayBeOld }
+}
+
+/**
+ * For a lookup that misses a shard. A version that a current node lacks is not acknowledged, so a later write to that shard may not have
+ * seen it. Its write may also be in flight, so the lookup begins again.
+ */
+function requireOnCurrentNodes(record: CopyRecord, newest: Needle, responses: NameLookup['responses']): void {
+  for (const { shard, node, result } of responses)
+    if (
+      shard === newest.shard &&
+      record.stores[node.id]?.state === 'current' &&
+      result !== unread &&
+      isLive(newest) &&
+      versionIn(result) < newest.version
+    )
+      throw overtaken()
 }
 
 interface Lookup {

@@ -211,7 +211,7 @@ function requireNotOvertaken(result: HeadResult, { version }: RevealedVersion): 
   if (present > version && isConditional(present)) throw overtaken()
 }
 
-function overtaken(): ClusterError {
+export function overtaken(): ClusterError {
   return new ClusterError('NODES_AWAY', 'The copies keep changing: try again', { isOvertaken: true })
 }
 

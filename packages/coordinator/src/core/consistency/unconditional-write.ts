@@ -30,6 +30,7 @@ interface SentWrite {
   readonly nodes: readonly ServerNode[]
   /** The highest version of the nodes that rejected it because they have something newer. */
   readonly newer: string | undefined
+  readonly isDeletion?: boolean
 }
 
 export class UnconditionalWrite {
@@ -38,6 +39,8 @@ export class UnconditionalWrite {
   readonly #before: NameLookup | undefined
   readonly #recordBefore: CopyRecord
   readonly #startedAtMs = performance.now()
+  /** The ids of the shards that have taken an earlier version of this write. */
+  readonly #storedIn = new Set<string>()
   #elsewhere: NameLookup | undefined
 
   /** Takes the stored name, and the lookup with which the write began. */
@@ -61,6 +64,9 @@ export class UnconditionalWrite {
     const { shard, version, newer, holders } = sent
     const isOnAllNodes = shard.nodes.every(({ id }) => holders.some((each) => each.id === id))
     if (newer !== undefined && !this.#hasQueriedAllOf(shard)) return newer
+    // Until then, another write could rely on a node that lacks this one.
+    if (sent.nodes.length < shard.nodes.length)
+      await this.#scope.context.currentCopies.recordHolders(shard, sent.nodes)
     const leaseUse = isOnAllNodes ? 'keep' : undefined
     // After an error, the missing copies must still be queued. removeOlderCopies() repeats the lookup, and reports it.
     const elsewhere = await findElsewhere(this.#scope, this.#name, shard.id, leaseUse).catch(ignoreCoded)
@@ -69,9 +75,7 @@ export class UnconditionalWrite {
     if (rival > version && isConditional(rival)) return rival
     // The usual case, which needs no ZooKeeper: every node now rejects a conditional write that has not seen this one.
     if (isOnAllNodes && rival <= version && (elsewhere?.unreachable.length ?? 0) === 0) return undefined
-    // Until then, a conditional write could rely on a node that lacks this one.
-    if (sent.nodes.length < shard.nodes.length)
-      await this.#scope.context.currentCopies.recordHolders(shard, sent.nodes)
+    if (this.#mayHaveUnseenRival(sent, elsewhere)) return [version, rival, newer ?? ''].sort().at(-1)
     // A conditional write that has no intent yet looks the name up later, and finds this write.
     const intents = await this.#scope.context.intents.read(this.#name)
     const later = intents?.filter((intent) => version < intent.version)
@@ -81,6 +85,19 @@ export class UnconditionalWrite {
     if (toExceed !== undefined || isOnAllNodes || (later?.length ?? 0) > 0) return toExceed
     if (later === undefined || (await this.#mayIntentBeGone(sent))) await this.#requireNoRival(sent)
     return undefined
+  }
+
+  /**
+   * An unreachable shard may have a higher version, whose writer looked at this shard just before this write arrived. A reader without that
+   * shard would return this write, and later readers the other one. A version that is chosen after the arrival exceeds every such write.
+   * Later writers find this one, and leave a tombstone here.
+   */
+  #mayHaveUnseenRival({ shard, isDeletion }: SentWrite, elsewhere: NameLookup | undefined): boolean {
+    if (isDeletion === true || this.#storedIn.has(shard.id)) return false
+    this.#storedIn.add(shard.id)
+    // One server has no writer that reaches a shard which this one has missed from the start.
+    const missed = this.#scope.context.tree.servers === undefined ? this.#before?.unreachable : undefined
+    return elsewhere?.unreachable.some(({ id }) => missed?.some((each) => each.id === id) !== true) === true
   }
 
   /**

@@ -117,6 +117,7 @@ export async function writeTombstones(
       holders,
       nodes: reached,
       newer: newer.sort().at(-1),
+      isDeletion: true,
     }
     const toExceed =
       review === undefined || newer.length === reached.length

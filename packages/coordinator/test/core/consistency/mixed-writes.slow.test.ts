@@ -207,3 +207,39 @@ test('no read under a lease misses a write that has made a condition fail', asyn
     await deleted
   }
 })
+
+test('a write that has lost sight of a shard is not replaced later by one that it has raced with there', async () => {
+  const held = await heldCluster({ 1: ['11'], 2: ['21'] })
+  const { status, ask } = await held.open()
+  // The tombstone leads the upload to this shard.
+  await held.stores.get('11')!.store.put('-/b/photos/a', Buffer.from('old'))
+  await held.stores.get('11')!.store.delete('-/b/photos/a')
+  const holding = held.hold('11')
+  const plain = status('PUT a', {}, 'plain')
+  const release = await holding
+  const rivalMs = Date.now() + 5
+  await held.stores
+    .get('21')!
+    .store.put('-/b/photos/a', Buffer.from('rival'), { version: BigInt(rivalMs) << 16n })
+  await until(() => Date.now() > rivalMs + 5, 'later writes get higher versions')
+  held.unreachable.add('21')
+  release()
+  expect([await plain, (await ask('GET a')).text]).toEqual([200, 'plain'])
+  held.unreachable.clear()
+  await expect.poll(() => status('GET missing')).toBe(404)
+  expect((await ask('GET a')).text).toBe('plain')
+})
+
+test('a failed write is not revealed while a shard is unreachable', async () => {
+  const held = await heldCluster({ 1: ['11'], 2: ['21', '22'] })
+  await changeCopyRecord(held.tree, () => ({
+    21: { shard: '2', state: 'current', revision: 1 },
+    22: { shard: '2', state: 'current', revision: 1 },
+  }))
+  const version = BigInt(Date.now()) << 16n
+  await held.stores.get('21')!.store.put('-/b/photos/a', Buffer.from('failed'), { version: version - 2n })
+  await held.stores.get('11')!.store.put('-/b/photos/a', Buffer.from('acknowledged'), { version })
+  held.unreachable.add('11')
+  const { status } = await held.open({ limits: { furtherCopiesMs: 300 } })
+  expect(await status('GET a')).toBe(503)
+})
