@@ -243,3 +243,21 @@ test('a failed write is not revealed while a shard is unreachable', async () => 
   const { status } = await held.open({ limits: { furtherCopiesMs: 300 } })
   expect(await status('GET a')).toBe(503)
 })
+
+test('an undelete undoes an upload that was sent twice', async () => {
+  const held = await heldCluster({ 1: ['11'], 2: ['21'] })
+  const { status, ask, coordinator } = await held.open()
+  const photos = coordinator.bucket('photos')
+  await held.stores.get('11')!.store.put('-/b/photos/a', Buffer.from('old'))
+  const holding = held.hold('11')
+  const upload = status('PUT a', {}, 'new')
+  const release = await holding
+  held.unreachable.add('21')
+  release()
+  expect(await upload).toBe(200)
+  held.unreachable.clear()
+  await expect.poll(() => status('GET missing')).toBe(404)
+  expect((await photos.deletedVersions('a')).versions).toHaveLength(3)
+  await photos.undelete('a')
+  expect((await ask('GET a')).text).toBe('old')
+})

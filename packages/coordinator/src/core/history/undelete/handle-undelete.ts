@@ -43,6 +43,8 @@ interface RestoreOptions {
   readonly version?: string | undefined
   /** Only for an object in a bucket. */
   readonly review?: UnconditionalWrite
+  /** Default: chooseVersion(). */
+  readonly choose?: typeof chooseVersion
   /** Called in each round, before anything is changed. */
   readonly prepare?: (chosen: ShardVersion, look: DeletedVersionsReport) => Promise<void>
 }
@@ -51,7 +53,7 @@ interface RestoreOptions {
 export async function restoreVersion(
   context: DeleteContext,
   place: PhotoPlace,
-  { version: wanted, prepare, requester, review }: RestoreOptions = {},
+  { version: wanted, choose = chooseVersion, prepare, requester, review }: RestoreOptions = {},
 ): Promise<UndeleteReceipt> {
   const { shards, path, where } = place
   let version = wanted
@@ -59,7 +61,7 @@ export async function restoreVersion(
   for (let round = 0; round < roundsMax; round++) {
     const look = await queryVersions(context, place)
     const { present = '' } = look
-    const chosen = chooseVersion(look, version)
+    const chosen = choose(look, version)
     const hasIt = (node: ServerNode) => chosen?.nodes.includes(node)
     const shard = shards.find(({ nodes }) => nodes.some(hasIt))
     if (chosen === undefined || shard === undefined) throw nothingThere(place, look)

@@ -4,6 +4,8 @@
 // The part list is restored before it can be read, whereas a rewind (restore-parts.ts) writes it last.
 import type { Shard, TreeLock } from '@backpack/cluster-model'
 import { detailOf, msOfVersion, pathOfName, versionBefore } from '@backpack/protocol'
+import { checksumOfEtag } from '@backpack/store-client'
+import { isDeepStrictEqual } from 'node:util'
 import { chooseVersion, restoreVersion, versionsAt } from './handle-undelete.js'
 import { undeletePublic } from './undelete-public.js'
 import { isPublicObject } from '../../object-attributes.js'
@@ -45,7 +47,7 @@ export async function undeleteObject(
   await requireMerged(scope)
   await requireEventQueue(scope)
   const isPublic = (each: ShardVersion) => isPublicObject(bucketOf(scope), listedPhotoOf(photoName, '', each))
-  const likely = bucketOf(scope).objectAcls && chooseVersion(await versionsAt(scope.context, place), version)
+  const likely = bucketOf(scope).objectAcls && chooseEarlier(await versionsAt(scope.context, place), version)
   if (likely !== undefined && isPublic(likely)) return undeletePublic(scope, photoName, likely.version)
   /** The chosen photo and the one that it replaces. Whatever happens, one of them needs its parts no longer. */
   const touched: ShardVersion[] = []
@@ -78,6 +80,7 @@ export async function undeleteObject(
   try {
     const receipt = await restoreVersion(scope.context, place, {
       version,
+      choose: chooseEarlier,
       prepare,
       requester: scope.requester,
       review: new UnconditionalWrite(scope, name),
@@ -103,6 +106,25 @@ export async function undeleteObject(
     }
     await lock?.release()
   }
+}
+
+/** An upload that was sent twice has overwritten itself. Restoring its first version would undo nothing. */
+function chooseEarlier(look: DeletedVersionsReport, wanted: string | undefined): ShardVersion | undefined {
+  const [current, ...earlier] = look.versions
+  if (wanted !== undefined || current === undefined || current.version !== look.present)
+    return chooseVersion(look, wanted)
+  const contentOf = ({ etag, sizeBytes, contentType, headers, expiresAtMs }: ShardVersion) => [
+    checksumOfEtag(etag),
+    sizeBytes,
+    contentType,
+    headers,
+    expiresAtMs,
+  ]
+  const differs = (each: ShardVersion) =>
+    each.deleted || !isDeepStrictEqual(contentOf(each), contentOf(current))
+  return (
+    chooseVersion({ ...look, versions: earlier.filter(differs) }, undefined) ?? chooseVersion(look, undefined)
+  )
 }
 
 /** Restores the origin's object, if the only write of the name has replaced that. */

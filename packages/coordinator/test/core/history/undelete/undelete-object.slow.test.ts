@@ -47,6 +47,29 @@ test('a photo that was overwritten in another shard replaces its successor', asy
   await expect(photos.undelete('a')).rejects.toMatchObject({ code: 'NODES_AWAY' })
 })
 
+test('an undelete skips only versions that equal the current one in content and headers', async () => {
+  const { photos } = await bucketCluster({ nodesPerShard: [1] })
+  const put = async (text: string, headers = {}) => {
+    const { version } = await photos.put('a', bytes(text), { headers })
+    await until(() => Date.now() > msOfVersion(version) + 5, 'the next version is not taken for a tagging')
+  }
+  await put('old')
+  await put('old')
+  await photos.undelete('a')
+  await put('new', { 'x-amz-meta-a': 'b' })
+  await put('new')
+  await photos.undelete('a')
+  expect([await textOf(photos, 'a'), (await photos.head('a'))?.headers]).toEqual([
+    'new',
+    { 'x-amz-meta-a': 'b' },
+  ])
+  await put('last')
+  await photos.delete('a')
+  await put('last')
+  await photos.undelete('a')
+  expect(await textOf(photos, 'a')).toBe('last')
+})
+
 test('a multipart photo is restored with its parts, and those of its successor are removed', async () => {
   const limits = { partsGraceMs: 100, nameLockMs: 60_000, sameShardBytesMax: 0 }
   const cluster = await bucketCluster({ nodesPerShard: [1, 1], limits })
