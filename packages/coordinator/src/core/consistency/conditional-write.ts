@@ -78,8 +78,7 @@ export class ConditionalWrite {
 
   /** Throws if the condition does not hold. Without the lock, this can only refuse a write early: check() must still follow. */
   evaluate(lookup: NameLookup): void {
-    // Without a shard, the newest version may be a failed write that a later one has replaced there. The writers of one server see each other.
-    if (this.#scope.context.tree.servers !== undefined) requireEveryShard(lookup)
+    requireShardsForCondition(this.#scope, lookup)
     this.#options.condition(lookup)
     this.#lookup = lookup
   }
@@ -222,6 +221,11 @@ export class ConditionalWrite {
   #requireLock(): Promise<void> {
     return (this.#lock as TreeLock).requireHeld()
   }
+}
+
+/** Without a shard, the newest version may be a failed write that a later one has replaced there. The writers of one server see each other. */
+export function requireShardsForCondition({ context }: ConsistencyScope, lookup: NameLookup): void {
+  if (context.tree.servers !== undefined) requireEveryShard(lookup)
 }
 
 /** IntentCleanup removes what is left. */

@@ -261,3 +261,18 @@ test('an undelete undoes an upload that was sent twice', async () => {
   await photos.undelete('a')
   expect((await ask('GET a')).text).toBe('old')
 })
+
+test('in a cluster, no condition is judged while a shard is unreachable', async () => {
+  const held = await heldCluster({ 1: ['11'], 2: ['21'] })
+  await held.stores.get('11')!.store.put('-/b/photos/a', Buffer.from('old'))
+  const { status, ask } = await held.open()
+  Object.defineProperty(held.tree, 'servers', { value: 'never contacted' })
+  const target = `a?uploadId=${/<UploadId>(\w+)/.exec((await ask('POST a?uploads')).text)?.[1]}`
+  const { etag } = await ask(`PUT ${target}&partNumber=1`, {}, 'new')
+  const list = `<CompleteMultipartUpload>${partXml(1, etag)}</CompleteMultipartUpload>`
+  held.unreachable.add('21')
+  const ifNew = { 'if-none-match': '*' }
+  expect([await status('PUT a', ifNew, 'new'), await status(`POST ${target}`, ifNew, list)]).toEqual([
+    503, 503,
+  ])
+})

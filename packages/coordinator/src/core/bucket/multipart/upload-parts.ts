@@ -3,6 +3,7 @@ import { formatChecksum, ClusterError, codeOf, combineChecksums } from '@backpac
 import { hash, randomBytes } from 'node:crypto'
 import { watcherOf } from '../../upload/watcher-of.js'
 import { admitImage, checkAnnounced } from '../objects/admit-image.js'
+import { requireShardsForCondition } from '../../consistency/conditional-write.js'
 import { bucketOf } from '../../consistency/current-bucket.js'
 import { folderOfUpload, type BucketWriteScope, storedNameOf } from '../objects/bucket-scope.js'
 import type {
@@ -186,8 +187,11 @@ export async function completeUpload(
   const planned = begunOptions.attributes?.checksum
   const checksums = await checksumsOfParts(scope, { uploadId, parts, planned }, options)
   // Once the list is written, an abort no longer frees the parts.
-  if (hasConditions(options))
-    checkConditions(await findName(scope, storedNameOf(scope, name), 'condition'), options)
+  if (hasConditions(options)) {
+    const lookup = await findName(scope, storedNameOf(scope, name), 'condition')
+    requireShardsForCondition(scope, lookup)
+    checkConditions(lookup, options)
+  }
   const list: PartList = {
     format: 1,
     name,
