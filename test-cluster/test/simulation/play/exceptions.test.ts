@@ -233,6 +233,14 @@ describeException(
     'the first write was acknowledged': {
       operations: [put(0, 5, '2'), put(10, 15, '4'), get(20, 25, '2'), get(30, 35, '4')],
     },
+    'a listing shows it': {
+      operations: [
+        put(0, 5, '2', failed),
+        put(10, 15, '4'),
+        { ...get(20, 25, '2'), label: 'list: done' },
+        get(30, 35, '4'),
+      ],
+    },
     'the later write is reachable': { faults: [outage({ nodes: [4], endMs: 28 })] },
     'both writes are in one shard': { replicas: [on(4, '2', 2), on(3, '4', 12)] },
   },

@@ -100,6 +100,8 @@ function hiddenMoves(operation: Operation, history: SimulatedHistory): Value[] {
 function successorsAway(operation: Operation, history: SimulatedHistory): Value[] {
   const { expects, writes, startMs } = operation
   if (writes !== undefined || expects === undefined || !('is' in expects) || expects.is === null) return []
+  // A listing needs every shard.
+  if (operation.label.startsWith('list')) return []
   const { operations, replicas } = history
   const write = operations.find((each) => each.writes === expects.is)
   if (write === undefined || isCertainBefore(write, startMs)) return []
