@@ -220,7 +220,11 @@ test.runIf(canMount())(
     mount('new', '200m')
     await step('it is replaced', () => follow('Replacing a failed disk in a server'))
     mount('large', '400m', ['1', '2'])
-    await step('a large disk', () => follow('Retiring a disk'))
+    await step('a large disk', async () => {
+      // Only the oldest disk has the first deletions in its trash.
+      await expect(follow('Retiring a disk')).rejects.toThrow('The trash is not copied')
+      await follow('Retiring a disk', (line) => `${line} --force`)
+    })
     const listed = await follow('Listing the disks')
     expect(listed).toMatch(/^1 +\S+large\/1 +up[^]*^2 +\S+large\/2 +up[^]* 3 copies of each photo/m)
     expect(listed).not.toMatch(/mnt\/[abc]\//)
