@@ -146,7 +146,7 @@ export class ConditionalWrite {
       )
     )
       throw writeConflict({ mayBeStored: true })
-    this.#requireOtherShards(lookup, intent.shardId)
+    this.#requireShards(lookup, intent.shardId)
     await (isSettled(lookup, intent) ? this.#intents.remove([intent]) : this.#intents.confirm(intent))
     await this.#requireLock()
     await Promise.all([
@@ -199,7 +199,7 @@ export class ConditionalWrite {
     let lookup: NameLookup
     try {
       lookup = await findName(this.#scope, this.#options.name, 'write')
-      this.#requireOtherShards(lookup, shardId)
+      this.#requireShards(lookup, shardId)
     } catch (error) {
       noteUnsent()
       throw error
@@ -207,11 +207,11 @@ export class ConditionalWrite {
     if (this.#isNews(lookup.newest?.version ?? noVersion)) throw writeConflict({ mayBeStored: false })
   }
 
-  /** An unreachable shard may have taken a write since the check. Only the shard that has the object would get a tombstone for that. */
-  #requireOtherShards({ unreachable, cause }: NameLookup, shardId: string): void {
+  /** An unreachable shard may have taken a write since the check. If this shard has the object, it would get a tombstone for a write elsewhere. */
+  #requireShards({ unreachable, cause }: NameLookup, shardId: string): void {
     const { newest } = this.lookup
-    if (isLive(newest) && newest.shard.id === shardId) return
-    requireEveryShard({ unreachable: unreachable.filter(({ id }) => id !== shardId), cause })
+    const hasObject = isLive(newest) && newest.shard.id === shardId
+    requireEveryShard({ unreachable: unreachable.filter(({ id }) => !hasObject || id === shardId), cause })
   }
 
   #isNews(version: string): boolean {

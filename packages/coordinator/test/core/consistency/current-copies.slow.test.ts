@@ -235,3 +235,36 @@ function afterLookupAt(id: string, meanwhile: () => Promise<void>): void {
     return result
   })
 }
+
+test.each([true, false])(
+  'a conditional write is not sent to a node that may lack an upload from after its check (compared: %s)',
+  async (isCompared) => {
+    const { open, reachOnly, reachAll, storeOf } = await twoMachines({ isCompared })
+    const [conditional, other] = [await open(), await open()]
+    const { tree } = conditional.zooKeeper
+    const create = tree.create.bind(tree)
+    let acknowledged: Promise<unknown> | undefined
+    vi.spyOn(tree, 'create').mockImplementation(async (path, ...rest) => {
+      if (path.startsWith('/write-intents/')) {
+        acknowledged ??= (async () => {
+          reachOnly('A')
+          await other.write('plain')
+          reachAll()
+          // Only the next lookup on A fails, so A still counts as reachable for the write.
+          const peek = Reflect.get(HttpNodeClient.prototype, 'peek')
+          const spy = vi.spyOn(HttpNodeClient.prototype, 'peek')
+          onTestFinished(() => spy.mockRestore())
+          spy.mockImplementation(async function (this: HttpNodeClient, node, ...args) {
+            if (node.id !== 'A') return peek.call(this, node, ...args)
+            spy.mockRestore()
+            throw new ClusterError('NODE_AWAY', 'The connection has broken')
+          })
+        })()
+        await acknowledged
+      }
+      return create(path, ...rest)
+    })
+    await expect(conditional.writeIfAbsent('conditional')).rejects.toThrow()
+    expect([acknowledged !== undefined, await storeOf('B').head(storedName)]).toEqual([true, undefined])
+  },
+)

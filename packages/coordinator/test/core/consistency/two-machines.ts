@@ -44,6 +44,7 @@ export async function twoMachines({ isCompared = true, isServer = false, areDaem
     recordBothCurrent,
     loseRecord,
     storeOf: (id: string) => stores.get(id)!.store,
+    reachAll: () => unreachable.clear(),
     reachOnly: (reached: string) => {
       for (const id of ids) unreachable.add(id)
       unreachable.delete(reached)
