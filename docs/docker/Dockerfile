@@ -10,10 +10,11 @@ COPY . .
 # `npm pack` builds the packages, and selects the files that an installation has.
 RUN npm pack --silent && npm prune --omit=dev --ignore-scripts --no-audit --no-fund
 WORKDIR /opt/backpack/package
-# The native ZooKeeper client is of no use uncompiled. The last command links the commands into /opt/backpack/bin.
+# The native ZooKeeper client is of no use uncompiled, and MediaPipe is there only for its model.
+# The last command links the commands into /opt/backpack/bin.
 RUN tar -xzf /source/backpack-*.tgz --strip-components=1 \
   && mv /source/node_modules . \
-  && rm -rf node_modules/zookeeper \
+  && rm -rf node_modules/zookeeper node_modules/@mediapipe/face_detection/*.wasm \
   && npm install --global --prefix /opt/backpack --ignore-scripts --no-audit --no-fund .
 
 FROM node:26-slim
