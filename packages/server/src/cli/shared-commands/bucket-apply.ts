@@ -12,5 +12,5 @@ export const applyCommand: SharedCommand = {
     ['$0 bucket apply buckets.yaml', 'Make all changes at once'],
   ],
   epilogue:
-    'A bucket can have public, cors, accept, variants, webhook and quota. A setting or a bucket that the file leaves out stays as it is. Unlike `backpack start --buckets`, this command can make an existing bucket public.',
+    'A bucket can have public, cors, accept, variants, presets, maxAge, webhook and quota. A setting or a bucket that the file leaves out stays as it is. Unlike `backpack start --buckets`, this command can make an existing bucket public.',
 }

@@ -72,7 +72,7 @@ export const rewindCommand: SharedCommand = {
     ['$0 rewind photos/2026/ --to 20d --from-backup /backup/photos', 'Go back further than the trash'],
   ],
   epilogue: [
-    'A rewind writes new versions, so another rewind can undo it. It leaves objects alone that are written while it runs, and you can interrupt and repeat it. A removed bucket returns as a private one.',
+    'A rewind writes new versions, so another rewind can undo it. It leaves objects alone that are written while it runs, and you can interrupt and repeat it. A removed bucket returns as a private one, but objects with a public ACL stay public.',
     '',
     'Exit code 3: the earlier state of some objects was unknown or no longer available.',
   ].join('\n'),
