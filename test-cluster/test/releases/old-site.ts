@@ -35,6 +35,8 @@ interface Expected {
   readonly keys: Readonly<Record<string, string>>
   /** Each request, as `KEY METHOD PATH`, with its outcome. */
   readonly responses: readonly (readonly [string, string])[]
+  /** The headers that these outcomes have after the `recordedHeaders`. */
+  readonly furtherHeaders?: readonly string[]
   readonly clusterSecret?: string
   readonly root?: string
   readonly exported?: Photos
@@ -42,6 +44,10 @@ interface Expected {
   readonly upload?: { readonly path: string; readonly completion: string; readonly sha256: string }
   readonly events?: { readonly secret: string; readonly ids: string[]; readonly authorization?: string }
   readonly move?: { readonly reader: string; readonly photos: Photos }
+  /** The paths of erased photos. Their bytes are still on the disks. */
+  readonly erased?: readonly string[]
+  /** The preset of each bucket that has its own. */
+  readonly presets?: Readonly<Record<string, string>>
 }
 
 export type OldSite = Awaited<ReturnType<typeof unpackSite>>
@@ -92,10 +98,9 @@ export async function unpackSite(
     if (!response.ok) return `status ${response.status}`
     if (path.endsWith('?list-type=2'))
       return [...body.toString().matchAll(/<Key>([^<]*)/g)].map(([, name]) => name).join()
-    if (method !== 'GET' || !/\.(?:jpg|png)$/.test(path)) return 'allowed'
-    return [hash('sha256', body), ...recordedHeaders.map((name) => response.headers.get(name) ?? '-')].join(
-      ' ',
-    )
+    if (method !== 'GET' || !/\.(?:jpg|png|mp4)$/.test(path)) return 'allowed'
+    const headers = [...recordedHeaders, ...(expected.furtherHeaders ?? [])]
+    return [hash('sha256', body), ...headers.map((name) => response.headers.get(name) ?? '-')].join(' ')
   }
 
   return {

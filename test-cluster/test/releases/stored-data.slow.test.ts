@@ -1,3 +1,4 @@
+// @module-tag ffmpeg
 // @module-tag redis
 // @module-tag zookeeper
 // What each release has stored must open whole. README.md describes the fixtures.
@@ -36,6 +37,8 @@ describe.each(releases)('what %s has stored', (release) => {
   const hasDisks = isSince('1.2.0')
   /** Without that record, one copy cannot tell that a name is missing, and responds with 503. */
   const recordsCurrentCopies = isSince('1.5.0')
+  /** The data of earlier releases is migrated, and their znodes are open until then. */
+  const needsMigration = !isSince('2.0.0')
 
   test('a server opens, and continues its work', async () => {
     const site = await unpackSite(release, 'server')
@@ -62,7 +65,7 @@ describe.each(releases)('what %s has stored', (release) => {
       expect(await site.changedResponses({ onlyStoredPhotos: !recordsCurrentCopies })).toEqual([])
       await alone.close()
       renameSync(site.at('unmounted'), site.at(site.disks[1]))
-      expect(storeFormatsOf(site).map((format) => format === migratedFormat)).toEqual([true, false])
+      expect(storeFormatsOf(site).map((format) => format === migratedFormat)).toEqual([true, !needsMigration])
     }
 
     const server = await serve(site, { ...options, ...(!hasDisks && { plainPort: site.ports.plain }) })
@@ -70,6 +73,8 @@ describe.each(releases)('what %s has stored', (release) => {
     await untilDisksAreEqual(site)
     expect(await site.changedResponses()).toEqual([])
     await expectEvents(site, received)
+    await expectErased(site, 'backpack', '--file', data)
+    await expectPresets(site)
     await finishUpload(site)
     await finishMove(site)
     await importExport(site)
@@ -112,7 +117,8 @@ describe.each(releases)('what %s has stored', (release) => {
       await succeed(site, 'backpack-cluster', ...words, ...place)
     await expectUnchanged(site, tree)
     await using stranger = await openTree(address)
-    expect(await stranger.get('/servers-map')).toBeDefined()
+    if (needsMigration) expect(await stranger.get('/servers-map')).toBeDefined()
+    else await expect(stranger.get('/servers-map')).rejects.toMatchObject({ code: 'TREE_REFUSED' })
 
     await serveStore(site, 0)
     const coordinator = await Coordinator.open({ cluster: address, clusterSecret, limits: patientLimits })
@@ -129,6 +135,7 @@ describe.each(releases)('what %s has stored', (release) => {
     const replicator = await Replicator.open({ cluster: address, clusterSecret, repairEveryMs: 0 })
     onTestFinished(() => replicator.close())
     await untilDisksAreEqual(site)
+    await expectErased(site, 'backpack-cluster', ...place)
     expect(await textOf(tree, '/format')).toBe(JSON.stringify({ format: migratedFormat }))
     expectMigratedStores(site, volumes)
 
@@ -166,6 +173,7 @@ describe.each(releases)('what %s has stored', (release) => {
       await untilDisksAreEqual(site)
       expect(await site.changedResponses()).toEqual([])
       await expectEvents(site, received)
+      await expectErased(site, 'backpack', '--file', site.at('one'))
       expectMigratedStores(site, volumes)
     })
 })
@@ -214,8 +222,10 @@ async function unpackCluster(release: string, kind: 'daemons' | 'members') {
   const address = { zookeeper, root: site.root! }
   const tree = await openTree(address, { clusterSecret: site.clusterSecret })
   onTestFinished(() => tree.close())
-  for (const [path, data] of Object.entries(site.readJson<Record<string, string>>('znodes.json')))
-    await tree.create(path, Buffer.from(data))
+  const { '/': rootData, ...znodes } = site.readJson<Record<string, string>>('znodes.json')
+  // The root lists the logins that the release has admitted, and each new znode admits only those.
+  if (rootData !== undefined) await tree.set('/', Buffer.from(rootData), (await tree.get('/'))!.version)
+  for (const [path, data] of Object.entries(znodes)) await tree.create(path, Buffer.from(data))
   const redis = new Redis({ host, port })
   onTestFinished(() => redis.disconnect())
   await redis.flushall()
@@ -333,6 +343,23 @@ async function receiveEvents({ events, ports }: OldSite): Promise<Set<string>> {
 
 async function expectEvents({ events }: OldSite, received: ReadonlySet<string>): Promise<void> {
   await expect.poll(() => [...received].sort()).toEqual(events?.ids ?? [])
+}
+
+/** The trash has an ordinary deleted photo, but none that was erased. */
+async function expectErased(site: OldSite, program: string, ...place: string[]): Promise<void> {
+  if (site.erased === undefined) return
+  await succeed(site, program, 'undelete', 'photos/deleted.jpg', '--list', ...place)
+  for (const path of site.erased) {
+    const { code, stderr } = await site.run(program, 'undelete', path.slice(1), ...place)
+    expect(code, path).toBe(1)
+    expect(stderr).toContain('VERSION_GONE')
+    expect(await site.read({ [path]: null })).toEqual({ [path]: null })
+  }
+}
+
+async function expectPresets(site: OldSite): Promise<void> {
+  for (const [bucket, preset] of Object.entries(site.presets ?? {}))
+    expect(await succeed(site, 'backpack', 'generate', bucket, '--file', site.at('data'))).toContain(preset)
 }
 
 async function finishUpload(site: OldSite): Promise<void> {
