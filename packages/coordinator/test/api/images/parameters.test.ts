@@ -12,6 +12,7 @@ import { implementedNames, isImageParameter } from '../../../src/api/common/imag
 import {
   allowedVariant,
   ignoredHeader,
+  parseQueryFor,
   parseRepeatedQuery,
   parseRequest,
 } from '../../../src/api/images/serve/requested-variant.js'
@@ -132,6 +133,14 @@ test.each([
 ])('with %s, the header names %s, and a strict server gives %s', async (query, names, outcome) => {
   expect(ignoredIn(`w=9&${query}`)).toBe(names)
   expect(outcomeOf(await readImageConfig({ strict: true }), `/a?w=9&${query}`)).toBe(outcome)
+})
+
+test('a strict server without marks says where to configure one', async () => {
+  const config = await readImageConfig({ strict: true })
+  const target = parseTarget('/a?w=9&mark=logo')
+  expect(() => parseRequest(config, target, parseQueryFor(config, target))).toThrow(
+    /^No mark is configured: .* under marks .*--images-config/,
+  )
 })
 
 test('what a named size overrides or does not implement is named too', () => {

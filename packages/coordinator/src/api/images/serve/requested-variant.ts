@@ -26,7 +26,7 @@ export function parseRepeatedQuery({ parameters }: Target): ParsedQuery {
   return parsed
 }
 
-/** On a server without watermarks, `mark` is one of the parameters of imgix that are not implemented. */
+/** On a server without watermarks, `mark` is refused or ignored like the parameters of imgix that are not implemented. */
 export function parseQueryFor({ marks }: ImageConfig, target: Target): ParsedQuery {
   if (marks.size > 0 || !target.query.get('mark')) return parseRepeatedQuery(target)
   const parsed = parseRepeatedQuery({
@@ -63,10 +63,15 @@ function refuseUnlisted(
 
 /** The variant that a query names or describes, whether it is allowed or not. Undefined for the original. Throws SIZE_INVALID. */
 export function parseRequest(
-  { sizes, strict }: ImageConfig,
+  { sizes, strict, marks }: ImageConfig,
   { query }: Target,
   { variant, isUnspecific, unsupported }: ParsedQuery,
 ): Variant | undefined {
+  if (strict === true && marks.size === 0 && unsupported.includes('mark'))
+    throw new ClusterError(
+      'SIZE_INVALID',
+      'No mark is configured: add one under marks in the image configuration (--images-config), and restart the server',
+    )
   if (strict === true && unsupported.length > 0)
     throw new ClusterError(
       'SIZE_INVALID',
