@@ -134,6 +134,7 @@ export { noPublicVariants } from './private-originals.js'
 export { acceptedImageLimits, lifecycleLimits, settingsOf } from './schema/bucket-settings.js'
 export { generateToken } from './edit/plans/access-lists.js'
 export { whyReserved } from './edit/plans/buckets.js'
+export { checkKey } from './edit/plans/keys.js'
 export {
   addressMemberStores,
   addStores,

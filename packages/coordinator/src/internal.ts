@@ -6,7 +6,7 @@ export { type ConfigProblem, schemaProblems } from './api/common/schema-problems
 export { allowListWarning } from './api/images/allow-list-warning.js'
 export { readImageSettings } from './api/images/config.js'
 export { imageMemoryBytes } from './api/images/default-limits.js'
-export { inspectWithOwnWorkers, measureWithOwnWorkers } from './api/images/inspect-on-demand.js'
+export { checkImages, inspectWithOwnWorkers, measureWithOwnWorkers } from './api/images/inspect-on-demand.js'
 export { readMarkFile } from './api/images/marks.js'
 export { listOf, photoAt, undelete } from './api/plain/serve-undelete.js'
 export { type LinkRequest, signLink } from './client/sign-link.js'

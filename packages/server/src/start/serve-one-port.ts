@@ -2,14 +2,13 @@
 import { type ClusterSnapshot, FileTree, localHost, readCluster } from '@backpack/cluster-model'
 import { readCertificate } from '@backpack/http-server'
 import { codeOf, isReachable, messageOf } from '@backpack/protocol'
-import { serveWithWorkers } from '@backpack/coordinator/internal'
+import { checkImages, serveWithWorkers } from '@backpack/coordinator/internal'
 import { manualPage, sleep } from '@backpack/system'
-import { once } from 'node:events'
 import { existsSync } from 'node:fs'
-import { createServer } from 'node:net'
 import { join } from 'node:path'
 import { dataFiles, readMember, refuseStart } from '../directory/data-directory.js'
 import { isDrill } from '../directory/drill-marker.js'
+import { checkFirstStart, checkPort } from './check-first-start.js'
 import { type OpenServer, openServer } from './open-server.js'
 import type { ServerOptions } from './server-options.js'
 import type { MemberOptions } from '../member/member-options.js'
@@ -57,7 +56,11 @@ export async function serveOnePort(given: OnePortOptions): Promise<OnePortServer
   const needsKey = isReachable(host) && access?.key === undefined
   if (needsKey && member === undefined && readMember(directory) === undefined)
     refuseOpenServer(host, await readModel(directory))
-  if (!existsSync(join(directory, dataFiles.model))) await checkEndpoint(options)
+  if (!existsSync(join(directory, dataFiles.model))) {
+    await checkEndpoints(options)
+    await checkFirstStart(options)
+  }
+  if (options.images !== undefined) await checkImages(options.images)
   // Only the start that creates a cluster adds the key of its options.
   const checkAccess = (model: ClusterSnapshot | undefined) => {
     const joins = model !== undefined && readMember(directory)?.cluster === undefined
@@ -137,15 +140,13 @@ async function openWhenReachable(
 }
 
 /** The first start decides where the photos are stored, so one that cannot listen must write nothing. */
-async function checkEndpoint({ host, port, tls }: OnePortOptions): Promise<void> {
+async function checkEndpoints({ host, port, plainPort, tls }: OnePortOptions): Promise<void> {
   if (tls !== undefined)
     await readCertificate(tls).catch((error: unknown) =>
       refuseStart(messageOf(error), 'Check --tls-cert and --tls-key.'),
     )
-  if (port === 0) return
-  const probe = createServer((socket) => socket.destroy()).listen({ host, port })
-  await once(probe, 'listening')
-  await once(probe.close(), 'close')
+  await checkPort(host, port)
+  await checkPort(host, plainPort)
 }
 
 export function openBucketsOf({ buckets }: Pick<ClusterSnapshot, 'buckets'>): string[] {

@@ -13,6 +13,7 @@ import {
   setStoreUuid,
 } from '@backpack/cluster-model'
 import { type Place, placeOf } from '@backpack/coordinator/internal'
+import { refuseForeignFiles } from '@backpack/store/internal'
 import { shellWord } from '@backpack/system'
 import { existsSync } from 'node:fs'
 import { join, resolve } from 'node:path'
@@ -32,6 +33,7 @@ import { checkRoom } from '../disks/check-room.js'
 import { type LocalStores, localStoresIn } from '../disks/local-stores.js'
 import { recordMovedDisks } from '../disks/moved-disks.js'
 import { planPlaceOptions } from '../disks/plan-place-options.js'
+import type { ServerOptions } from './server-options.js'
 
 const shardId = '1'
 
@@ -70,6 +72,32 @@ export async function setUpCopies(
   const warnings = [...moves, ...(await setUpFirstShard(tree, stores, { ...options, ...copies }))]
   for (const places of growth) warnings.push(...(await growOnce(tree, stores, places, options)))
   return warnings
+}
+
+/** For a new server, before it has a data directory. A replica is not contacted, because it needs the secret in that directory. */
+export async function checkFirstDisks(options: ServerOptions): Promise<void> {
+  const { directory, disks = [], replicas = [], growth = [] } = options
+  for (const replica of replicas) replicaUrlOf(replica)
+  await checkNewDisks([...new Set(disks.map((disk) => resolve(disk)))], directory, [])
+  for (const disk of disks) await refuseForeignFiles(resolve(disk))
+  for (const group of growth)
+    await checkEmptyPlaces(
+      group.map(parsePlace).filter(({ isLocal }) => isLocal),
+      { servers: new Map(), shards: new Map() },
+      { directory, clusterSecret: undefined, version: undefined },
+    )
+}
+
+async function checkNewDisks(
+  disks: readonly string[],
+  directory: string,
+  inUse: readonly string[],
+): Promise<void> {
+  // This comes first, because another disk of a lost server may be gone.
+  for (const disk of disks)
+    if (inUse.length === 0 && existsSync(join(disk, dataFiles.modelCopy)))
+      await refuseForeignCopy(disk, [...disks, join(directory, 'store-1')])
+  checkDisks(disks, [directory, ...inUse])
 }
 
 /** Adds a shard in these places, unless that was done before. Returns warnings. */
@@ -203,11 +231,7 @@ async function findNewCopies(snapshot: ClusterSnapshot, options: CopyOptions) {
   const { newPlaces, warnings, recordAdded } = await planPlaceOptions(given, { directory, inUse })
   const [disks = [], replicas = []] = newPlaces
   if (disks.length + replicas.length > 0) refuseFurtherCopy(snapshot)
-  // This comes first, because another disk of a lost server may be gone.
-  for (const disk of disks)
-    if (servers.length === 0 && existsSync(join(disk, dataFiles.modelCopy)))
-      await refuseForeignCopy(disk, [...disks, join(directory, 'store-1')])
-  checkDisks(disks, [directory, ...inUse])
+  await checkNewDisks(disks, directory, inUse)
   warnings.push(...(await warnOfRootDisk(disks.map((place) => ({ place, isLocal: true })))))
   const replicaUuids = await checkReplicas(replicas, snapshot, options)
   const shard = snapshot.shards.get(shardId)

@@ -2,7 +2,9 @@ import { openTree, readCluster } from '@backpack/cluster-model'
 import { requestOnce } from '@backpack/test-cluster/raw-http'
 import { runCommand } from '@backpack/test-cluster/run-command'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
+import { once } from 'node:events'
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
+import { type AddressInfo, createServer } from 'node:net'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { key, keyVariables, startedCommand } from './started.js'
@@ -85,11 +87,62 @@ test.each([
   [['--tls-cert', 'cert.pem', '--tls-key', 'key.pem'], {}, 1, 'cannot be read'],
   [['--tls-cert', 'cert.pem'], {}, 2, 'must be given together'],
   [['--keep-deleted', '7d', '--erase-after', '1d'], {}, 2, 'must be longer'],
+  [['--images-config', 'missing.yaml'], {}, 1, 'missing.yaml'],
+  [['--buckets', 'missing.yaml'], {}, 1, 'missing.yaml'],
+  [['--request-log', 'missing/requests.jsonl'], {}, 1, 'cannot be opened'],
+  [['--request-log', '.'], {}, 1, 'cannot be opened'],
+  [['--disk', 'missing'], {}, 1, 'is not a directory'],
+  [['--grow', 'missing'], {}, 1, 'is not a directory'],
+  [['--replica', 'ftp://127.0.0.1'], {}, 1, 'is not the URL of a replica'],
+  [[], { ...keyVariables, BACKPACK_ACCESS_KEY: 'a/b' }, 1, 'An access key has'],
+  [[], { BACKPACK_BUCKET: 'get' }, 1, 'is reserved'],
+  [[], { BACKPACK_CLUSTER_SECRET: '#'.repeat(64) }, 1, 'begins with #'],
 ])('%j with %j is refused before anything is created', async (args, env, code, message) => {
   const directory = join(temporaryDirectory(), 'data')
   const result = await runCommand('backpack', ['start', directory, '--port', '0', ...args], { env })
   expect([result.code, result.stderr]).toEqual([code, expect.stringContaining(message)])
   expect(existsSync(directory)).toBe(false)
+})
+
+test.each([
+  ['--images-config', 'widths: [none]', 'widths'],
+  ['--images-config', 'marks: { logo: { file: blank.svg } }', 'marks.logo.file'],
+  ['--buckets', 'buckets: { get: {} }', 'is reserved'],
+])('%s with "%s" is refused before anything is created', async (option, text, message) => {
+  const folder = temporaryDirectory()
+  const [directory, file] = [join(folder, 'data'), join(folder, 'file.yaml')]
+  writeFileSync(file, text)
+  writeFileSync(join(folder, 'blank.svg'), '<svg xmlns="http://www.w3.org/2000/svg" width="9" height="9"/>')
+  const result = await runCommand('backpack', ['start', directory, '--port', '0', option, file])
+  expect([result.code, result.stderr]).toEqual([1, expect.stringContaining(message)])
+  expect(existsSync(directory)).toBe(false)
+})
+
+test('a disk with other files is refused before anything is created', async () => {
+  const [directory, disk] = [join(temporaryDirectory(), 'data'), temporaryDirectory()]
+  writeFileSync(join(disk, 'holiday.jpg'), 'a photo')
+  const result = await runCommand('backpack', ['start', directory, '--port', '0', '--disk', disk])
+  expect([result.code, result.stderr]).toEqual([1, expect.stringContaining('needs an empty directory')])
+  expect(existsSync(directory)).toBe(false)
+})
+
+test.each(['--plain-port', '--store-port'])(
+  'a busy %s is refused before anything is created',
+  async (option) => {
+    const directory = join(temporaryDirectory(), 'data')
+    await using busy = createServer().listen({ host: '127.0.0.1', port: 0 })
+    await once(busy, 'listening')
+    const { port } = busy.address() as AddressInfo
+    const result = await runCommand('backpack', ['start', directory, '--port', '0', option, String(port)])
+    expect([result.code, result.stderr]).toEqual([1, expect.stringContaining(`Port ${port} `)])
+    expect(existsSync(directory)).toBe(false)
+  },
+)
+
+test('the request log can be in a data directory that does not exist yet', async () => {
+  const directory = join(temporaryDirectory(), 'data')
+  const { stop } = await startedCommand([directory, '--request-log', join(directory, 'requests.jsonl')])
+  expect(await stop()).toMatchObject({ code: 0 })
 })
 
 test('--public-read without the variables publishes no other bucket than before', async () => {

@@ -2,7 +2,7 @@
 import { lazily } from '@backpack/system'
 import type { Closer } from '@backpack/cluster-model'
 import type { ImageContext } from './open-images.js'
-import { type Core, imageLimits } from '../../core/index.js'
+import { type Core, imageLimits, type ImageOptions } from '../../core/index.js'
 
 /** No client waits for a command, so all the photos that it has in flight may wait for their turn. */
 const commandLimits = {
@@ -55,4 +55,9 @@ export async function measureWithOwnWorkers(core: Core, recorded: object, closer
   const images = await openImages(core, { describe: true, limits }, closers)
   core.variants.watchUploads({ ...watchUploads(core, images), measuresFirst: true })
   inspectOnDemand(core, () => Promise.resolve(images))
+}
+
+/** For a start, before it changes anything. Throws INVALID_OPTIONS. */
+export async function checkImages(options: ImageOptions): Promise<void> {
+  await (await import('./open-images.js')).checkImageOptions(options)
 }

@@ -45,12 +45,24 @@ export async function openImages(
   core.served.marks = [...config.marks.keys()]
   const pool = given ?? new WorkerPool(config.limits, findChildProgram)
   closers.push(() => pool.close())
-  const problems = await unusableMarks(pool, config)
-  if (problems.length > 0) throw configError(problems, { file: options.configFile })
+  await checkMarks(pool, config, options.configFile)
   const waiting = new WaitingRequests(core)
   const images = { config, pool, waiting, maker: new VariantMaker(core, pool, config.limits, waiting) }
   if (config.describe || config.presets.length > 0) core.variants.watchUploads(watchUploads(core, images))
   return images
+}
+
+/** Throws what openImages() would, but needs no cluster. */
+export async function checkImageOptions(options: ImageOptions): Promise<void> {
+  const config = await readImageConfig(options)
+  if (config.marks.size === 0) return
+  const pool = new WorkerPool(config.limits, findChildProgram)
+  await checkMarks(pool, config, options.configFile).finally(() => pool.close())
+}
+
+async function checkMarks(pool: ImagePool, config: ImageConfig, file: string | undefined): Promise<void> {
+  const problems = await unusableMarks(pool, config)
+  if (problems.length > 0) throw configError(problems, { file })
 }
 
 /** tsup.config.ts builds it. Throws NOT_CONFIGURED. */
