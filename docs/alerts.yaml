@@ -43,7 +43,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "A store is using a disk that belongs to another shard (node {{ $labels.node }} of shard {{ $labels.shard }})"
+          summary: "A store is using a disk that belongs to another shard (store {{ $labels.node }} of shard {{ $labels.shard }})"
           description: *remedy
       - alert: BackpackNoWritableShard
         expr: max(backpack_coordinator_alarms{code="NO_WRITABLE_SHARD"}) > 0
@@ -59,7 +59,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "The disk of a store or a spool has no room for a large photo, so uploads fail (node {{ $labels.node }} of shard {{ $labels.shard }})"
+          summary: "The disk of a store or a spool has no room for a large photo, so uploads fail (store {{ $labels.node }} of shard {{ $labels.shard }})"
           description: *remedy
       - alert: BackpackQueueAway
         expr: max(backpack_coordinator_alarms{code="QUEUE_AWAY"}) > 0
@@ -147,7 +147,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "A store is unreachable (node {{ $labels.node }} of shard {{ $labels.shard }})"
+          summary: "A store is unreachable (store {{ $labels.node }} of shard {{ $labels.shard }})"
           description: *remedy
       - alert: BackpackNodeNotReady
         expr: max by (shard, node) (backpack_coordinator_alarms{code="NODE_NOT_READY"}) > 0
@@ -155,7 +155,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "A store is reachable, but is not serving photos (node {{ $labels.node }} of shard {{ $labels.shard }})"
+          summary: "A store is reachable, but is not serving photos (store {{ $labels.node }} of shard {{ $labels.shard }})"
           description: *remedy
       - alert: BackpackNodeEmptied
         expr: max by (shard, node) (backpack_coordinator_alarms{code="NODE_EMPTIED"}) > 0
@@ -163,7 +163,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "A store lost its photos and is being refilled (node {{ $labels.node }} of shard {{ $labels.shard }})"
+          summary: "A store lost its photos and is being refilled (store {{ $labels.node }} of shard {{ $labels.shard }})"
           description: *remedy
       - alert: BackpackNodePutBack
         expr: max by (shard, node) (backpack_coordinator_alarms{code="NODE_PUT_BACK"}) > 0
@@ -171,7 +171,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "A store is an older copy or was restored from a backup, so it may lack writes (node {{ $labels.node }} of shard {{ $labels.shard }})"
+          summary: "A store is an older copy or was restored from a backup, so it may lack writes (store {{ $labels.node }} of shard {{ $labels.shard }})"
           description: *remedy
       - alert: BackpackNodeIncomplete
         expr: max by (shard, node) (backpack_coordinator_alarms{code="NODE_INCOMPLETE"}) > 0
@@ -179,7 +179,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "A store was unreachable for so long that it needs a full repair (node {{ $labels.node }} of shard {{ $labels.shard }})"
+          summary: "A store was unreachable for so long that it needs a full repair (store {{ $labels.node }} of shard {{ $labels.shard }})"
           description: *remedy
       - alert: BackpackCopyOutdated
         expr: max by (shard, node) (backpack_coordinator_alarms{code="COPY_OUTDATED"}) > 0
@@ -187,7 +187,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "A store has missed writes, so requests fail unless they reach a current copy of its shard (node {{ $labels.node }} of shard {{ $labels.shard }})"
+          summary: "A store has missed writes, so requests fail unless they reach a current copy of its shard (store {{ $labels.node }} of shard {{ $labels.shard }})"
           description: *remedy
       - alert: BackpackShardIncomplete
         expr: max by (shard) (backpack_coordinator_alarms{code="SHARD_INCOMPLETE"}) > 0
@@ -211,7 +211,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "A disk is very slow, or hangs (node {{ $labels.node }} of shard {{ $labels.shard }})"
+          summary: "A disk is very slow, or hangs (store {{ $labels.node }} of shard {{ $labels.shard }})"
           description: *remedy
       - alert: BackpackVolumeSealed
         expr: max by (shard, node) (backpack_coordinator_alarms{code="VOLUME_SEALED"}) > 0
@@ -219,7 +219,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "A disk write failed, and the store sealed the volume (node {{ $labels.node }} of shard {{ $labels.shard }})"
+          summary: "A disk write failed, and the store sealed the volume (store {{ $labels.node }} of shard {{ $labels.shard }})"
           description: *remedy
       - alert: BackpackPhotosDamaged
         expr: max by (shard, node) (backpack_coordinator_alarms{code="PHOTOS_DAMAGED"}) > 0
@@ -227,7 +227,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "A store contains damaged photos (node {{ $labels.node }} of shard {{ $labels.shard }})"
+          summary: "A store contains damaged photos (store {{ $labels.node }} of shard {{ $labels.shard }})"
           description: *remedy
       - alert: BackpackScrubLate
         expr: max by (node) (backpack_coordinator_alarms{code="SCRUB_LATE"}) > 0
@@ -235,7 +235,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "The scrub of a store is too slow to verify every photo within its period, so damage is found late (node {{ $labels.node }})"
+          summary: "The scrub of a store is too slow to verify every photo within its period, so damage is found late (store {{ $labels.node }})"
           description: *remedy
       - alert: BackpackDiskNearlyFull
         expr: max by (shard, node) (backpack_coordinator_alarms{code="DISK_NEARLY_FULL"}) > 0
@@ -243,7 +243,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "The disk of a store has less than 5 % free space (node {{ $labels.node }} of shard {{ $labels.shard }})"
+          summary: "The disk of a store has less than 5 % free space (store {{ $labels.node }} of shard {{ $labels.shard }})"
           description: *remedy
       - alert: BackpackTrashShortened
         expr: max by (shard, node) (backpack_coordinator_alarms{code="TRASH_SHORTENED"}) > 0
@@ -251,7 +251,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "A store has dropped the oldest part of its trash, because its disk was nearly full (node {{ $labels.node }} of shard {{ $labels.shard }})"
+          summary: "A store has dropped the oldest part of its trash, because its disk was nearly full (store {{ $labels.node }} of shard {{ $labels.shard }})"
           description: *remedy
       - alert: BackpackBackupLate
         expr: max(backpack_coordinator_alarms{code="BACKUP_LATE"}) > 0
@@ -347,7 +347,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "The clocks of a store and a coordinator differ by more than 5 s (node {{ $labels.node }} of shard {{ $labels.shard }})"
+          summary: "The clocks of a store and a coordinator differ by more than 5 s (store {{ $labels.node }} of shard {{ $labels.shard }})"
           description: *remedy
       - alert: BackpackCopiesTogether
         expr: max by (shard) (backpack_coordinator_alarms{code="COPIES_TOGETHER"}) > 0
@@ -491,7 +491,7 @@ groups:
         labels:
           severity: info
         annotations:
-          summary: "A store has not yet been compared with the rest of its shard (node {{ $labels.node }} of shard {{ $labels.shard }})"
+          summary: "A store has not yet been compared with the rest of its shard (store {{ $labels.node }} of shard {{ $labels.shard }})"
           description: *remedy
       - alert: BackpackVersionsMixed
         expr: max(backpack_coordinator_alarms{code="VERSIONS_MIXED"}) > 0

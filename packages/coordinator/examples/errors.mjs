@@ -10,7 +10,7 @@ const refusedWith = (/** @type {Promise<unknown>} */ work) =>
 
 const meow = Buffer.from('meow')
 console.log('no such shard:', await refusedWith(coordinator.put('a', meow, { shardId: '7' })))
-console.log('more copies than nodes:', await refusedWith(coordinator.put('a', meow, { copies: 3 })))
+console.log('more copies than stores:', await refusedWith(coordinator.put('a', meow, { copies: 3 })))
 console.log('a bad name:', await refusedWith(coordinator.put('', meow)))
 
 const { shardId } = await coordinator.put('a', meow)

@@ -275,7 +275,7 @@ export class Coordinator implements AsyncDisposable {
   }
 
   /**
-   * Serves S3, resized images, health checks, metrics and the console on one port. Rejects like listenS3(), or with
+   * Serves S3, variants, health checks, metrics and the console on one port. Rejects like listenS3(), or with
    * INVALID_OPTIONS if the certificate is unusable.
    */
   listenCombined(options: CombinedOptions): Promise<CombinedListening> {

@@ -36,7 +36,7 @@ export function describeBucketImports(backend: TreeBackend): void {
       const report = await importBuckets(tree, { file: manualFile, capacityBytes: gb })
       expect(report).toMatchObject({ changed: true, warnings: [] })
       expect(report.done.slice(0, 2)).toEqual([
-        'Made shard b1 of size 1gb that consist of nodes 1,2',
+        'Made shard b1 of size 1gb on stores 1,2',
         'Bucket b1: users * (read, unsigned), writer (read, write)',
       ])
       const { shards, problems } = await readCluster(tree)

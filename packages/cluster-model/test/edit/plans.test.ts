@@ -144,7 +144,7 @@ describe('adding a shard', () => {
       },
     })
     expect(plan).toMatchObject({
-      done: ['Made shard 2 of size 100gb that consist of nodes 2,5'],
+      done: ['Made shard 2 of size 100gb on stores 2,5'],
       warnings: [],
     })
   })

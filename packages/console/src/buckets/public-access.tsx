@@ -11,8 +11,8 @@ import { MarkPicker } from './mark-picker.js'
 
 const modes = {
   none: 'Nothing',
-  signed: 'Only the one resized image that a signed link names',
-  variants: 'Resized images in some sizes, but no originals',
+  signed: 'Only the one variant that a signed link names',
+  variants: 'Variants in some sizes, but no originals',
   folders: 'Some folders',
   all: 'Every object, with its metadata and GPS position',
   acls: 'Only objects with the ACL public-read',

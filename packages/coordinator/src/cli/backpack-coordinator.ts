@@ -72,7 +72,7 @@ export const backpackCoordinator: ProgramOfArguments = {
     s3: { type: 'string', describe: 'Also serve the S3 API, on this host:port' },
     combined: {
       type: 'string',
-      describe: 'Serve S3, resized images, health checks, metrics and the console on this host:port',
+      describe: 'Serve S3, variants, health checks, metrics and the console on this host:port',
     },
     'tls-cert': {
       type: 'string',

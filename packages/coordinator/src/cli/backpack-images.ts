@@ -18,8 +18,7 @@ export const backpackImages: ProgramOfArguments = {
     listenHost: '<listen_host>',
     listenPort: '<listen_port>',
   },
-  about:
-    "Serves resized variants of a cluster's photos. Each variant is generated once and cached in the stores.",
+  about: "Serves variants of a cluster's photos. Each variant is generated once and cached in the stores.",
   explanation: `  zk_servers   The ZooKeeper servers, as host:port,host:port
   /zk/root     The cluster's root path in ZooKeeper
   listen_host  The address to listen on: 127.0.0.1 for this machine only, 0.0.0.0 for all

@@ -46,7 +46,7 @@ test('a folder is the same folder in every spelling, in every field and in the c
     expect(await run(`key create k${text.length} --bucket photos --prefix ${text}`)).toContain('"public/"')
     await run('bucket deny photos *')
   }
-  await page.getByLabel('Resized images in some sizes').check()
+  await page.getByLabel('Variants in some sizes').check()
   await page.getByLabel('Widths').fill('400')
   await page.getByLabel('Only in these folders').fill('a\nb/\nc/*\nthumb_*')
   await saveAccess()
@@ -110,7 +110,7 @@ test('a key that would end with its only bucket is named first', async () => {
 test('errors name the fields, and the settings show what is stored', async () => {
   const { page, ask, directory, section, save } = await signedIn()
   const errorIn = (name: string) => section(name).getByRole('alert').textContent()
-  await page.getByLabel('Resized images in some sizes').check()
+  await page.getByLabel('Variants in some sizes').check()
   await save('Public access')
   expect(await errorIn('Public access')).toBe('Widths: enter at least one, or another variant.')
   await page.getByLabel('Only images').check()

@@ -272,7 +272,7 @@ test('every form of the settings changes the bucket, and shows the result after 
   await page.getByLabel('Nothing').check()
   await save('Public access', 'grants no anonymous access')
 
-  await page.getByLabel('Resized images in some sizes').check()
+  await page.getByLabel('Variants in some sizes').check()
   await page.getByLabel('Widths').fill('wide')
   await save('Public access', 'widths: must be whole numbers')
   await page.getByLabel('Widths').fill('400, 800')

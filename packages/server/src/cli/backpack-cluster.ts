@@ -62,7 +62,7 @@ export const backpackCluster: ProgramOfCommands = {
   examples: [
     ['$0 status --zookeeper one:2181 --root /backpack', 'Show the state of the cluster'],
     ['$0 server add 1 http://one:10001', 'Register a store (uses BACKPACK_ZOOKEEPER, or ./data)'],
-    ['$0 shard add 1 1,4 100gb', 'Create a shard on servers 1 and 4'],
+    ['$0 shard add 1 1,4 100gb', 'Create a shard on stores 1 and 4'],
     ['$0 shard enable 1', 'Allow uploads to it'],
   ],
   epilogue: [

@@ -92,7 +92,7 @@ export const backpack: ProgramOfCommands = {
     },
   ],
   examples: [
-    ['$0 start ./data', 'Serve S3 and resized images on http://127.0.0.1:12002'],
+    ['$0 start ./data', 'Serve S3 and variants on http://127.0.0.1:12002'],
     ['$0 key create app --bucket photos', 'Create a key on the server in ./data'],
     ['$0 status --file /var/lib/backpack', 'Show the state of the server in another directory'],
     ['$0 serve ./store', 'Serve a single store on http://127.0.0.1:10001/'],

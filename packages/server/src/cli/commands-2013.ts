@@ -27,12 +27,12 @@ export const commandsOf2013 = {
   },
   'add-server': {
     arguments: [...cluster, '<id>', '<url>'],
-    about: 'Registers a server, or changes the address of an existing one.',
+    about: 'Registers a store, or changes the address of an existing one.',
     firstSteps: stepsOf(2),
     load: async () => (await import('../admin/run/commands-2013.js')).runAddServer,
   },
   'add-shard': {
-    arguments: [...cluster, '<id>', '<node,node>', '<size such as 100gb>'],
+    arguments: [...cluster, '<id>', '<store,store>', '<size such as 100gb>'],
     about: "Creates a shard, read-only until enabled, or changes an existing shard's stores.",
     firstSteps: stepsOf(3),
     load: async () => (await import('../admin/run/commands-2013.js')).runAddShard,

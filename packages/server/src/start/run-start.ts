@@ -245,7 +245,7 @@ function announce(
   const near = localUrlOf(url)
   const [bucket] = snapshot.buckets.keys()
   const open = openBucketsOf(snapshot)
-  printNote(`Serving ${directory} at ${url} (S3 and resized images)`)
+  printNote(`Serving ${directory} at ${url} (S3 and variants)`)
   if (workers > 1) printNote(`Workers: ${workers}`)
   printNote(
     `Buckets: ${[...snapshot.buckets.keys()].slice(0, 10).join(', ') || 'none'}${snapshot.buckets.size > 10 ? ', and more' : ''}`,

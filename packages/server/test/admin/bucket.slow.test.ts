@@ -33,7 +33,7 @@ describe('bucket import', () => {
     const result = await importAll()
     expect(result).toMatchObject({ code: 0, stderr: '' })
     expect(result.stdout.split('\n').slice(0, 2)).toEqual([
-      'Made shard b1 of size 1gb that consist of nodes 1,2',
+      'Made shard b1 of size 1gb on stores 1,2',
       'Bucket b1: users * (read, unsigned), writer (read, write)',
     ])
     expect(result.stdout).toContain('\nAdministration: users root (admin)\n')

@@ -55,7 +55,7 @@ describe('the commands that change the model', () => {
       'Added http://one:10001 as 1',
       'Added http://two:10004 as 4',
       'Added http://two:10005 as 5',
-      'Made shard 1 of size 1.5tb that consist of nodes 1,4',
+      'Made shard 1 of size 1.5tb on stores 1,4',
       'Enabled shard 1 for writing',
       'Shard 1 has size 2tb now, it was 1.5tb',
       'Browsers and caches may cache photos of shard 1 for 86400 s now',

@@ -12,7 +12,7 @@ import { until } from '@backpack/test-cluster/until'
 const usages = {
   init: '<zk_servers> </zk/root> <queue_key> <redis1:port,redis2:port>',
   'add-server': '<zk_servers> </zk/root> <id> <url>',
-  'add-shard': '<zk_servers> </zk/root> <id> <node,node> <size such as 100gb>',
+  'add-shard': '<zk_servers> </zk/root> <id> <store,store> <size such as 100gb>',
   'enable-shard': '<zk_servers> </zk/root> <id>',
   'disable-shard': '<zk_servers> </zk/root> <id>',
   'dump-shards': '<zk_servers> </zk/root>',

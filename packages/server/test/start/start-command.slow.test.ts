@@ -17,6 +17,7 @@ async function modelOf(directory: string) {
 test('without a key it is open, says so, and has no other way to its photos', async () => {
   const directory = temporaryDirectory()
   const { message, anonymous, stop } = await startedCommand([directory, '--erase-after', '2d'])
+  expect(message).toContain('(S3 and variants)')
   expect(message).toContain('No key is set')
   expect(message).toContain(`1 copy of each photo: ${join(directory, 'store-1')}`)
   expect(await anonymous.status('PUT', '/photos/a', 'meow')).toBe(200)

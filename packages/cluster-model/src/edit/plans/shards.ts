@@ -186,13 +186,12 @@ export function planSetMaxAge(model: ClusterModel, { id, maxAgeSeconds }: SetMax
   }
 }
 
-/** The wording is that of the commands of 2013. */
 export function describeMadeShard({
   id,
   nodes,
   capacityBytes,
 }: Pick<AddShardRequest, 'id' | 'nodes' | 'capacityBytes'>): string {
-  return `Made shard ${id} of size ${formatSize(capacityBytes)} that consist of nodes ${nodes.join(',')}`
+  return `Made shard ${id} of size ${formatSize(capacityBytes)} on stores ${nodes.join(',')}`
 }
 
 /** Why a shard cannot have these nodes, in sentences. */

@@ -1,4 +1,4 @@
-// Serves S3, resized images, health checks, metrics and the console on one port. Everything but S3 and the health checks is
+// Serves S3, variants, health checks, metrics and the console on one port. Everything but S3 and the health checks is
 // loaded by its first request.
 import type { ListenHandler } from '@backpack/http-server'
 import { lazily, within } from '@backpack/system'

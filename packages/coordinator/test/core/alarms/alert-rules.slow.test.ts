@@ -22,7 +22,7 @@ test('Prometheus accepts the rules, and alerts once for an alarm of two coordina
   const remedy = '`backpack status` shows the remedy. With separate daemons, run `backpack-cluster status`.'
   const alert = {
     exp_labels: { severity: 'warning', shard: '1', node: '4' },
-    exp_annotations: { summary: `${meaning} (node 4 of shard 1)`, description: remedy },
+    exp_annotations: { summary: `${meaning} (store 4 of shard 1)`, description: remedy },
   }
   const alertname = 'BackpackNodeDown'
   const tests = join(temporaryDirectory(), 'tests.yaml')

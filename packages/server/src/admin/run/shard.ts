@@ -27,7 +27,7 @@ import { readConfiguration } from '../with-server.js'
 
 const addSchema = z.object({
   id: z.string(),
-  nodes: z.string().transform((text) => {
+  stores: z.string().transform((text) => {
     const nodes = text.split(',').map((node) => node.trim())
     return nodes.filter((node) => node !== '')
   }),
@@ -37,7 +37,7 @@ const addSchema = z.object({
 })
 
 export function runShardAdd(given: unknown, signal: AbortSignal): Promise<number | void> {
-  const { id, nodes, size, update, ...args } = parseArguments(addSchema, given)
+  const { id, stores: nodes, size, update, ...args } = parseArguments(addSchema, given)
   const request = { id, nodes, capacityBytes: size, ifExists: update ? 'update' : 'refuse' } as const
   const add = async (tree: ClusterTree, options: EditOptions) => {
     const address = clusterAddress(args)

@@ -59,7 +59,7 @@ const optionGroups = {
 
 export const startCommand: Command = {
   usage: 'start [directory]',
-  describe: 'Serve S3 and resized images on one port',
+  describe: 'Serve S3 and variants on one port',
   positionals: {
     directory: {
       type: 'string',

@@ -5,7 +5,7 @@ export const repairCommand: SharedCommand = {
   describe: 'Compare the copies, and fill in missing photos',
   options: {
     shard: { type: 'string', describe: 'The ID of the shard to repair; default: all shards' },
-    node: { type: 'string', describe: 'Copy missing photos only to the server with this ID' },
+    node: { type: 'string', describe: 'Copy missing photos only to the store with this ID' },
     'dry-run': { type: 'boolean', default: false, describe: 'Report the differences without repairing them' },
     watch: { type: 'boolean', default: false, describe: 'Show progress until the repair finishes' },
     ...redisAccessOptions,
@@ -18,7 +18,7 @@ export const repairCommand: SharedCommand = {
   examples: [
     ['$0 repair', 'Start a repair of all shards'],
     ['$0 repair --shard 1 --watch', 'Repair shard 1 and wait for the result'],
-    ['$0 repair --node 4 --dry-run', 'Show what is missing on server 4'],
+    ['$0 repair --node 4 --dry-run', 'Show what is missing on store 4'],
   ],
   epilogue: [
     'The replicators run the repair, and continue if this command is interrupted. To follow a repair in progress, run the same command with --watch.',

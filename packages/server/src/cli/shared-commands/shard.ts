@@ -11,11 +11,11 @@ const size = {
 } as const
 
 const addCommand: SharedCommand = {
-  usage: 'add <id> <nodes> <size>',
+  usage: 'add <id> <stores> <size>',
   describe: 'Create a shard, which is read-only until you enable it',
   positionals: {
     id,
-    nodes: { type: 'string', describe: "Comma-separated IDs of the shard's servers, such as 1,4" },
+    stores: { type: 'string', describe: "Comma-separated IDs of the shard's stores, such as 1,4" },
     size,
   },
   options: {
@@ -27,8 +27,8 @@ const addCommand: SharedCommand = {
     ...editOptions,
   },
   examples: [
-    ['$0 shard add 1 1,4 100gb', 'Create a shard on two servers'],
-    ['$0 shard add 1 1,5 100gb --update', 'Replace server 4 with server 5'],
+    ['$0 shard add 1 1,4 100gb', 'Create a shard on two stores'],
+    ['$0 shard add 1 1,5 100gb --update', 'Replace store 4 with store 5'],
   ],
 }
 
@@ -97,7 +97,7 @@ export const shardCommands: SharedGroup = {
   usage: 'shard',
   describe: 'Add, list, enable and resize shards',
   commands: [addCommand, listCommand, enableCommand, disableCommand, resizeCommand, maxAgeCommand],
-  examples: [['$0 shard add 1 1,4 100gb', 'Create a shard on servers 1 and 4']],
+  examples: [['$0 shard add 1 1,4 100gb', 'Create a shard on stores 1 and 4']],
 }
 
 /** A server gets its shards from `backpack grow`. */

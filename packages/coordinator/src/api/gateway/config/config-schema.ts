@@ -109,7 +109,7 @@ const tokenSchema = textSchema.transform((text, context) => {
   return new Secret(text)
 })
 
-const redirectPortMessage = 'must be a port from 1 to 65535, 0 for none, or node for the port of each node'
+const redirectPortMessage = 'must be a port from 1 to 65535, 0 for none, or node for the port of each store'
 const redirectPortSchema = z
   .union([z.number(), z.literal('node')], redirectPortMessage)
   .refine(

@@ -125,7 +125,7 @@ function checksumOf(etag: string): string {
 function errorOf(replica: ListedReplica, showsAddresses: boolean): LookupError | null {
   if ('blob' in replica) return null
   if ('unreachable' in replica) {
-    const Message = showsAddresses ? replica.unreachable : 'The node does not answer'
+    const Message = showsAddresses ? replica.unreachable : 'The store does not answer'
     return { Code: errnoNoDevice, Flags: 0, Message }
   }
   const Message = replica.absent === 'deleted' ? 'The blob was deleted' : 'There is no blob of this name'

@@ -222,7 +222,7 @@ describe('a rejected configuration', () => {
       'proxy.free-space-ratio-hard: must not be above free-space-ratio-soft',
     ],
     [{ 'redirect-port': 70_000, 'redirect-token': token }, 'proxy.redirect-port: must be a port'],
-    [{ 'redirect-port': 'all', 'redirect-token': token }, 'proxy.redirect-port: must be a port'],
+    [{ 'redirect-port': 'all', 'redirect-token': token }, 'or node for the port of each store'],
     [{ 'redirect-port': 1 }, 'proxy.redirect-token-file: is required with redirect-port'],
     [{ 'redirect-token': 'short' }, 'proxy.redirect-token: must have 16 to 4096 bytes'],
     [{ 'redirect-signature-timeout': 1.5 }, 'proxy.redirect-signature-timeout: must be a whole number of'],

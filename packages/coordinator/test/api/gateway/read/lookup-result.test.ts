@@ -41,3 +41,9 @@ it('a LookupResult has the fields and groups of Backrunner', () => {
     'error-groups': ['b12', '007'],
   })
 })
+
+it('without addresses, the reason why a store is unreachable is hidden', () => {
+  const replicas = [{ node: node('1'), unreachable: 'one:10004 is away' }]
+  const { info } = lookupResultOf('a', replicas, { showsAddresses: false })
+  expect(info[0]?.error?.Message).toBe('The store does not answer')
+})
