@@ -12,7 +12,7 @@ import { clusterOutages, findWrongReadiness } from './cluster-outages.js'
 import { type Bodies, ClusterPhotos, names, send } from './cluster-photos.js'
 import { type DoubleFault, playDoubleFault } from './double-faults.js'
 import { followRemedies, readAlarms } from './follow-remedies.js'
-import { key, MemberProcess, type Places } from './member-process.js'
+import { clusterSecret, key, MemberProcess, type Places } from './member-process.js'
 import { fillSpool, type FreezableDisk, tryRequests } from './outages.js'
 import { eventually, type FindFault } from './violation.js'
 
@@ -416,7 +416,7 @@ export class ClusterOwner {
   }
 
   #openTree() {
-    return openTree({ zookeeper: this.#places.zookeeper, root: '/backpack' })
+    return openTree({ zookeeper: this.#places.zookeeper, root: '/backpack' }, { clusterSecret })
   }
 
   async #snapshot() {

@@ -41,7 +41,7 @@ const preload = new URL(
   '../../../../../test-cluster/test/consistency/harness/daemon-preload.mjs',
   import.meta.url,
 )
-const secret = 'the secret of the whole cluster, 0123456789'
+export const clusterSecret = 'the secret of the whole cluster, 0123456789'
 export const key = { accessKeyId: 'app', secretAccessKey: 'the secret of the app' }
 const keyVariables = { BACKPACK_ACCESS_KEY: key.accessKeyId, BACKPACK_SECRET_KEY: key.secretAccessKey }
 
@@ -96,7 +96,7 @@ export class MemberProcess implements Server {
         machine.#proxyPorts[port] = portOf(await machine.#addLink(name, port))
     machine.setClock(0)
     const secretFile = join(machine.root, 'secret')
-    writeFileSync(secretFile, secret, { mode: 0o600 })
+    writeFileSync(secretFile, clusterSecret, { mode: 0o600 })
     machine.#startWords.push(
       ...['start', machine.directory, '--port', '0', '--workers', '1', '--cluster-secret-file', secretFile],
       ...['--advertise', '127.0.0.1', '--store-port', String(place.storePort)],
