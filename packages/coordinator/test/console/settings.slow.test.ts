@@ -31,6 +31,11 @@ test('a folder is the same folder in every spelling, in every field and in the c
     await save('Public access')
     await section('Public access').locator('.message.good').waitFor()
   }
+  /** The open page follows the other client. */
+  async function untilPageShows(choice: string): Promise<void> {
+    await page.evaluate("dispatchEvent(new Event('focus'))")
+    await expect.poll(() => page.getByLabel(choice).isChecked()).toBe(true)
+  }
   for (const text of ['public/', 'public', 'public/*']) {
     await page.getByLabel('Some folders').check()
     await page.getByLabel('Public folders').fill(text)
@@ -39,12 +44,12 @@ test('a folder is the same folder in every spelling, in every field and in the c
     await expect.poll(() => page.getByLabel('Public folders').inputValue()).toBe('public/')
     await keepPictures(page, 'public-folders')
     await run(`bucket deny photos * --prefix ${text}`)
-    // The open page follows the other client.
-    await page.evaluate("dispatchEvent(new Event('focus'))")
-    await expect.poll(() => page.getByLabel('Nothing').isChecked()).toBe(true)
+    await untilPageShows('Nothing')
     expect(await run(`bucket allow photos * --prefix ${text}`)).toContain('may read "public/*"')
     expect(await run(`key create k${text.length} --bucket photos --prefix ${text}`)).toContain('"public/"')
+    await untilPageShows('Some folders')
     await run('bucket deny photos *')
+    await untilPageShows('Nothing')
   }
   await page.getByLabel('Variants in some sizes').check()
   await page.getByLabel('Widths').fill('400')
