@@ -47,6 +47,8 @@ export const sharedSettings = {
   // Node loads the built packages itself, which is faster than transforming them.
   server: { deps: { external: [/packages\/[^/]+\/dist\//] } },
   alias: Object.fromEntries(internalEntries.map((entry) => [entry, sourceOf(entry)])),
+  // The edits of a mutant are not in the key of this cache, so a suite would meet the sources of an earlier mutant.
+  fsModuleCache: false,
   testTimeout: 8 * minuteMs,
   hookTimeout: 4 * minuteMs,
   expect: { poll: { timeout: minuteMs } },
@@ -147,7 +149,7 @@ function project(stage: TestUserConfig, position: number) {
     env: { BACKPACK_TEST_SEED: chosenSeed ?? '1' },
     setupFiles: ['tools/testing/file-setup.ts'],
     maxWorkers: sharingWorkers,
-    // Later stages and runs reuse the transformed sources. The mutants must not, because their edits are not in the key.
+    // Later stages and runs reuse the transformed sources.
     fsModuleCache: true,
     sequence: { groupOrder: position + 1 },
   }
