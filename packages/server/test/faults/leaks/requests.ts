@@ -206,6 +206,8 @@ export const configuration: Record<string, Work> = {
       await site.request(`PUT /settings?${name}`, documentOf(document))
       for (const method of ['GET', 'DELETE']) await site.request(`${method} /settings?${name}`)
     }
+    await site.request('GET /settings?publicAccessBlock', { status: 404 })
+    await site.request('DELETE /settings?publicAccessBlock')
     await site.call('POST setting', { form: 'md5' }, { bucket: 'settings', name: 'etags' })
   },
 }
@@ -234,6 +236,11 @@ export const commands: Record<string, Work> = {
     await causeEvent(site, 'targets', `accepts-${id}`)
     await until(() => site.peers.awaitedEvents.size === 0, 'the event is delivered')
     await site.server.run('bucket', 'notify', 'targets', '--off')
+  },
+
+  async erasure(site, id) {
+    await site.request(`PUT /targets/users/${id}/a.png`, photo)
+    await site.request(`POST /targets/users/${id}/?erase`, { key: site.eraser })
   },
 
   async compaction(site, id) {

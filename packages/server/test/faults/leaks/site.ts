@@ -48,6 +48,8 @@ interface RequestOptions {
   /** Default: `main`. The others serve photos without a signature. */
   readonly to?: keyof Site['ports']
   readonly signature?: 'header' | 'query' | 'none'
+  /** Default: the admin key. */
+  readonly key?: typeof credentials | undefined
 }
 
 /** It needs the spool, and several writes to a socket. */
@@ -63,6 +65,8 @@ export class Site {
   ports = { main: 0, plain: 0, images: 0, gateway: 0 }
   peers!: Awaited<ReturnType<typeof startPeers>>
   server!: TestServer
+  /** The key that may erase, on an administered site. */
+  eraser: typeof credentials | undefined
   lastId = 0
   readonly proxies = new Map<Link, TcpProxy>()
   /** How many each proxy has passed on. */
@@ -170,7 +174,7 @@ export class Site {
     return `127.${1 + (number >> 15)}.${(number >> 7) & 255}.${1 + (number & 127)}`
   }
 
-  #headOf(line: string, { body, headers: given, to = 'main', signature = 'header' }: RequestOptions) {
+  #headOf(line: string, { body, headers: given, to = 'main', signature = 'header', key }: RequestOptions) {
     const [method = '', path = ''] = line.split(' ')
     const { pathname, searchParams } = new URL(path, `http://${host}`)
     for (const word of searchParams.keys()) this.operationsUsed.add(`${method} ${word}`)
@@ -180,7 +184,7 @@ export class Site {
     const content = signature === 'query' ? { signQuery: true } : body && { body }
     const isSigned = to === 'main' && signature !== 'none'
     const signed = isSigned
-      ? aws4.sign({ ...head, ...content, service: 's3', region: 'us-east-1' }, credentials)
+      ? aws4.sign({ ...head, ...content, service: 's3', region: 'us-east-1' }, key ?? credentials)
       : head
     const headers = {
       ...signed.headers,
@@ -278,6 +282,9 @@ export class Site {
     if (!isAdministered) return
     for (const bucket of ['settings', 'acls', 'targets']) await this.#put(`/${bucket}`)
     await this.server.run('bucket', 'object-acls', 'acls')
+    const words = 'key create eraser --bucket targets --prefix users/ --erase --json'.split(' ')
+    const { secretKey } = JSON.parse(await this.server.run(...words)) as { secretKey: string }
+    this.eraser = { accessKeyId: 'eraser', secretAccessKey: secretKey }
   }
 }
 
