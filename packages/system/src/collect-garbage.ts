@@ -1,5 +1,4 @@
 import { setImmediate } from 'node:timers/promises'
-import { lazily } from './lazily.js'
 import { spareMemoryBytes } from './usable-machine.js'
 
 /** V8 lets each process keep about half of this in dead buffers, and knows nothing of the others. */
@@ -8,6 +7,7 @@ const checkEveryBytes = 8 * 1024 ** 2
 
 let uncheckedBytes = 0
 let isCollecting = false
+let loading: Promise<NodeJS.GCFunction> | undefined
 
 /**
  * For long streams: counts buffers that will soon be dead, and frees them early. V8 would wait until some tens of megabytes start a full
@@ -23,11 +23,13 @@ export function noteGarbage(sizeBytes: number): void {
   void collected.finally(() => (isCollecting = false))
 }
 
-const collector = lazily(async () => {
-  const [v8, vm] = await Promise.all([import('node:v8'), import('node:vm')])
-  v8.setFlagsFromString('--expose-gc')
-  return vm.runInNewContext('gc') as NodeJS.GCFunction
-})
+/** It does not use lazily(), which rejects during a shortage. These modules need no file, and the collector is needed most then. */
+function collector(): Promise<NodeJS.GCFunction> {
+  return (loading ??= Promise.all([import('node:v8'), import('node:vm')]).then(([v8, vm]) => {
+    v8.setFlagsFromString('--expose-gc')
+    return vm.runInNewContext('gc') as NodeJS.GCFunction
+  }))
+}
 
 /** Frees the buffers that nothing refers to. The process pauses meanwhile, so call it only when memory is short. */
 export async function collectGarbage(): Promise<void> {
