@@ -21,11 +21,12 @@ const causesMax = 8
 export function shortageOf(thrown: unknown): string | undefined {
   let error = thrown
   for (let depth = 0; depth < causesMax && typeof error === 'object' && error !== null; depth++) {
-    const { code, syscall, cause } = error as NodeJS.ErrnoException
+    const { code, message, syscall, cause } = error as NodeJS.ErrnoException
+    if (code === 'ERR_WORKER_INIT_FAILED' && /\bE[MN]FILE\b/.test(message)) return descriptors
     const resource = resourceByCode.get(code)
     if (resource !== undefined) return resource
     if (code === 'EAGAIN' && syscall?.startsWith('spawn') === true) return 'processes'
-    if (error instanceof RangeError && allocationFailure.test(error.message)) return memory
+    if (error instanceof RangeError && allocationFailure.test(message)) return memory
     if (code === 'OUT_OF_RESOURCES') return String(detailOf(error, 'resource'))
     // The response of a store.
     if (detailOf(error, 'code') === 'OUT_OF_RESOURCES') return `${descriptors} or ${memory}`

@@ -10,6 +10,7 @@ test.each([
   [failure('EMFILE'), 'file descriptors'],
   [failure('ENFILE'), 'file descriptors'],
   [failure('ENOMEM'), 'memory'],
+  [Object.assign(failure('EMFILE'), { code: 'ERR_WORKER_INIT_FAILED' }), 'file descriptors'],
   [new RangeError('Array buffer allocation failed'), 'memory'],
   [failure('EAGAIN', 'spawn /usr/bin/node'), 'processes'],
   [failure('EAGAIN', 'read'), undefined],

@@ -9,6 +9,8 @@ import { Worker } from 'node:worker_threads'
 const pieceBytes = 4 * 1024 * 1024
 /** A thread takes about 10 MB, so it ends when it is not used. */
 const idleMs = 10_000
+/** The default is 512 MB of address space, and Node aborts the process if `ulimit -v` forbids that. */
+const resourceLimits = { codeRangeSizeMb: 16 }
 
 const program = `
 const { createHash } = process.getBuiltinModule('node:crypto')
@@ -64,7 +66,8 @@ class HashThread {
 
 function start() {
   const piece = new Uint8Array(new SharedArrayBuffer(pieceBytes))
-  return { piece, worker: new Worker(program, { eval: true, workerData: piece, execArgv: [], env: {} }) }
+  const options = { eval: true, workerData: piece, execArgv: [], env: {}, resourceLimits }
+  return { piece, worker: new Worker(program, options) }
 }
 
 /** Three threads hash faster than the main thread can receive and store. */
