@@ -72,6 +72,7 @@ test('a rewind brings back 90 deleted photos, and then their removed bucket whil
   const server = await start()
   await type('npx backpack bucket add scratch')
   await createKey('app --admin --bucket photos')
+  await type("npx backpack bucket allow scratch '*' --write")
   await aws('s3 sync pictures s3://photos')
   const original = await list()
   expect(JSON.parse(original)).toHaveLength(90)
