@@ -21,9 +21,10 @@ test('a bucket moves from MinIO with all its metadata while it changes, and move
   })
   await reader.follow('Public folders and lifecycle rules')
   expect(await reader.follow('Trying the move')).toContain('The copy fits')
+  await expect(reader.follow('Switching over')).rejects.toThrow('will become readable')
 
   // At this rate, the copy cannot finish.
-  reader.here.set('photos s3://photos --s3-endpoint', 'photos s3://photos --rate 1kb --s3-endpoint')
+  reader.here.set('photos s3://photos --s3-endpoint', 'photos s3://photos --yes --rate 1kb --s3-endpoint')
   await reader.follow('Switching over')
   const status = (key: string) =>
     fetch(`http://${reader.here.get('127.0.0.1:12002')}/photos/${key}`, { method: 'HEAD' })
@@ -35,7 +36,7 @@ test('a bucket moves from MinIO with all its metadata while it changes, and move
   await expect(describe(backpack)).rejects.toThrow('still being copied')
   await expect(reader.follow('Finishing')).rejects.toThrow('only in the origin')
 
-  reader.here.delete('photos s3://photos --s3-endpoint')
+  reader.here.set('photos s3://photos --s3-endpoint', 'photos s3://photos --yes --s3-endpoint')
   await reader.follow('Switching over')
   await expect.poll(() => reader.type('backpack status --file ./data')).toContain('and verified')
   await reader.follow('Finishing')
