@@ -37,6 +37,8 @@ export interface CopyKeeperContext extends JoinContext {
 interface RepairJoin {
   /** False if the record of the shard begins with this repair. */
   readonly hasCurrentSource: boolean
+  /** False also if a node fails. */
+  readonly haveEqualSums: () => Promise<boolean>
   /** Call it if the repair has made all nodes equal. */
   finish(): Promise<void>
 }
@@ -125,6 +127,7 @@ export class CopyKeeper {
       const finish = await beginJoins(this.#context, { joins: [join], planned, signal })
       return {
         hasCurrentSource: shardCopiesOf(planned, shard) !== undefined,
+        haveEqualSums: async () => (await this.#attempt((later) => this.#compare(join, later))) === true,
         finish: () =>
           this.#attempt(async (later) => {
             if (!(await epochs.areUnchanged(shard.nodes, begun, later))) return

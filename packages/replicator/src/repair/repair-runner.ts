@@ -59,6 +59,8 @@ interface RepairKind {
   readonly mayHaveMissed?: boolean
   /** Called when the nodes are equal. Their recovery must not depend on other shards. */
   readonly onNodesEqual?: () => Promise<void>
+  /** See SyncOptions. */
+  readonly haveEqualSums?: (() => Promise<boolean>) | undefined
 }
 
 interface Repaired extends Compared {
@@ -185,7 +187,8 @@ export class RepairRunner {
       if (settlesFirst && isSettled) await join.finish()
     }
     const mayHaveMissed = isRequested || leadership.epochs.unverified().size > 0
-    const kind = { beforeMs: versionMsEnd, isRequested, mayHaveMissed, onNodesEqual }
+    const haveEqualSums = join?.haveEqualSums
+    const kind = { beforeMs: versionMsEnd, isRequested, mayHaveMissed, onNodesEqual, haveEqualSums }
     const { report, isComplete, result } = await this.#repair(shard, leadership, kind)
     // Regular rounds wait until the nodes are complete.
     if (!isWhole(report)) leadership.tombstonesStay = differenceIn(report)
@@ -242,6 +245,7 @@ export class RepairRunner {
       signal,
       mayGoOn,
       limits,
+      haveEqualSums: kind.haveEqualSums,
       sendGap: (node, gap) => sendHistoryGap(nodes, node, gap, signal),
     })
     const { report, lossCounts } = dryRun

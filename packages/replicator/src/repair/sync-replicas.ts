@@ -53,6 +53,8 @@ export interface SyncOptions {
   readonly targets?: ReadonlySet<string> | undefined
   /** Finds the differences, but copies nothing. */
   readonly dryRun?: boolean | undefined
+  /** For a repair on which a join will rely: whether the sums of the nodes are equal. If they are not, the nodes are compared once more. */
+  readonly haveEqualSums?: (() => Promise<boolean>) | undefined
   /** Tells a node that it may have missed more versions than it is about to receive. */
   readonly sendGap?: (node: ServerNode, gap: HistoryGap) => Promise<void>
   /** Receives the differences that are found. */
@@ -95,7 +97,7 @@ class ReplicaSync {
 
   async run(): Promise<RepairReport> {
     // A digest reads all index logs, and that of a lone node could be compared with nothing.
-    const complete = this.#reachable().length < 2 ? !this.#stopped() : await this.#repairAll()
+    const complete = this.#reachable().length < 2 ? !this.#stopped() : await this.#repairAndConfirm()
     return {
       shard: this.#options.shard.id,
       compared: this.#compared,
@@ -106,6 +108,16 @@ class ReplicaSync {
       unreachable: [...this.#unreachable].map(([nodeId, reason]) => ({ nodeId, reason })),
       complete: complete && this.#unreachable.size === 0,
     }
+  }
+
+  /**
+   * A comparison leaves a name that is replaced meanwhile to its writer, but that write may fail. For example, A has the acknowledged v5 and
+   * B has v3. A write of v7 reaches only A, so neither v5 nor v7 is copied. False when the repair ended early.
+   */
+  async #repairAndConfirm(): Promise<boolean> {
+    if (!(await this.#repairAll())) return false
+    const hasFailed = this.#unreachable.size > 0 || this.#tasks.counts.failed > 0
+    return hasFailed || (await this.#options.haveEqualSums?.()) !== false || this.#repairAll()
   }
 
   /** False when the repair ended early. */
