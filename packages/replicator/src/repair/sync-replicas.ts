@@ -2,6 +2,7 @@
 import type { ServerNode, Task, Shard } from '@backpack/cluster-model'
 import { messageOf, msOfVersion, nameOfPath } from '@backpack/protocol'
 import { ThreadSlices } from '@backpack/system'
+import { queryTombstoneTime } from '../tombstone-time.js'
 import { compareNames } from './compare/compare-names.js'
 import { bucketAfter, type BucketNumber, versionMsEnd } from './compare/digest-lines.js'
 import { type DifferencePage, findDifferences } from './compare/find-differences.js'
@@ -42,7 +43,7 @@ export interface SyncOptions {
   readonly copyTask: CopyTask
   readonly copyBatch?: CopyBatch | undefined
   /** Default: no node has dropped any. */
-  readonly tombstones?: Pick<ShardTombstones, 'droppedBeforeMs' | 'outdated'> | undefined
+  readonly tombstones?: Pick<ShardTombstones, 'droppedBeforeMs' | 'outdated' | 'outdatedBeforeMs'> | undefined
   /** Default: no node has any. */
   readonly damage?: ShardTombstones['damage']
   /** The unverified nodes, and how to delete a photo there. Default: there are none. */
@@ -190,9 +191,28 @@ class ReplicaSync {
       if (targets?.has(to) !== false) tasks.push(task)
     }
     progress?.listed(page, tasks, listings)
-    if (dryRun === true) return
+    if (dryRun === true || !(await this.#confirmWitnesses(tasks))) return
     await this.#sendGaps(tasks)
     await this.#tasks.run(tasks)
+  }
+
+  /**
+   * A photo is forgotten because a node that was not outdated lacks it. But if that node was wiped or restored since the repair began,
+   * the unverified node has the last copy. False if such a node is left out.
+   */
+  async #confirmWitnesses(tasks: readonly Task[]): Promise<boolean> {
+    const { shard, nodes, tombstones: { outdatedBeforeMs = 0 } = {}, signal } = this.#options
+    const ids = new Set(tasks.flatMap((task) => (this.#forgotten.has(task) ? task.from : [])))
+    for (const node of shard.nodes.filter(({ id }) => ids.has(id))) {
+      try {
+        if ((await queryTombstoneTime(nodes, node, signal)).safeBeforeMs >= outdatedBeforeMs) continue
+        this.#leaveOut(node, 'it was wiped or restored during the repair')
+      } catch (error) {
+        this.#leaveOut(node, error)
+      }
+      return false
+    }
+    return true
   }
 
   /** A difference that the queue has not removed means that tasks were lost, perhaps also for earlier versions of the name. */

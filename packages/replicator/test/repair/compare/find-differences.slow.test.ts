@@ -6,6 +6,7 @@ import { Readable } from 'node:stream'
 import { text } from 'node:stream/consumers'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { differenceIn } from '../../../src/repair/report/outcome.js'
+import { queryTombstones } from '../../../src/repair/shard-tombstones.js'
 import { type SyncOptions, syncReplicas } from '../../../src/repair/sync-replicas.js'
 import { contentsOf, hoursAgo, openClient, plainCopies, startNodes } from '../store-nodes.js'
 
@@ -171,7 +172,7 @@ test('a tombstone that the digests omit deletes its photo, which is copied nowhe
   await fill(nodes.slice(0, 1), 1, () => moved)
   await nodes[1]!.store.delete('n0', { version: hoursAgo(100) })
   const { repair, tasks } = setUp(nodes)
-  await repair({ tombstones: { droppedBeforeMs: Date.now(), outdated: new Set() } })
+  await repair({ tombstones: { droppedBeforeMs: Date.now(), outdated: new Set(), outdatedBeforeMs: 0 } })
   expect(tasks).toMatchObject([{ op: 'delete', to: '1' }])
 })
 
@@ -213,9 +214,36 @@ test.each([
   await expect(sibling.store.get('damaged')).rejects.toMatchObject({ code: 'BLOB_DAMAGED' })
   const forget = vi.fn<SyncOptions['copyTask']>(async () => 'done')
   await setUp(nodes).repair({
-    tombstones: { droppedBeforeMs: Date.now(), outdated: new Set(['2']) },
+    tombstones: { droppedBeforeMs: Date.now(), outdated: new Set(['2']), outdatedBeforeMs: 0 },
     unverified: { nodeIds: new Set(['2']), forget },
   })
   expect(forget.mock.calls.map(([{ path }]) => path)).toEqual(['/deleted'])
   expect((await sibling.store.get('damaged'))?.data).toEqual(data)
 })
+
+test.each(['after its digest', 'before the second comparison'])(
+  'an old backup keeps its photos if the sibling is wiped %s',
+  async (moment) => {
+    const nodes = await startNodes(2)
+    const [sibling, restored] = nodes as [StoreNode, StoreNode]
+    await fill(nodes, 1, () => moved)
+    await sibling.store.put('missed', photo)
+    await sibling.store.tombstones.raise(Date.now() - 1_000)
+    let wiped: Promise<void> | undefined
+    const wipe = () => (wiped ??= sibling.restartEmpty())
+    const { repair, client } = setUp(nodes, async ({ target, read }) => {
+      if (moment === 'after its digest' && target.includes('by=name')) await wipe()
+      return read()
+    })
+    const { signal } = new AbortController()
+    const forget = vi.fn<SyncOptions['copyTask']>(async () => 'done')
+    const report = await repair({
+      tombstones: await queryTombstones(nodes, { nodes: client, keepTombstonesMs: 1, signal }),
+      unverified: { nodeIds: new Set([restored.id]), forget },
+      haveEqualSums: () => wipe().then(() => false),
+    })
+    expect(forget.mock.calls.map(([{ path }]) => path)).toEqual([])
+    const reason = 'it was wiped or restored during the repair'
+    expect(report).toMatchObject({ complete: false, unreachable: [{ nodeId: sibling.id, reason }] })
+  },
+)
