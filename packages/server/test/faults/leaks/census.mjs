@@ -3,7 +3,7 @@ import { EventEmitter } from 'node:events'
 import { readdirSync } from 'node:fs'
 import { Session } from 'node:inspector'
 import { setTimeout as delay } from 'node:timers/promises'
-import { types } from 'node:util'
+import { inspect, types } from 'node:util'
 import { getHeapSpaceStatistics, setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
 
@@ -12,7 +12,7 @@ const entriesMin = 4
 /** @type {WeakMap<object, string>} */
 const collectionNames = new WeakMap()
 let collections = 0
-/** The instances of LRUCache that the last census has found. They are bounded, but take long to fill. @type {WeakRef<Map<unknown, unknown>>[]} */
+/** The caches that the last census has found. They are bounded, but take long to fill. @type {WeakRef<Map<unknown, unknown>>[]} */
 let caches = []
 
 /** Timers appear as `objects: Timeout`, and the listeners of signals as `objects: Listener`. */
@@ -39,6 +39,7 @@ export async function takeCensus() {
     add(`objects: ${kind}`)
     if (Array.isArray(object))
       addEntries(object, object.length < entriesMin ? 0 : object.filter(isPresent).length)
+    else if (types.isMap(object) && isPageCache(object)) caches.push(new WeakRef(object))
     else if (types.isMap(object) || types.isSet(object)) addEntries(object, object.size)
     else if (object instanceof EventEmitter && ownValue(object, '_events') !== undefined)
       for (const name of object.eventNames())
@@ -53,6 +54,15 @@ export async function takeCensus() {
       }
   }
   return [...counts]
+}
+
+/**
+ * The pages that hot-reader.ts has read, up to recentPlacesMax. They do not expire here, because a backup runs with a clock that is ahead.
+ * @param {Map<unknown, unknown>} map
+ */
+function isPageCache(map) {
+  const [[key, value] = []] = map
+  return typeof key === 'number' && types.isPromise(value) && /^Promise \{\s+true\b/.test(inspect(value))
 }
 
 /** The query collects the garbage first. A session with the own thread responds synchronously. @returns {object[]} */
