@@ -170,6 +170,7 @@ export {
   lineageJsonOf,
   lineageTarget,
   readLeaseMs,
+  replacedNamesTarget,
   lineageVerdicts,
   type LineageReport,
   type LineageVerdict,

@@ -87,30 +87,38 @@ test.each([
 //   replicator   lists the acknowledged x=2 on node 1, and remembers only its fingerprint
 //   C1           sends x=3 to node 1, and is killed
 //   replicator   lists x=1 on node 2, finds x=3 on node 1, and leaves the name to that writer
-test('a node does not become current without a version that a failed write replaces during its repair', async () => {
-  const { stores, tree, isCurrent, recordHolders } = await comparedShard(2)
-  const [source, outdated] = stores as [StoreNode, StoreNode]
-  const name = '-/b/photos/x'
-  await outdated.store.put(name, Buffer.from('old'), { version: 2n })
-  await source.store.put(name, Buffer.from('acknowledged'), { version: 4n })
-  // The node with the most differences is listed second.
-  await outdated.store.put('-/b/photos/y', Buffer.from('failed'))
-  const { digests } = outdated.store
-  const pages = digests.pages.bind(digests)
-  let failedWrite: Promise<unknown> | undefined
-  digests.pages = async function* (options) {
-    await (failedWrite ??= source.store.put(name, Buffer.from('failed'), { version: 6n }))
-    yield* pages(options)
-  }
-  let whenCurrent: Buffer | undefined
-  const set = tree.set.bind(tree)
-  tree.set = async (path, data, version) => {
-    const entry =
-      path === treePaths.currentCopies ? copyRecordCodec.decode(path, data).stores['2'] : undefined
-    if (entry?.state === 'current' && !(await isCurrent())) whenCurrent = await outdated.read(name)
-    return set(path, data, version)
-  }
-  await recordHolders(['1'])
-  await until(isCurrent, 'the node is current')
-  expect(whenCurrent?.toString()).toBe('failed')
-})
+test.each([
+  ['records the name', false],
+  ['has lost its first record', true],
+])(
+  'if failed writes replace a version during every repair, and the source %s, the node becomes current only with one of them',
+  async (_, isRecordLost) => {
+    const { stores, tree, isCurrent, recordHolders } = await comparedShard(2)
+    const [source, outdated] = stores as [StoreNode, StoreNode]
+    const name = '-/b/photos/x'
+    await outdated.store.put(name, Buffer.from('old'), { version: 2n })
+    await source.store.put(name, Buffer.from('acknowledged'), { version: 4n })
+    const { digests } = outdated.store
+    const pages = digests.pages.bind(digests)
+    let failedWrites = 0n
+    digests.pages = async function* (options) {
+      await source.store.put(name, Buffer.from('failed'), { version: 4n + 2n * ++failedWrites })
+      if (isRecordLost && failedWrites === 1n) source.store.leases.replaced.begin('another repair')
+      yield* pages(options)
+      await outdated.store.put(`-/b/photos/y${failedWrites}`, Buffer.from('failed'))
+    }
+    // The node with the most differences is listed second.
+    await outdated.store.put('-/b/photos/y', Buffer.from('failed'))
+    let whenCurrent: Buffer | undefined
+    const set = tree.set.bind(tree)
+    tree.set = async (path, data, version) => {
+      const entry =
+        path === treePaths.currentCopies ? copyRecordCodec.decode(path, data).stores['2'] : undefined
+      if (entry?.state === 'current' && !(await isCurrent())) whenCurrent = await outdated.read(name)
+      return set(path, data, version)
+    }
+    await recordHolders(['1'])
+    await until(isCurrent, 'the node is current')
+    expect(whenCurrent?.toString()).toBe('failed')
+  },
+)

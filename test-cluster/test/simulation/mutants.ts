@@ -115,6 +115,12 @@ const revertedFixes: readonly SimulatedMutant[] = [
       },
     ],
   },
+  {
+    title: 'makes a node current without the names that were replaced during its repair',
+    edits: [
+      { file: 'replicator/src/copies/copy-keeper.ts', text: 'return names ?? []', replacement: 'return []' },
+    ],
+  },
 ]
 
 const withoutIntents: SimulatedMutant = {

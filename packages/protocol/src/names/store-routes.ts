@@ -62,6 +62,9 @@ export const bucketSizesTarget = '/-/bucket-sizes'
 
 export type BucketFigures = readonly [objects: number, bytes: number, partBytes: number, uploads: number]
 
+/** A POST with `step=begin` makes a store record the names that writes replace. One with `step=end` and the same `id` returns them. */
+export const replacedNamesTarget = '/-/replaced-names'
+
 /** POST returns a LeaseGrant, and GET how long the leases granted so far can still be valid. */
 export const leaseTarget = '/-/lease'
 /** The term of a read lease. All daemons must agree on it. */

@@ -22,6 +22,7 @@ import { isDeepStrictEqual } from 'node:util'
 import type { ShardEpochs } from '../epochs/shard-epochs.js'
 import { haveEqualSums } from './compare-sums.js'
 import { beginJoins, type Join, type JoinContext, joinOf } from './join-copies.js'
+import { recordReplaced } from './record-replaced.js'
 
 export interface CopyKeeperContext extends JoinContext {
   readonly watch: Pick<ClusterWatch, 'snapshot' | 'onChange'>
@@ -37,8 +38,8 @@ export interface CopyKeeperContext extends JoinContext {
 interface RepairJoin {
   /** False if the record of the shard begins with this repair. */
   readonly hasCurrentSource: boolean
-  /** False also if a node fails. */
-  readonly haveEqualSums: () => Promise<boolean>
+  /** Call it after the comparison. Returns the names that it may have missed. If they are unknown, finish() does nothing. */
+  readonly listMissed: () => Promise<readonly string[]>
   /** Call it if the repair has made all nodes equal. */
   finish(): Promise<void>
 }
@@ -125,12 +126,20 @@ export class CopyKeeper {
       if (join === undefined) return undefined
       const begun = epochs.begin()
       const finish = await beginJoins(this.#context, { joins: [join], planned, signal })
+      const sources = nodesIn(join).length > 1 ? join.sources : []
+      const listReplaced = await recordReplaced(this.#context.nodes, sources, signal)
+      let isProof = true
       return {
         hasCurrentSource: shardCopiesOf(planned, shard) !== undefined,
-        haveEqualSums: async () => (await this.#attempt((later) => this.#compare(join, later))) === true,
+        listMissed: async () => {
+          const names = await this.#attempt(listReplaced)
+          if (names?.length === 0 || (await this.#attempt((later) => this.#compare(join, later)))) return []
+          isProof = names !== undefined
+          return names ?? []
+        },
         finish: () =>
           this.#attempt(async (later) => {
-            if (!(await epochs.areUnchanged(shard.nodes, begun, later))) return
+            if (!isProof || !(await epochs.areUnchanged(shard.nodes, begun, later))) return
             await this.#sendGaps(join, planned, later)
             await finish([join])
           }),

@@ -60,7 +60,7 @@ interface RepairKind {
   /** Called when the nodes are equal. Their recovery must not depend on other shards. */
   readonly onNodesEqual?: () => Promise<void>
   /** See SyncOptions. */
-  readonly haveEqualSums?: (() => Promise<boolean>) | undefined
+  readonly listMissed?: (() => Promise<readonly string[]>) | undefined
 }
 
 interface Repaired extends Compared {
@@ -187,8 +187,8 @@ export class RepairRunner {
       if (settlesFirst && isSettled) await join.finish()
     }
     const mayHaveMissed = isRequested || leadership.epochs.unverified().size > 0
-    const haveEqualSums = join?.haveEqualSums
-    const kind = { beforeMs: versionMsEnd, isRequested, mayHaveMissed, onNodesEqual, haveEqualSums }
+    const listMissed = join?.listMissed
+    const kind = { beforeMs: versionMsEnd, isRequested, mayHaveMissed, onNodesEqual, listMissed }
     const { report, isComplete, result } = await this.#repair(shard, leadership, kind)
     // Regular rounds wait until the nodes are complete.
     if (!isWhole(report)) leadership.tombstonesStay = differenceIn(report)
@@ -245,7 +245,7 @@ export class RepairRunner {
       signal,
       mayGoOn,
       limits,
-      haveEqualSums: kind.haveEqualSums,
+      listMissed: kind.listMissed,
       sendGap: (node, gap) => sendHistoryGap(nodes, node, gap, signal),
     })
     const { report, lossCounts } = dryRun

@@ -5,7 +5,7 @@ import { ThreadSlices } from '@backpack/system'
 import { queryTombstoneTime } from '../tombstone-time.js'
 import { compareNames } from './compare/compare-names.js'
 import { bucketAfter, type BucketNumber, versionMsEnd } from './compare/digest-lines.js'
-import { type DifferencePage, findDifferences } from './compare/find-differences.js'
+import { type DifferencePage, findDifferences, lookUpPage } from './compare/find-differences.js'
 import { mayHaveFrom } from './compare/list-needles.js'
 import { type ComparedNodes, selectGroups } from './compare/select-groups.js'
 import type { RepairReport } from './report/outcome.js'
@@ -16,6 +16,7 @@ import type { ShardTombstones } from './shard-tombstones.js'
 
 /** A younger version that a node lacks is still being written, or has a task in the queue. */
 const inFlightMs = 60_000
+const lookUpsPerPage = 1_000
 
 export const repairLimits = {
   /** The most names in a page of differences, which is copied before the listing continues. */
@@ -54,8 +55,8 @@ export interface SyncOptions {
   readonly targets?: ReadonlySet<string> | undefined
   /** Finds the differences, but copies nothing. */
   readonly dryRun?: boolean | undefined
-  /** For a repair on which a join will rely: whether the sums of the nodes are equal. If they are not, the nodes are compared once more. */
-  readonly haveEqualSums?: (() => Promise<boolean>) | undefined
+  /** For a repair on which a join will rely. Called after the comparison, it returns names that are then looked up one by one. */
+  readonly listMissed?: (() => Promise<readonly string[]>) | undefined
   /** Tells a node that it may have missed more versions than it is about to receive. */
   readonly sendGap?: (node: ServerNode, gap: HistoryGap) => Promise<void>
   /** Receives the differences that are found. */
@@ -78,6 +79,10 @@ class ReplicaSync {
   readonly #unreachable = new Map<string, string>()
   /** Deletes of photos that exist only on unverified nodes. */
   readonly #forgotten = new WeakSet<Task>()
+  readonly #nodes: ComparedNodes = {
+    reachable: () => this.#reachable(),
+    leaveOut: (node, error) => this.#leaveOut(node, error),
+  }
   #isStopped = false
   #lacking = 0
   #differing = 0
@@ -98,7 +103,10 @@ class ReplicaSync {
 
   async run(): Promise<RepairReport> {
     // A digest reads all index logs, and that of a lone node could be compared with nothing.
-    const complete = this.#reachable().length < 2 ? !this.#stopped() : await this.#repairAndConfirm()
+    const complete =
+      this.#reachable().length < 2
+        ? !this.#stopped()
+        : (await this.#repairAll()) && (await this.#repairMissed())
     return {
       shard: this.#options.shard.id,
       compared: this.#compared,
@@ -111,14 +119,14 @@ class ReplicaSync {
     }
   }
 
-  /**
-   * A comparison leaves a name that is replaced meanwhile to its writer, but that write may fail. For example, A has the acknowledged v5 and
-   * B has v3. A write of v7 reaches only A, so neither v5 nor v7 is copied. False when the repair ended early.
-   */
-  async #repairAndConfirm(): Promise<boolean> {
-    if (!(await this.#repairAll())) return false
-    const hasFailed = this.#unreachable.size > 0 || this.#tasks.counts.failed > 0
-    return hasFailed || (await this.#options.haveEqualSums?.()) !== false || this.#repairAll()
+  /** False when the repair ended early. */
+  async #repairMissed(): Promise<boolean> {
+    const names = (await this.#options.listMissed?.()) ?? []
+    for (let at = 0; at < names.length && !this.#stopped(); at += lookUpsPerPage)
+      await this.#repairPage(
+        await lookUpPage(this.#options, this.#nodes, names.slice(at, at + lookUpsPerPage)),
+      )
+    return !this.#stopped()
   }
 
   /** False when the repair ended early. */
@@ -140,11 +148,7 @@ class ReplicaSync {
   async #repair(beforeMs: number, from: BucketNumber): Promise<boolean> {
     const { nodes, signal, progress } = this.#options
     const query = { nodes, beforeMs, tombstonesFromMs: this.#tombstonesFromMs(), signal }
-    const shard: ComparedNodes = {
-      reachable: () => this.#reachable(),
-      leaveOut: (node, error) => this.#leaveOut(node, error),
-    }
-    const { compared, differing, selected } = await selectGroups(query, shard, from)
+    const { compared, differing, selected } = await selectGroups(query, this.#nodes, from)
     this.#compared += compared
     this.#differing += differing
     if (selected === undefined) return !this.#stopped()
@@ -152,7 +156,7 @@ class ReplicaSync {
     progress?.planned([{ names: Math.max(...counts) - Math.min(...counts) }])
     const { sliceNamesMax, pageBytesMax, fingerprintsMax } = this.#limits
     const search = {
-      ...shard,
+      ...this.#nodes,
       query,
       pageNamesMax: sliceNamesMax,
       pageBytesMax,

@@ -8,6 +8,7 @@ import { crc32, type LeaseGrant, leaseGroupCount, readLeaseMs } from '@backpack/
 import type { DaemonLog } from '@backpack/system'
 import { randomInt } from 'node:crypto'
 import type { KeyMap, Publication } from '../engine/key-map/key-map.js'
+import { ReplacedNames } from './replaced-names.js'
 import { hyphen, type SumsContext, sumsFromMs, VersionSums } from './version-sums.js'
 
 const changesMax = 8_192
@@ -23,6 +24,7 @@ export interface LeaseGrantsContext extends SumsContext {
 }
 
 export class LeaseGrants {
+  readonly replaced = new ReplacedNames()
   readonly #context: LeaseGrantsContext
   /** The oldest valid cursor. Random, so that a cursor from before a restart is out of range. */
   #first = randomInt(2 ** 48 - 1)
@@ -170,9 +172,10 @@ export class LeaseGrants {
   }
 
   #note(publications: readonly Publication[]): void {
-    if (this.#changes === undefined) return
     for (const publication of publications) {
       if (publication.name[0] !== hyphen) continue
+      if (publication.replaced !== undefined) this.replaced.note(publication.name)
+      if (this.#changes === undefined) continue
       const checksum = crc32(publication.name)
       this.#versions[this.#next % changesMax] = Number(BigInt.asUintN(48, publication.version))
       this.#changes[this.#next++ % changesMax] = checksum

@@ -64,6 +64,12 @@ const routes: Readonly<Record<string, Route>> = {
     if (verdict === 'sound' && files.runs.length === 0) files.runs = [run]
     return lineageOf(store)
   },
+  'POST /-/replaced-names': ({ store: { leases }, query }) => {
+    const id = query.get('id') ?? ''
+    if (query.get('step') === 'end') return jsonResponse({ names: leases.replaced.end(id) })
+    leases.replaced.begin(id)
+    return jsonResponse({})
+  },
   'POST /-/tombstones': ({ store: { files }, query }) => {
     files.tombstonesSafeBeforeMs = Math.max(files.tombstonesSafeBeforeMs, Number(query.get('safeBefore')))
     return jsonResponse({ safeBeforeMs: files.tombstonesSafeBeforeMs })

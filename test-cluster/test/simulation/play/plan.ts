@@ -33,8 +33,8 @@ export interface PlannedFault extends Timing {
   readonly forMs: number
 }
 
-/** A write arrives at a store, a store has made one durable, or a replicator is comparing nodes that are equal. */
-export type SiteEvent = 'arrival' | 'write' | 'comparison'
+/** A write arrives at a store, a store has made one durable, a replicator is comparing nodes that are equal, or a repair has listed a store. */
+export type SiteEvent = 'arrival' | 'write' | 'comparison' | 'listing'
 
 type UnnumberedFault = Omit<PlannedFault, 'number'>
 type Shape = Pick<PlannedFault, 'kind' | 'targets' | 'others' | 'isOneWay' | 'amount'>

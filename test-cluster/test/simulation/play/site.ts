@@ -31,7 +31,7 @@ export const bucketName = 'photos'
 const cluster = { zookeeper: '127.0.0.1:2181', root: '/backpack' }
 /** A daemon that cannot start is started again after this time, as by systemd. */
 const restartMs = 1_000
-const eventMsMax = { arrival: 1_000, write: 1_000, comparison: 2_000 }
+const eventMsMax = { arrival: 1_000, write: 1_000, comparison: 2_000, listing: 1_000 }
 
 export class Site {
   readonly plan: Plan
@@ -45,7 +45,12 @@ export class Site {
   readonly outdated: { readonly node: string; readonly by: string; readonly atMs: number }[] = []
   readonly currentPeriods: CurrentPeriod[] = []
   /** Each is called once. */
-  readonly #onNext: Record<SiteEvent, (() => void)[]> = { arrival: [], write: [], comparison: [] }
+  readonly #onNext: Record<SiteEvent, (() => void)[]> = {
+    arrival: [],
+    write: [],
+    comparison: [],
+    listing: [],
+  }
   readonly #processes = new Map<string, SimulatedProcess>()
   #copies = model.emptyCopyRecord
 
@@ -200,6 +205,7 @@ export class Site {
           end.send(response)
           const isComparison = end.peerName.startsWith('replicator') && request.path.startsWith(leaseTarget)
           if (isComparison && this.#mayJoin(node)) this.#announce('comparison')
+          if (request.path.startsWith('/-/digest/')) this.#announce('listing')
         })
       }
     })

@@ -320,6 +320,20 @@ export const timelines = {
       ]),
     ],
   },
+  // B has missed a write, and the queue is unreachable. While the repair lists the stores, a failed write replaces the name on A.
+  'failed write during a repair': {
+    shards: 1,
+    round: ({ b, replicators }, random) => [
+      fault('refuse', replicators, queue, 0, 4_000),
+      fault('refuse', c1, b, 0, 4_000),
+      ...send(1, 'put', 50),
+      ...after('listing', 2_500, [
+        fault('hang disk', b, [], 0, random.between(100, 300)),
+        ...send(1, random.pick(['put', 'delete']), 0),
+      ]),
+      ...after('write', 2_500, [fault('kill', c1, [], 0, 100)]),
+    ],
+  },
 } satisfies Record<string, Timeline>
 
 export type TimelineName = keyof typeof timelines

@@ -59,6 +59,25 @@ export async function* findDifferences(
   for (let part = 0; part < parts; part++) yield* new PartSearch(search, { ...selected, part, parts }).run()
 }
 
+/** What the nodes have now under these names. Unlike a listing, a lookup misses no name that is being replaced. Never rejects because of a node. */
+export async function lookUpPage(
+  lookup: NeedleLookup,
+  { reachable, leaveOut }: ComparedNodes,
+  names: readonly string[],
+): Promise<DifferencePage> {
+  const present = new Map<string, ReadonlyMap<string, LookedUp>>()
+  const unlisted = names.map((name) => tombstoneOf({ name, version: '' }))
+  const lookUp = async (node: ServerNode) => present.set(node.id, await lookUpNeedles(lookup, node, unlisted))
+  await Promise.all(reachable().map((node) => lookUp(node).catch((error: unknown) => leaveOut(node, error))))
+  const listings = new Map<string, Listing>()
+  for (const [id, found] of present) {
+    const readable = [...found.values()].filter((needle) => needle !== 'unreadable')
+    listings.set(id, new Map(readable.map((needle) => [needle.name, needle])))
+  }
+  const isUnreadable = (nodeId: string, name: string) => present.get(nodeId)?.get(name) === 'unreadable'
+  return { names: names.length, listings, isUnreadable }
+}
+
 class PartSearch {
   readonly #search: DifferenceSearch
   readonly #selected: SelectedGroups

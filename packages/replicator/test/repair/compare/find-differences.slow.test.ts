@@ -221,7 +221,7 @@ test.each([
   expect((await sibling.store.get('damaged'))?.data).toEqual(data)
 })
 
-test.each(['after its digest', 'before the second comparison'])(
+test.each(['after its digest', 'before a replaced name is looked up'])(
   'an old backup keeps its photos if the sibling is wiped %s',
   async (moment) => {
     const nodes = await startNodes(2)
@@ -240,7 +240,7 @@ test.each(['after its digest', 'before the second comparison'])(
     const report = await repair({
       tombstones: await queryTombstones(nodes, { nodes: client, keepTombstonesMs: 1, signal }),
       unverified: { nodeIds: new Set([restored.id]), forget },
-      haveEqualSums: () => wipe().then(() => false),
+      listMissed: () => wipe().then(() => ['n0']),
     })
     expect(forget.mock.calls.map(([{ path }]) => path)).toEqual([])
     const reason = 'it was wiped or restored during the repair'

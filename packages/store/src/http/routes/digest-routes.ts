@@ -1,6 +1,7 @@
 // Serves digests to the other nodes of the shard as NDJSON: all buckets in order, or every needle of a range of buckets. A replicator
 // that has compared them all reports here which tombstones may be dropped.
 import { endUnread } from '@backpack/http-server'
+import { replacedNamesTarget } from '@backpack/protocol'
 import { ThreadSlices } from '@backpack/system'
 import type { FastifyInstance, FastifyRequest } from 'fastify'
 import { nameGroupCount } from '../../replication/digest/bucket.js'
@@ -43,6 +44,8 @@ const clockQuery = z.strictObject({
   /** ms since 1970 */
   now: wholeNumber,
 })
+
+const replacedQuery = z.strictObject({ step: z.enum(['begin', 'end']), id: z.string().min(1).max(64) })
 
 const filter = z
   .base64url()
@@ -89,6 +92,14 @@ export function registerDigestRoutes(app: FastifyInstance, { store }: { store: S
         )
       }),
     )
+  })
+
+  app.post(replacedNamesTarget, (request, reply) => {
+    const { step, id } = parsedQuery(replacedQuery, request)
+    endUnread(request.raw, reply.raw)
+    if (step === 'end') return { names: store.leases.replaced.end(id) }
+    store.leases.replaced.begin(id)
+    return {}
   })
 
   app.post('/-/tombstones', async (request, reply) => {
