@@ -35,7 +35,7 @@ test('a photo is uploaded, copied, read without a store, repaired and deleted', 
   expect(await read()).toEqual(stored)
 
   await lost.restart()
-  expect(await cluster.admin('repair', '--node', '2', '--watch')).toContain('server 2 has everything')
+  expect(await cluster.admin('repair', '--node', '2', '--watch')).toContain('store 2 has everything')
   await expect.poll(() => read(2)).toEqual(stored)
 
   const path = `/${shardId}:pets/cat%201%3F.jpg`

@@ -4,8 +4,8 @@ import type { ClusterSnapshot } from './cluster-snapshot.js'
 
 export type NamedStores = Pick<ClusterSnapshot, 'setup' | 'servers' | 'dataDirectory'>
 
-/** What the message calls a store of a cluster. A capital begins a sentence. */
-type Noun = 'server' | 'store' | 'Server' | 'Store'
+/** A capital begins a sentence. */
+type Noun = 'store' | 'Store'
 
 /**
  * Such as `store 2` in a cluster, and `disk /mnt/b` or `replica http://two:10001` on a server, and `disk /mnt/b on two` on a member. It is for messages to the operator: a client

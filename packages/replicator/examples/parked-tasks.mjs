@@ -13,7 +13,7 @@ const [claim] = await queue.claim({ limit: 1, leaseMs: 1_000 })
 if (claim !== undefined) await queue.park(claim.id, 'No store has the blob: 1 answers 404')
 
 for (const { task, reason } of await queue.parked(100)) {
-  console.log(`${task.path} to server ${task.to}: ${reason}`)
+  console.log(`${task.path} to store ${task.to}: ${reason}`)
 }
 
 // The photo was put back: try again.

@@ -36,7 +36,7 @@ describe('in a cluster as on the page', { timeout: limitMs }, () => {
   async function backUp({ withStores = true } = {}): Promise<void> {
     if (withStores) await delay(copyAgeMs)
     const printed = await operated.run('Backing up the stores', withStores ? 0 : -1)
-    expect(printed).toMatch(/^Saved 6 servers and 3 shards$/m)
+    expect(printed).toMatch(/^Saved 6 stores and 3 shards$/m)
   }
 
   test('the cluster is reported healthy', async () => {
@@ -55,7 +55,7 @@ describe('in a cluster as on the page', { timeout: limitMs }, () => {
     const isSaid = async () => /4 DOWN[^]*TOO FEW COPIES/.test(await operated.status())
     await pollUntil(isSaid, 'the status names the store, and says what it means')
     await operated.upload('without-a-disk')
-    expect(await operated.run('Replacing a failed disk in a cluster')).toContain('server 4 has everything')
+    expect(await operated.run('Replacing a failed disk in a cluster')).toContain('store 4 has everything')
     await operated.expectAllWell()
   })
 
@@ -72,7 +72,7 @@ describe('in a cluster as on the page', { timeout: limitMs }, () => {
     renameSync(operated.path('/mnt/new'), directory)
     mkdirSync(operated.path('/mnt/new'))
     const printed = await operated.run(heading, start)
-    expect(printed).toContain('server 4 has everything')
+    expect(printed).toContain('store 4 has everything')
     expect(printed).toContain('Shard 1 has size 200gb now')
     await operated.expectAllWell()
   })
@@ -90,7 +90,7 @@ describe('in a cluster as on the page', { timeout: limitMs }, () => {
     await operated.expectAllWell()
 
     await operated.store(10_004).kill()
-    expect(await operated.run('Replacing a cluster machine', elsewhere)).toContain('server 4 has everything')
+    expect(await operated.run('Replacing a cluster machine', elsewhere)).toContain('store 4 has everything')
     await operated.expectAllWell()
     await operated.runCommand('systemctl start backpack-store@10004')
     // It still has the photos of server 4, so it may take that role again.
@@ -155,7 +155,7 @@ describe('in a cluster as on the page', { timeout: limitMs }, () => {
     }
     operated.photos.splice(-gone.length)
     await operated.uploadEverywhere('after-the-backup')
-    expect(await operated.run('Restoring one store of a cluster')).toContain('server 1 has everything')
+    expect(await operated.run('Restoring one store of a cluster')).toContain('store 1 has everything')
     expect(await operated.read(gone)).toEqual([410])
     await operated.expectAllWell()
   })

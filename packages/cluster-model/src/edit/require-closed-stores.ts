@@ -37,7 +37,7 @@ export async function requireClosedStores(
     const own = stores.filter((id) => open.includes(id))
     if (own.length > 0)
       refuse(
-        `Bucket ${name} cannot be private on server ${listIds(own)}, because anybody can read and delete the photos of that store. ` +
+        `Bucket ${name} cannot be private on store ${listIds(own)}, because anybody can read and delete the photos of that store. ` +
           'First give all daemons a cluster secret, with --cluster-secret-file',
       )
   }

@@ -75,7 +75,7 @@ export async function saveModel(tree: ClusterTree, filePath: string): Promise<Sa
   }
   if (isEmpty(validated) && !isEmpty(validateModel(readSaved(filePath) ?? emptyContent)))
     refuse(
-      `The cluster has no servers and no shards, but ${filePath} has. Restore it, or save to another file`,
+      `The cluster has no stores and no shards, but ${filePath} has. Restore it, or save to another file`,
     )
   await writeTreeFile(filePath, content)
   return { servers: validated.servers.size, shards: validated.shards.size }
@@ -152,7 +152,7 @@ export async function restoreModel(
   const { servers, shards, warnings, nodes: wanted } = loadModel(source, checkJson)
   const plan = (model: PresentModel): EditPlan => ({
     writes: planWrites(wanted, model),
-    done: [`Restored servers ${listIds(servers.keys())} and shards ${listIds(shards.keys())}`],
+    done: [`Restored stores ${listIds(servers.keys())} and shards ${listIds(shards.keys())}`],
     warnings,
   })
   // A bucket may have been made private since the file was saved. Shards without a list are the default of separate daemons.

@@ -222,9 +222,9 @@ export function findContradictions({
   const shardOf = new Map<string, string>()
   for (const [id, { nodes }] of shards) {
     for (const node of nodes) {
-      if (!servers.has(node)) problems.push(`Shard ${id} names server ${node}, which is unknown`)
+      if (!servers.has(node)) problems.push(`Shard ${id} names store ${node}, which is unknown`)
       const other = shardOf.get(node)
-      if (other !== undefined) problems.push(`Server ${node} is in two shards: ${other} and ${id}`)
+      if (other !== undefined) problems.push(`Store ${node} is in two shards: ${other} and ${id}`)
       shardOf.set(node, id)
     }
   }

@@ -156,9 +156,9 @@ export function describeBucketImports(backend: TreeBackend): void {
       await expect(importBuckets(tree, { file: taken, capacityBytes: gb })).rejects.toMatchObject({
         details: {
           reasons: [
-            'Server 3 is in shard 2: a server belongs to one shard only',
+            'Store 3 is in shard 2: a store belongs to one shard only',
             'Store 6 is given more than once',
-            expect.stringMatching(/^There is no server "99"/) as string,
+            expect.stringMatching(/^There is no store "99"/) as string,
           ],
         },
       })

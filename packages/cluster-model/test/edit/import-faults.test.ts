@@ -41,7 +41,7 @@ describe('a bucket file with mistakes', () => {
           'buckets.d/e: must be 1 to 32 letters, digits, - or _',
           'admin.acl: Invalid input: expected array, received string',
           'Shard a has stores 1, the file says 2: correct the file, or update the shard',
-          'There is no server "99"; there are 1,2,3',
+          'There is no store "99"; there are 1,2,3',
         ],
       },
     })

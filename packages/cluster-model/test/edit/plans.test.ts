@@ -80,19 +80,19 @@ describe('adding a server', () => {
   test('under an id in use is refused, or updates it with a warning', () => {
     const request = { id: '1', url: 'http://three:10001' }
     expect(() => planAddServer(model, { ...request, ifExists: 'refuse' })).toThrow(
-      'Server 1 already exists, at http://one:10001',
+      'Store 1 already exists, at http://one:10001',
     )
     const plan = planAddServer(model, { ...request, ifExists: 'update' })
     expect(writesOf(plan)).toMatchObject({ '/servers-map': { 1: { host: 'three', port: '10001' } } })
     expect(plan.warnings).toEqual([
-      'Server 1 existed already: its address was one:10001 and is three:10001 now',
+      'Store 1 existed already: its address was one:10001 and is three:10001 now',
     ])
   })
 
   test('a second time with the same address changes nothing', () => {
     const plan = planAddServer(model, { id: '1', url: 'http://ONE:10001', ifExists: 'update' })
     expect(plan.writes).toEqual([])
-    expect(plan.warnings).toEqual(['Server 1 was there already, with this address'])
+    expect(plan.warnings).toEqual(['Store 1 was there already, with this address'])
   })
 
   test('warns when it moves to the host of another node of its shard', () => {
@@ -103,9 +103,9 @@ describe('adding a server', () => {
   })
 
   test.each([
-    { id: '7', url: 'http://one:10001', says: 'http://one:10001 is server 1 already' },
-    { id: '7', url: 'http://one:10001/x', says: 'http://one:10001/x is no address of a server' },
-    { id: 'a:b', url: 'http://one:1', says: '"a:b" is no id of a server' },
+    { id: '7', url: 'http://one:10001', says: 'http://one:10001 is store 1 already' },
+    { id: '7', url: 'http://one:10001/x', says: 'http://one:10001/x is no address of a store' },
+    { id: 'a:b', url: 'http://one:1', says: '"a:b" is no id of a store' },
     { id: '', url: 'http://one:1', says: '"" is no id' },
     { id: '__proto__', url: 'http://one:1', says: '"__proto__" is no id' },
     { id: 'x'.repeat(33), url: 'http://one:1', says: 'is no id' },
@@ -121,12 +121,12 @@ describe('removing a server', () => {
     const plan = planRemoveServer(model, { id: '6' })
     const written = writesOf(plan)['/servers-map'] as Record<string, unknown>
     expect(Object.keys(written)).toEqual(['1', '2', '3', '4', '5'])
-    expect(plan.done).toEqual(['Removed server 6, http://two:10006'])
+    expect(plan.done).toEqual(['Removed store 6, http://two:10006'])
   })
 
   test('that is in a shard, or unknown, is refused', () => {
-    expect(() => planRemoveServer(model, { id: '4' })).toThrow('Server 4 is still in shard 1')
-    expect(() => planRemoveServer(model, { id: '9' })).toThrow('There is no server 9')
+    expect(() => planRemoveServer(model, { id: '4' })).toThrow('Store 4 is still in shard 1')
+    expect(() => planRemoveServer(model, { id: '9' })).toThrow('There is no store 9')
   })
 })
 
@@ -182,10 +182,10 @@ describe('adding a shard', () => {
 
   test.each([
     { change: { nodes: [] }, says: 'Shard 2 needs at least one store' },
-    { change: { nodes: ['9'] }, says: 'There is no server "9"; there are 1,2,3,4,5,6' },
-    { change: { nodes: ['toString'] }, says: 'There is no server "toString"' },
+    { change: { nodes: ['9'] }, says: 'There is no store "9"; there are 1,2,3,4,5,6' },
+    { change: { nodes: ['toString'] }, says: 'There is no store "toString"' },
     { change: { nodes: ['2', '2'] }, says: 'Store 2 is given more than once' },
-    { change: { nodes: ['2', '4'] }, says: 'Server 4 is in shard 1: a server belongs to one shard only' },
+    { change: { nodes: ['2', '4'] }, says: 'Store 4 is in shard 1: a store belongs to one shard only' },
     { change: { capacityBytes: 0 }, says: 'The size of a shard must be above 0' },
     { change: { capacityBytes: -1 }, says: 'The size of a shard must be above 0' },
     { change: { capacityBytes: 1.5 }, says: 'The size of a shard must be above 0' },
@@ -201,8 +201,8 @@ describe('adding a shard', () => {
       expect.objectContaining({
         details: {
           reasons: [
-            'Server 1 is in shard 1: a server belongs to one shard only',
-            'There is no server "9"; there are 1,2,3,4,5,6',
+            'Store 1 is in shard 1: a store belongs to one shard only',
+            'There is no store "9"; there are 1,2,3,4,5,6',
             'The size of a shard must be above 0',
           ],
         },

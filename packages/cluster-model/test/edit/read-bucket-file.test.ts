@@ -83,7 +83,7 @@ describe("Backrunner's bucket file", () => {
     expect(reasons).toEqual([
       'generic.acl.0.flags: must be a sum of 1, 2 and 4',
       'generic.max-size: must be a number of bytes, or a size such as "50GiB"',
-      'buckets.b1.groups: must name at least one server',
+      'buckets.b1.groups: must name at least one store',
       'buckets.b2: Unrecognized key: "max_size"; did you mean max-size?',
       'buckets.b3.groups: Invalid input: expected array, received undefined',
       'buckets.b/4: must be 1 to 32 letters, digits, - or _',

@@ -73,8 +73,8 @@ test('unknown servers of a shard are omitted and reported, as are servers in two
   const snapshot = buildSnapshot({ ...parts, shards })
   expect(snapshot.shards.get('1')?.nodes.map(({ id }) => id)).toEqual(['1'])
   expect(snapshot.problems).toEqual([
-    'Shard 1 names server 9, which is unknown',
-    'Server 1 is in two shards: 1 and 2',
+    'Shard 1 names store 9, which is unknown',
+    'Store 1 is in two shards: 1 and 2',
   ])
 })
 

@@ -70,7 +70,7 @@ export const pushCommand: CommandOf2013 = {
   ],
   about: [
     'Queues one copy manually: the photo at </path>, percent-encoded as in a URL, from',
-    'one of the servers <from> to the server <to>.',
+    'one of the stores <from> to the store <to>.',
   ].join('\n'),
   firstSteps: [
     {

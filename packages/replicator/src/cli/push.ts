@@ -4,7 +4,7 @@ import { parseArguments, printLine, readRedisAccess } from '@backpack/command-li
 import * as z from 'zod'
 
 const idPattern = /^[A-Za-z0-9_-]{1,32}$/
-const idMessage = 'must be the id of a server'
+const idMessage = 'must be the id of a store'
 
 const schema = z.object({
   redisServers: addressListSchema,
@@ -12,7 +12,7 @@ const schema = z.object({
   from: z
     .string()
     .transform((text) => text.split(',').map((id) => id.trim()))
-    .pipe(z.array(z.string().regex(idPattern, 'must be ids of servers, with commas between')).min(1)),
+    .pipe(z.array(z.string().regex(idPattern, 'must be ids of stores, with commas between')).min(1)),
   to: z.string().regex(idPattern, idMessage),
   path: z
     .string()

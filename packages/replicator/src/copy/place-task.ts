@@ -12,15 +12,15 @@ export function placeTask(
   { to, shard: shardId }: Pick<Task, 'to' | 'shard'>,
   { servers, shards }: ClusterSnapshot,
 ): TaskPlace | { readonly gone: string } {
-  if (!servers.has(to)) return { gone: `server ${to} is not in the model` }
+  if (!servers.has(to)) return { gone: `store ${to} is not in the model` }
   const shard = shardId === undefined ? shardOf(to, shards) : shards.get(shardId)
   if (shard === undefined) {
     return {
-      gone: shardId === undefined ? `server ${to} is in no shard` : `shard ${shardId} is not in the model`,
+      gone: shardId === undefined ? `store ${to} is in no shard` : `shard ${shardId} is not in the model`,
     }
   }
   const target = nodeOf(shard, to)
-  if (target === undefined) return { gone: `server ${to} is not in shard ${shard.id}` }
+  if (target === undefined) return { gone: `store ${to} is not in shard ${shard.id}` }
   // A server that is leaving the shard may have blobs that the others still lack.
   const nodes = [...shard.nodes, ...(shard.leaving ?? [])]
   return { target, shard: shard.leaving === undefined ? shard : { ...shard, nodes } }

@@ -393,7 +393,7 @@ export class RepairRunner {
 
 /** Why the others must keep tombstones: a server that gets no deletes now still has photos of the shard, or its own disk will return. */
 function obstacleOf([left]: readonly ServerNode[], misplaced: ReadonlySet<string>): string | undefined {
-  if (left !== undefined) return `server ${left.id} leaves the shard`
+  if (left !== undefined) return `store ${left.id} leaves the shard`
   const [id] = misplaced
-  return id === undefined ? undefined : `server ${id} has the disk of another shard`
+  return id === undefined ? undefined : `store ${id} has the disk of another shard`
 }

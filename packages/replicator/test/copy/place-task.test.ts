@@ -37,11 +37,11 @@ test('a task is placed at its target and in its shard, read-only or not', () => 
 
 test('a task without a shard is placed in that of its target', () => {
   expect(place({ shard: undefined })).toEqual({ target: nodes[1], shard })
-  expect(place({ shard: undefined, to: '3' })).toEqual({ gone: 'server 3 is in no shard' })
+  expect(place({ shard: undefined, to: '3' })).toEqual({ gone: 'store 3 is in no shard' })
 })
 
 test('a task whose target or shard is gone, or no longer belong together, cannot be placed', () => {
-  expect(place({ to: '9' })).toEqual({ gone: 'server 9 is not in the model' })
+  expect(place({ to: '9' })).toEqual({ gone: 'store 9 is not in the model' })
   expect(place({ shard: 'b' })).toEqual({ gone: 'shard b is not in the model' })
-  expect(place({ to: '3' })).toEqual({ gone: 'server 3 is not in shard a' })
+  expect(place({ to: '3' })).toEqual({ gone: 'store 3 is not in shard a' })
 })

@@ -274,7 +274,7 @@ test('while a node has the disk of another shard, the others keep their tombston
   watch.snapshot = snapshotOf({ '1': nodes.slice(0, 3), '2': nodes.slice(3) })
   const { loop, reports } = start(await openTree(), { repairEveryMs: 50 })
   await until(() => reports.filter(({ shard }) => shard === '1').length > 4, 'the shard was compared')
-  await expect.poll(() => loop.tombstonesStay['1']).toBe('server 3 has the disk of another shard')
+  await expect.poll(() => loop.tombstonesStay['1']).toBe('store 3 has the disk of another shard')
   expect([one, two].map(({ store }) => store.tombstones.safeBeforeMs)).toEqual([0, 0])
 })
 

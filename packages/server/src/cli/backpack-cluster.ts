@@ -18,7 +18,7 @@ const withWork = (command: SharedCommand, name: WorkName) => ({ ...command, load
 
 export const backpackCluster: ProgramOfCommands = {
   name: 'backpack-cluster',
-  about: 'Manages a Backpack cluster: its servers, shards, buckets, keys and queue.',
+  about: 'Manages a Backpack cluster: its stores, shards, buckets, keys and queue.',
   firstSteps: [
     {
       say: 'To try it, with ZooKeeper and Redis on this machine:',

@@ -256,7 +256,7 @@ function refuseFurtherCopy(snapshot: ClusterSnapshot): void {
   const [leaving] = shard?.leaving ?? []
   if (leaving !== undefined)
     refuseStart(
-      `${nameOfStore(snapshot, 'Server', leaving.id)} is being drained`,
+      `${nameOfStore(snapshot, 'Store', leaving.id)} is being drained`,
       `Start without the new option, and finish with: backpack disk remove ${shellWord(placeOf(leaving, snapshot.dataDirectory ?? '').place)}`,
     )
 }

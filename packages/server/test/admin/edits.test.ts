@@ -61,7 +61,7 @@ describe('the commands that change the model', () => {
       'Browsers and caches may cache photos of shard 1 for 86400 s now',
       'Browsers and caches may cache photos of shard 1 for the default time now',
       'Shard 1 is read-only now',
-      'Removed server 5, http://two:10005',
+      'Removed store 5, http://two:10005',
       'Queue info updated!',
     ])
   })
@@ -71,16 +71,16 @@ describe('the commands that change the model', () => {
     const again = ['server', 'add', '1', 'http://three:1']
     const refused = await run(...again)
     expect(refused).toMatchObject({ code: 1, stdout: '' })
-    expect(refused.stderr).toMatch(/Server 1 already exists/)
+    expect(refused.stderr).toMatch(/Store 1 already exists/)
     expect(await run(...again, '--update')).toMatchObject({
       code: 0,
-      stderr: 'Warning: Server 1 existed already: its address was one:10001 and is three:1 now.\n',
+      stderr: 'Warning: Store 1 existed already: its address was one:10001 and is three:1 now.\n',
     })
   })
 
   test.each([
-    { args: ['shard', 'add', '2', '8,9', '1gb'], says: /no server "8"/ },
-    { args: ['shard', 'add', '2', '4', '1gb'], says: /Server 4 is in shard 1/ },
+    { args: ['shard', 'add', '2', '8,9', '1gb'], says: /no store "8"/ },
+    { args: ['shard', 'add', '2', '4', '1gb'], says: /Store 4 is in shard 1/ },
     { args: ['shard', 'add', '2', ',', '1gb'], says: /at least one store/ },
     { args: ['shard', 'resize', '1', '0'], says: /must be above 0/ },
     { args: ['server', 'remove', '4'], says: /still in shard 1/ },
@@ -129,11 +129,11 @@ describe('the commands that read the model', () => {
     await run('server', 'add', '7', 'http://[::1]:7')
     expect((await run('server', 'list')).stdout).toBe(
       [
-        'server  address           shard',
-        '1       http://one:10001  1',
-        '4       http://two:10004  1',
-        '7       http://[::1]:7    none',
-        '3 servers',
+        'store  address           shard',
+        '1      http://one:10001  1',
+        '4      http://two:10004  1',
+        '7      http://[::1]:7    none',
+        '3 stores',
         '',
       ].join('\n'),
     )
@@ -169,14 +169,14 @@ describe('the commands that read the model', () => {
 
   test('show human-readable totals', async () => {
     const { stdout } = await run('stats')
-    expect(stdout).toContain('1 shard, 0 of them writable, on 2 servers\n0 B of 100 GB used (0 %)')
+    expect(stdout).toContain('1 shard, 0 of them writable, on 2 stores\n0 B of 100 GB used (0 %)')
   })
 })
 
 describe('the target cluster', () => {
   test('is detected when it is embedded and in ./data', async () => {
     const { code, stdout } = await backpackCluster(['server', 'list'], { cwd: directory })
-    expect({ code, stdout }).toEqual({ code: 0, stdout: 'server  address  shard\n0 servers\n' })
+    expect({ code, stdout }).toEqual({ code: 0, stdout: 'store  address  shard\n0 stores\n' })
   })
 
   test('can be set in the environment', async () => {

@@ -48,14 +48,14 @@ async function contents(file: string): Promise<Record<string, string | undefined
 test('a new cluster gets the shards, servers, access lists and queue of the old one', async () => {
   expect(await run('old.json', 'model', 'save', saved)).toEqual({
     code: 0,
-    stdout: 'Saved 1 server and 1 shard\n',
+    stdout: 'Saved 1 store and 1 shard\n',
     stderr: '',
   })
   expect(readdirSync(directory).filter((name) => name.startsWith('saved'))).toEqual(['saved.json'])
   await setUp('new.json')
   expect(await run('new.json', 'model', 'restore', saved, '--yes')).toEqual({
     code: 0,
-    stdout: 'Restored servers 1 and shards 1\nOpens in shard 1: anybody may read every object\n',
+    stdout: 'Restored stores 1 and shards 1\nOpens in shard 1: anybody may read every object\n',
     stderr: opened,
   })
   const { lineage, ...kept } = await contents('old.json')
@@ -153,7 +153,7 @@ test.each<[string, Record<string, string>, string[]]>([
   [
     'references to nothing',
     { '/buckets-map': `{"photos":${bucket('7')}}`, '/shards-map': '{"1":{"nodes":["1","9"]}}' },
-    ['Bucket photos names shard 7', 'Shard 1 names server 9'],
+    ['Bucket photos names shard 7', 'Shard 1 names store 9'],
   ],
   ['a misspelt znode', { '/bucket-map': `{"photos":${bucket('1')}}` }, ['/bucket-map: unknown znode']],
   [
@@ -188,7 +188,7 @@ test('the file of an embedded cluster can be restored', async () => {
 
 test.each([
   ['a damaged', 'old.json', '/buckets-map: not valid JSON'],
-  ['an empty', 'new.json', 'no servers and no shards'],
+  ['an empty', 'new.json', 'no stores and no shards'],
 ])('%s model does not replace the saved one', async (_, cluster, problem) => {
   await run('old.json', 'model', 'save', saved)
   const before = readFileSync(saved, 'utf8')

@@ -28,7 +28,7 @@ test('a new machine replaces a server and gets its photos', async () => {
   const replaced = await run('server', 'replace', '2', fresh.url)
   expect(replaced.stdout).toBe(
     [
-      `Server 2 is at 127.0.0.1:${fresh.port} now, it was at 127.0.0.1:${two.port}`,
+      `Store 2 is at 127.0.0.1:${fresh.port} now, it was at 127.0.0.1:${two.port}`,
       'The replicators copy the photos of shard 1 to it',
       'Follow them: backpack-cluster repair --shard 1 --watch',
       '',
@@ -59,12 +59,12 @@ test('the disk of another server, and the only copy of a shard, are refused', as
   const other = await run('server', 'replace', '2', one.url)
   expect(other).toMatchObject({ code: 1, stdout: '' })
   expect(other.stderr).toBe(
-    `The store at ${one.url} has the photos of server 1.\nKeep its files, and start it with another, empty directory.\n`,
+    `The store at ${one.url} has the photos of store 1.\nKeep its files, and start it with another, empty directory.\n`,
   )
   await run('shard', 'add', '1', '2', '1gb', '--update')
   const only = await run('server', 'replace', '2', `http://127.0.0.1:${await freePort()}`)
   expect(only).toMatchObject({ code: 1, stdout: '' })
-  expect(only.stderr).toContain('Server 2 has the only copy of shard 1')
+  expect(only.stderr).toContain('Store 2 has the only copy of shard 1')
 })
 
 test('a server leaves when the others have all of its photos, including those uploaded meanwhile', async () => {
@@ -75,7 +75,7 @@ test('a server leaves when the others have all of its photos, including those up
 
   const planned = await run('server', 'drain', '3', '--dry-run')
   expect(planned.code).toBe(1)
-  expect(planned.stdout).toContain('server 1 lacks 1 photo\n  server 2 lacks 1 photo\n')
+  expect(planned.stdout).toContain('store 1 lacks 1 photo\n  store 2 lacks 1 photo\n')
   expect(await one.read('only here')).toBeUndefined()
 
   // One node gets each photo immediately. The others get it through the queue.
@@ -97,7 +97,7 @@ test('a server leaves when the others have all of its photos, including those up
   expect(drained).toEqual({
     code: 0,
     stdout:
-      'Server 3 has left shard 1: servers 1,2 have all of its photos\n' +
+      'Store 3 has left shard 1: stores 1,2 have all of its photos\n' +
       'Remove it: backpack-cluster server remove 3. Then stop the store\n',
     stderr: '',
   })
@@ -107,7 +107,7 @@ test('a server leaves when the others have all of its photos, including those up
   for (const { id, store } of nodes.slice(0, 2)) {
     const lacksNone = async () =>
       !(await Promise.all(names.map((name) => store.get(name)))).includes(undefined)
-    await until(lacksNone, `server ${id} has every photo`)
+    await until(lacksNone, `store ${id} has every photo`)
   }
   expect((await queue.figures()).parked).toBe(0)
   expect(await run('server', 'drain', '3')).toMatchObject({ code: 0 })
@@ -120,7 +120,7 @@ test('a server whose drain command was interrupted leaves at the next attempt', 
   await beginDrain(tree, { id: '3', copiesMin: 2 })
   await nodes[2]?.store.put('only here', Buffer.from('a'), { version })
   expect((await run('server', 'list')).stdout).toMatch(/^3 .* 1, leaving$/m)
-  expect((await run('server', 'remove', '3')).stderr).toContain('Server 3 is still leaving shard 1')
+  expect((await run('server', 'remove', '3')).stderr).toContain('Store 3 is still leaving shard 1')
   expect(await run('server', 'drain', '3')).toMatchObject({ code: 0 })
   expect((await nodes[0].read('only here'))?.toString()).toBe('a')
   expect(await run('server', 'remove', '3')).toMatchObject({ code: 0 })
@@ -130,14 +130,12 @@ test('a server stays if too few copies would be left, or if another server is un
   const { tree, nodes, run, startReplicator } = await startCluster()
   const few = await run('server', 'drain', '2')
   expect(few).toMatchObject({ code: 1, stdout: '' })
-  expect(few.stderr).toMatch(/Without server 2, shard 1 has 1 copy of its photos, not 2\. .*--copies 1/)
+  expect(few.stderr).toMatch(/Without store 2, shard 1 has 1 copy of its photos, not 2\. .*--copies 1/)
   await startReplicator()
   await nodes[0].stop()
   const away = await run('server', 'drain', '2', '--copies', '1')
   expect(away).toMatchObject({ code: 1, stdout: '' })
-  expect(away.stderr).toMatch(
-    /^Server 2 cannot be removed yet\.\nShard 1: NOT COMPLETE\n {2}server 1 was not/,
-  )
+  expect(away.stderr).toMatch(/^Store 2 cannot be removed yet\.\nShard 1: NOT COMPLETE\n {2}store 1 was not/)
   expect((await readCluster(tree)).shards.get('1')?.nodes.length).toBe(2)
 })
 
@@ -145,7 +143,7 @@ test('the only server of a shard stays, and accepts no more photos', async () =>
   const { tree, run } = await startCluster(undefined, { servers: 1 })
   const { code, stderr } = await run('server', 'drain', '1')
   expect(code).toBe(1)
-  expect(stderr).toContain('it has the only copy of shard 1.\nShard 1 is read-only now.\nAdd another server')
+  expect(stderr).toContain('it has the only copy of shard 1.\nShard 1 is read-only now.\nAdd another store')
   expect((await readCluster(tree)).shards.get('1')?.readOnly).toBe(true)
 })
 
@@ -160,7 +158,7 @@ test('the disk of a store with a secret is identified with a signed request', as
   const rejection = (says: string) => ({ code: 1, stderr: expect.stringContaining(says) as string })
   expect(await run('server', 'replace', '2', url)).toMatchObject(rejection('--cluster-secret-file'))
   expect(await run('server', 'replace', '2', url, '--cluster-secret-file', file)).toMatchObject(
-    rejection('photos of server 7'),
+    rejection('photos of store 7'),
   )
 })
 
@@ -168,6 +166,6 @@ test('an update of a shard reports that it ends a drain', async () => {
   const { tree, run } = await startCluster(undefined, { servers: 3 })
   await beginDrain(tree, { id: '3', copiesMin: 2 })
   expect((await run('shard', 'add', '1', '1,2', '1gb', '--update')).stderr).toContain(
-    'Server 3 was still leaving',
+    'Store 3 was still leaving',
   )
 })

@@ -161,7 +161,7 @@ test('an id that exists is updated, with a warning on standard error', async () 
   expect(await run('add-server', '1', 'http://[::1]:7')).toEqual({
     code: 0,
     stdout: 'Added http://[::1]:7 as 1\n',
-    stderr: 'Warning: Server 1 existed already: its address was one:10001 and is [::1]:7 now.\n',
+    stderr: 'Warning: Store 1 existed already: its address was one:10001 and is [::1]:7 now.\n',
   })
   expect(await run('add-shard', '1', '2,4', '999gb')).toEqual({
     code: 0,
@@ -187,11 +187,11 @@ describe('a mistake', () => {
   })
 
   test.each([
-    { name: 'add-server', args: ['7', 'ftp://one:1'], says: /no address of a server/ },
-    { name: 'add-server', args: ['7', 'http://one:10001'], says: /is server 1 already/ },
-    { name: 'add-server', args: ['a b', 'http://one:1'], says: /is no id of a server/ },
-    { name: 'add-shard', args: ['2', '8,9', '1gb'], says: /no server "8".*\n.*no server "9"/ },
-    { name: 'add-shard', args: ['2', '1,2', '1gb'], says: /Server 1 is in shard 1/ },
+    { name: 'add-server', args: ['7', 'ftp://one:1'], says: /no address of a store/ },
+    { name: 'add-server', args: ['7', 'http://one:10001'], says: /is store 1 already/ },
+    { name: 'add-server', args: ['a b', 'http://one:1'], says: /is no id of a store/ },
+    { name: 'add-shard', args: ['2', '8,9', '1gb'], says: /no store "8".*\n.*no store "9"/ },
+    { name: 'add-shard', args: ['2', '1,2', '1gb'], says: /Store 1 is in shard 1/ },
     { name: 'add-shard', args: ['2', '2,2', '1gb'], says: /Store 2 is given more than once/ },
     { name: 'add-shard', args: ['2', '2,4', '0gb'], says: /must be above 0/ },
     { name: 'enable-shard', args: ['9'], says: /no shard 9/ },

@@ -214,7 +214,7 @@ test('server replace does not give up the only current copy while all disks are 
   const replace = (id: string) =>
     runHosted('backpack-cluster', ['server', 'replace', id, temporaryDirectory(), '--file', directory])
   expect(await replace('1')).toMatchObject(saying(1, /has changes that no other copy has/))
-  expect(await replace('2')).toMatchObject(saying(0, /only in the trash of server 2/))
+  expect(await replace('2')).toMatchObject(saying(0, /only in the trash of store 2/))
 })
 
 test('both commands that replace a failed disk refuse the same directories, and change nothing', async () => {

@@ -49,7 +49,7 @@ const bucketFileSchema = z.strictObject({
   buckets: z
     .record(
       idSchema,
-      z.strictObject({ groups: z.array(idSchema).min(1, 'must name at least one server'), ...rulesShape }),
+      z.strictObject({ groups: z.array(idSchema).min(1, 'must name at least one store'), ...rulesShape }),
     )
     .optional(),
   /** An addition of Backpack: who may administer the cluster. */

@@ -26,7 +26,7 @@ export function refuse(...reasons: readonly string[]): never {
   throw new ClusterError('EDIT_REFUSED', reasons.join('\n'), { reasons })
 }
 
-export function requireId(noun: 'server' | 'shard', id: string): void {
+export function requireId(noun: 'store' | 'shard', id: string): void {
   if (idSchema.safeParse(id).success) return
   refuse(`${JSON.stringify(id)} is no id of a ${noun}: 1 to 32 letters, digits, - or _`)
 }

@@ -36,11 +36,11 @@ export interface ReplaceServerRequest {
 
 export function planAddServer(model: ClusterModel, { id, url, ifExists }: AddServerRequest): EditPlan {
   const { servers, shards } = requireInitialised(model)
-  requireId('server', id)
+  requireId('store', id)
   const address = requireAddress(url)
   const present = servers.get(id)
   if (present !== undefined && ifExists === 'refuse') {
-    refuse(`Server ${id} already exists, at ${urlOf(present)}`)
+    refuse(`Store ${id} already exists, at ${urlOf(present)}`)
   }
   refuseTaken(servers, id, address)
   refuseDiskOfMember(id, present)
@@ -49,10 +49,10 @@ export function planAddServer(model: ClusterModel, { id, url, ifExists }: AddSer
     return { writes: [writeServers(new Map([...servers, [id, { ...address }]]))], done, warnings: [] }
   }
   if (sameAddress(present, address) && (present.tls === true) === (address.tls === true)) {
-    return { writes: [], done, warnings: [`Server ${id} was there already, with this address`] }
+    return { writes: [], done, warnings: [`Store ${id} was there already, with this address`] }
   }
   const changed = new Map([...servers, [id, { ...present, tls: undefined, ...address }]])
-  const moved = `Server ${id} existed already: its address was ${showMoved(present)} and is ${showMoved(address)} now`
+  const moved = `Store ${id} existed already: its address was ${showMoved(present)} and is ${showMoved(address)} now`
   const warnings = [
     moved,
     ...shardsOf(id, shards).flatMap(([shard, { nodes }]) => warnOfSharedHosts(shard, nodes, changed)),
@@ -64,7 +64,7 @@ export function planAddServer(model: ClusterModel, { id, url, ifExists }: AddSer
 function refuseDiskOfMember(id: string, present: ServerEntry | undefined): void {
   if (present?.machine === undefined) return
   refuse(
-    `Server ${id} is a disk of backpack start on ${present.host}: use \`backpack disk\` or \`backpack start --advertise\` there`,
+    `Store ${id} is a disk of backpack start on ${present.host}: use \`backpack disk\` or \`backpack start --advertise\` there`,
   )
 }
 
@@ -73,7 +73,7 @@ export function refuseTaken(servers: ServersMap, id: string, address: HostAndPor
   for (const [other, { host, port }] of servers) {
     if (other === id || !sameAddress({ host, port }, address)) continue
     refuse(
-      `${urlOf(address)} is server ${other} already: two ids for one server would be two copies on one disk`,
+      `${urlOf(address)} is store ${other} already: two ids for one store would be two copies on one disk`,
     )
   }
 }
@@ -85,20 +85,20 @@ export interface RemoveServerRequest {
 export function planRemoveServer(model: ClusterModel, { id }: RemoveServerRequest): EditPlan {
   const { servers, shards } = requireInitialised(model)
   const present = servers.get(id)
-  if (present === undefined) refuse(`There is no server ${id}`)
+  if (present === undefined) refuse(`There is no store ${id}`)
   const [shard] = shardsOf(id, shards)
   if (shard !== undefined) {
-    refuse(`Server ${id} is still in shard ${shard[0]}: give that shard other stores first`)
+    refuse(`Store ${id} is still in shard ${shard[0]}: give that shard other stores first`)
   }
   const left = [...shards].find(([, { leaving }]) => leaving?.includes(id) === true)
   if (left !== undefined)
-    refuse(`Server ${id} is still leaving shard ${left[0]}: finish with server drain ${id}`)
+    refuse(`Store ${id} is still leaving shard ${left[0]}: finish with server drain ${id}`)
   const rest = new Map([...servers].filter(([other]) => other !== id))
   const directory = present.machine?.directory ?? localDirectoryOf(present)
   const place = directory === undefined ? urlOf(present) : `whose files stay in ${directory}`
   return {
     writes: [writeServers(rest)],
-    done: [`Removed server ${id}, ${place}`],
+    done: [`Removed store ${id}, ${place}`],
     warnings: warnOfKeys(model, present),
   }
 }
@@ -140,8 +140,8 @@ export function planReplaceServer(model: ClusterModel, { id, url, force }: Repla
   const [own] = shardsOf(id, shards)
   if (own !== undefined && own[1].nodes.length === 1 && force !== true) {
     refuse(
-      `Server ${id} has the only copy of shard ${own[0]}: there is nothing to copy to a new machine. ` +
-        `Add it as another server of the shard, and then drain server ${id}`,
+      `Store ${id} has the only copy of shard ${own[0]}: there is nothing to copy to a new machine. ` +
+        `Add it as another store of the shard, and then drain store ${id}`,
     )
   }
   const isSame = sameAddress(present, address) && (present.tls === true) === (address.tls === true)
@@ -150,8 +150,8 @@ export function planReplaceServer(model: ClusterModel, { id, url, force }: Repla
     writes: isSame ? [] : [writeServers(changed)],
     done: [
       isSame
-        ? `Server ${id} keeps its address, ${urlOf(address)}`
-        : `Server ${id} is at ${showMoved(address)} now, it was at ${showMoved(present)}`,
+        ? `Store ${id} keeps its address, ${urlOf(address)}`
+        : `Store ${id} is at ${showMoved(address)} now, it was at ${showMoved(present)}`,
     ],
     warnings: [
       // The disks of a server share a machine on purpose.
@@ -176,12 +176,12 @@ export function planReplaceDisk(model: ClusterModel, { id, directory, force }: R
   if (before === undefined) refuseDiskOfMember(id, present)
   if (before === undefined && force !== true)
     refuse(
-      `Server ${id} is not a disk of backpack start, but runs at ${urlOf(present)}: give the URL of its replacement`,
+      `Store ${id} is not a disk of backpack start, but runs at ${urlOf(present)}: give the URL of its replacement`,
     )
   const [own] = shardsOf(id, shards)
   if (own?.[1].nodes.length === 1 && force !== true) {
     refuse(
-      `Server ${id} has the only copy of shard ${own[0]}: there is nothing to copy to a new disk. ` +
+      `Store ${id} has the only copy of shard ${own[0]}: there is nothing to copy to a new disk. ` +
         `While the old disk works, use backpack disk replace`,
     )
   }
@@ -192,7 +192,7 @@ export function planReplaceDisk(model: ClusterModel, { id, directory, force }: R
       : { ...withDirectory(present, directory), store_uuid: undefined }
   return {
     writes: isSame ? [] : [writeServers(new Map([...servers, [id, entry]]))],
-    done: [`Server ${id} gets a new store in ${directory}, within seconds or at the next backpack start`],
+    done: [`Store ${id} gets a new store in ${directory}, within seconds or at the next backpack start`],
     warnings: isSame ? [] : warnOfKeys(model, present),
   }
 }
@@ -245,7 +245,7 @@ export function planBeginDrain(model: ClusterModel, { id, copiesMin }: DrainRequ
   requireServer(servers, id)
   const [own] = shardsOf(id, shards)
   if (own === undefined) {
-    return { writes: [], done: [`Server ${id} accepts no uploads`], warnings: [] }
+    return { writes: [], done: [`Store ${id} accepts no uploads`], warnings: [] }
   }
   const [shardId, shard] = own
   const others = shard.nodes.filter((node) => node !== id)
@@ -256,14 +256,14 @@ export function planBeginDrain(model: ClusterModel, { id, copiesMin }: DrainRequ
     const left = others.length === 1 ? '1 copy' : `${others.length} copies`
     const accept = others.length === 0 ? '' : `, or accept it with --copies ${others.length}`
     refuse(
-      `Without server ${id}, shard ${shardId} has ${left} of its photos, not ${copiesMin}. ` +
-        `First add another server (${howToAdd})${accept}`,
+      `Without store ${id}, shard ${shardId} has ${left} of its photos, not ${copiesMin}. ` +
+        `First add another store (${howToAdd})${accept}`,
     )
   }
   const leaving = [...new Set([...(shard.leaving ?? []), id])]
   return {
     writes: [writeShard(shards, shardId, { ...shard, nodes: others, leaving })],
-    done: [`Server ${id} no longer accepts uploads: shard ${shardId} has servers ${others.join(',')}`],
+    done: [`Store ${id} no longer accepts uploads: shard ${shardId} has stores ${others.join(',')}`],
     warnings: warnOfSingleNode(shardId, others),
   }
 }
@@ -273,13 +273,13 @@ export function planEndDrain(model: ClusterModel, { id }: Pick<DrainRequest, 'id
   requireServer(servers, id)
   const [shardId] = [...shards].find(([, { leaving }]) => leaving?.includes(id) === true) ?? []
   if (shardId === undefined)
-    return { writes: [], done: [`Server ${id} is not being drained from any shard`], warnings: [] }
+    return { writes: [], done: [`Store ${id} is not being drained from any shard`], warnings: [] }
   const shard = requireShard(shards, shardId)
   const left = shard.leaving?.filter((node) => node !== id) ?? []
   const entry = { ...shard, leaving: left.length === 0 ? undefined : left }
   return {
     writes: [writeShard(shards, shardId, entry)],
-    done: [`Server ${id} has left shard ${shardId}: servers ${shard.nodes.join(',')} have all of its photos`],
+    done: [`Store ${id} has left shard ${shardId}: stores ${shard.nodes.join(',')} have all of its photos`],
     warnings: [],
   }
 }
@@ -289,5 +289,5 @@ function requireServer(servers: ServersMap, id: string): ServerEntry {
 }
 
 export function requireAddress(url: string): HostAndPort {
-  return parseServerUrl(url) ?? refuse(`${url} is no address of a server: give one such as http://one:10001`)
+  return parseServerUrl(url) ?? refuse(`${url} is no address of a store: give one such as http://one:10001`)
 }

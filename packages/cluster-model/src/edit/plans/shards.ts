@@ -54,7 +54,7 @@ export function planAddShard(model: ClusterModel, request: AddShardRequest): Edi
     .filter((other) => !nodes.includes(other))
     .map(
       (other) =>
-        `Server ${other} was still leaving, and may have photos that no other has. If it runs, add it to the shard and drain it again`,
+        `Store ${other} was still leaving, and may have photos that no other has. If it runs, add it to the shard and drain it again`,
     )
   return {
     writes: same ? [] : [writeShard(shards, id, { ...present, nodes: [...nodes], leaving: undefined })],
@@ -209,7 +209,7 @@ export function refuseNodes({
     if (!servers.has(node)) reasons.push(unknownServer(node, servers))
     for (const [other, { nodes: taken, leaving }] of shards) {
       if (other !== id && (taken.includes(node) || leaving?.includes(node) === true)) {
-        reasons.push(`Server ${node} is in shard ${other}: a server belongs to one shard only`)
+        reasons.push(`Store ${node} is in shard ${other}: a store belongs to one shard only`)
       }
     }
   }
@@ -217,7 +217,7 @@ export function refuseNodes({
 }
 
 export function unknownServer(id: string, servers: ServersMap): string {
-  return `There is no server ${JSON.stringify(id)}; there are ${listIds(servers.keys())}`
+  return `There is no store ${JSON.stringify(id)}; there are ${listIds(servers.keys())}`
 }
 
 export function requireShard(shards: ShardsMap, id: string): ShardEntry {

@@ -18,7 +18,7 @@ export function alarmsOfAccess({ model, node }: ClusterFacts): RaisedAlarm[] {
         !publicRightsOf(bucket).some(({ kind }) => kind === 'write'),
     )
     if (exposed === undefined) continue
-    const message = `The store of server ${server.id} has no cluster secret, so anybody who can reach it can read and delete the photos of bucket ${exposed.name}`
+    const message = `Store ${server.id} has no cluster secret, so anybody who can reach it can read and delete the photos of bucket ${exposed.name}`
     alarms.push(raise('MODEL_PROBLEM', message, { node: server.id }))
   }
   return alarms

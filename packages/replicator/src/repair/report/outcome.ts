@@ -90,7 +90,7 @@ export function resultOf(ended: EndedRepair, by: RepairResult['by']): RepairResu
 }
 
 function problemsOf({ model, report, misplaced }: EndedRepair): string[] {
-  const nameOf = (id: string) => nameOfStore(model, 'server', id)
+  const nameOf = (id: string) => nameOfStore(model, 'store', id)
   const problems = [...misplaced].map((id) => `${nameOf(id)} has the disk of another shard`)
   for (const { nodeId, reason } of report.unreachable)
     problems.push(`${nameOf(nodeId)} was not compared completely: ${reason}`)
@@ -108,7 +108,7 @@ function describeLosses(
     const left = lossCounts?.get(id) ?? damageLeft.get(id)?.count ?? unrepaired
     const lost = dryRun ? Math.min(unrepaired, left) : left
     const photos = lost === 1 ? '1 damaged photo' : `${lost} damaged photos`
-    return lost > 0 ? `${nameOfStore(model, 'server', id)} has ${photos} that no other server can give` : []
+    return lost > 0 ? `${nameOfStore(model, 'store', id)} has ${photos} that no other store can give` : []
   })
 }
 

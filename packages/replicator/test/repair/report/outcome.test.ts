@@ -10,7 +10,7 @@ const report = {
 
 test.each([
   ['was repaired outside the comparison', 0, []],
-  ['is nowhere else', 1, ['server 2 has 1 damaged photo that no other server can give']],
+  ['is nowhere else', 1, ['store 2 has 1 damaged photo that no other store can give']],
 ])('damage that %s', (_, left, problems) => {
   const damage = damagedAt2(1)
   const progress = new RepairProgress(['1', '2'], damage)

@@ -101,7 +101,7 @@ test('an unreachable node is reported, and so are failed copies', async () => {
   await nodes[1].stop()
   const { last } = await ask()
   expect(last).toMatchObject({ equal: false })
-  expect(last?.problems).toEqual([expect.stringMatching(/^server 2 was not compared completely: /)])
+  expect(last?.problems).toEqual([expect.stringMatching(/^store 2 was not compared completely: /)])
 })
 
 test('when the leader stops midway, the next one continues and copies only the rest', async () => {

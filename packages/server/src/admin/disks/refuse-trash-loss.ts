@@ -74,7 +74,7 @@ export async function refuseTrashLossOfServer(
   if (keepDeletedMs === undefined || args.force) return
   const sinceMs = await queryTrashSinceMs(survivors)
   const trashLostUntilMs = sinceMs > Date.now() - keepDeletedMs ? sinceMs : undefined
-  await refuseTrashLoss(options, { place: `server ${id}`, shard, works: true, trashLostUntilMs }, args)
+  await refuseTrashLoss(options, { place: `store ${id}`, shard, works: true, trashLostUntilMs }, args)
 }
 
 /** Since when one of these running stores has the trash. A repair must have compared them, because it tells them their gaps. */

@@ -44,12 +44,12 @@ export function renderResult(
       ? [`${countOf(superseded, 'superseded replica')} ${dryRun ? 'found' : 'deleted'}`]
       : []),
   ]
-  const what = result.node === undefined ? 'its stores' : nameOfStore(model, 'server', result.node)
+  const what = result.node === undefined ? 'its stores' : nameOfStore(model, 'store', result.node)
   const sound = result.node === undefined ? 'are equal' : 'has everything'
   const isIncomplete = problems.length > 0 || result.nodesEqual === true
   const outcome = equal ? `${what} ${sound}` : isIncomplete ? 'NOT COMPLETE' : `${what} DIFFER`
   const found = dryRun
-    ? Object.entries(nodes).flatMap(([id, each]) => describeNode(nameOfStore(model, 'server', id), each))
+    ? Object.entries(nodes).flatMap(([id, each]) => describeNode(nameOfStore(model, 'store', id), each))
     : []
   return [
     `Shard ${shard}: ${[...changes, outcome].join(', ')}`,

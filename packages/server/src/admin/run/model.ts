@@ -28,7 +28,7 @@ export async function runModelSave(given: unknown): Promise<void> {
   const { path, json, ...args } = parseArguments(saveSchema, given)
   const { servers, shards } = await withServer(args, ({ tree }) => saveModel(tree, path))
   if (json) printJson({ path, servers, shards })
-  else printLine(`Saved ${countOf(servers, 'server')} and ${countOf(shards, 'shard')}`)
+  else printLine(`Saved ${countOf(servers, 'store')} and ${countOf(shards, 'shard')}`)
 }
 
 const restoreSchema = z.object({

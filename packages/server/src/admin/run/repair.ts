@@ -89,11 +89,11 @@ async function verifyParts(
 function shardsToRepair({ shards, servers }: ClusterSnapshot, { shard, node }: RepairArguments): string[] {
   if (shard !== undefined && !shards.has(shard)) throw new CliError(`There is no shard ${showName(shard)}.`)
   if (node !== undefined) {
-    if (!servers.has(node)) throw new CliError(`There is no server ${showName(node)}.`)
+    if (!servers.has(node)) throw new CliError(`There is no store ${showName(node)}.`)
     const own = [...shards.values()].find(({ nodes }) => nodes.some(({ id }) => id === node))?.id
-    if (own === undefined) throw new CliError(`Server ${node} is in no shard: there is nothing to repair.`)
+    if (own === undefined) throw new CliError(`Store ${node} is in no shard: there is nothing to repair.`)
     if (shard !== undefined && shard !== own)
-      throw new CliError(`Server ${node} is in shard ${own}, not in ${shard}.`)
+      throw new CliError(`Store ${node} is in shard ${own}, not in ${shard}.`)
     return [own]
   }
   if (shards.size === 0) throw new CliError('The cluster has no shards.')

@@ -179,7 +179,7 @@ async function awaitStores(
     const status = await queryRetention(watch, retention, signal)
     lacking = status.stores.flatMap((store) =>
       store.state === 'unreachable'
-        ? `${nameOfStore(watch.snapshot, 'Server', store.id)} is unreachable, and gets the setting when it returns`
+        ? `${nameOfStore(watch.snapshot, 'Store', store.id)} is unreachable, and gets the setting when it returns`
         : (describeDeviation(status, store, watch.snapshot) ?? []),
     )
     return status.stores.every(({ state }) => state !== 'behind')

@@ -48,7 +48,7 @@ export function runServerDrain(given: unknown, signal: AbortSignal): Promise<num
       await refuseOnly(tree, shard, { dryRun, signal })
     const planned = await beginDrain(tree, { id, copiesMin }, { dryRun: true })
     if (shard === undefined) {
-      const done = [`Server ${id} is in no shard. Remove it: backpack-cluster server remove ${id}`]
+      const done = [`Store ${id} is in no shard. Remove it: backpack-cluster server remove ${id}`]
       printReport({ done, warnings: [], changed: false }, args)
       return exitCodes.done
     }
@@ -100,12 +100,12 @@ async function refuseOnly(tree: ClusterTree, shard: Shard, options: EditOptions)
   const { done } = await setShardWritable(tree, { id: shard.id, writable: false }, options)
   throw new CliError(
     [
-      `Server ${id} cannot be removed yet: it has the only copy of shard ${shard.id}.`,
+      `Store ${id} cannot be removed yet: it has the only copy of shard ${shard.id}.`,
       ...(options.dryRun === true ? [] : done.map((line) => `${line}.`)),
     ].join('\n'),
     {
       advice:
-        `Add another server: backpack-cluster shard add ${shard.id} ${id},<new> <size> --update\n` +
+        `Add another store: backpack-cluster shard add ${shard.id} ${id},<new> <size> --update\n` +
         `Then run this command again, and enable uploads to the shard: backpack-cluster shard enable ${shard.id}`,
     },
   )
@@ -154,7 +154,7 @@ function requireEqual(
   if ((result?.nodesEqual ?? result?.equal) === true) return
   throw new CliError(
     [
-      `${nameOfStore(model, 'Server', id)} cannot be removed yet.`,
+      `${nameOfStore(model, 'Store', id)} cannot be removed yet.`,
       ...renderResult(shard, result, { dryRun: false, model }),
     ].join('\n'),
     { advice: 'Fix the cause, and run the command again.' },

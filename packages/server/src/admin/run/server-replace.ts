@@ -100,18 +100,18 @@ async function replaceLocalDisk(
         ? 'the other disks are missing'
         : (await findLoss(server, shard, { leaving: [id], survivors })).lack
     if (lack !== undefined)
-      throw new CliError(`Server ${id} has changes that no other copy has: ${lack}.`, {
+      throw new CliError(`Store ${id} has changes that no other copy has: ${lack}.`, {
         advice:
           'Use `backpack disk replace`, which copies from a disk that works, and has --force for one that is lost.',
       })
     // The age of a missing disk is unknown, so its trash may begin later.
     if (isLost)
       warnings.push(
-        `The trash is not copied. Photos that are only in the trash of server ${id} leave with its old disk`,
+        `The trash is not copied. Photos that are only in the trash of store ${id} leave with its old disk`,
       )
     else {
       const trashLostUntilMs = await findTrashLoss(server, { shard, leavingId: id, survivors })
-      const old = { place: `server ${id}`, shard, works: working.includes(id), trashLostUntilMs }
+      const old = { place: `store ${id}`, shard, works: working.includes(id), trashLostUntilMs }
       await refuseTrashLoss(options, old, args)
       warnings.push(...warnOfTrash(shard, trashLostUntilMs))
     }
@@ -164,12 +164,12 @@ async function replace(
   if (newResponse === 'unknown') warnings.push(`The server at ${url} is not a store`)
   if (typeof newResponse === 'object' && !newResponse.isEmpty) {
     if (newResponse.node !== undefined && newResponse.node !== id) {
-      throw new CliError(`The store at ${url} has the photos of server ${newResponse.node}.`, {
+      throw new CliError(`The store at ${url} has the photos of store ${newResponse.node}.`, {
         advice: 'Keep its files, and start it with another, empty directory.',
       })
     }
     warnings.push(
-      `The store at ${url} is not empty: its photos will be copied to the other servers of the shard`,
+      `The store at ${url} is not empty: its photos will be copied to the other stores of the shard`,
     )
   }
   const isSameDisk = typeof newResponse === 'object' && newResponse.node === id

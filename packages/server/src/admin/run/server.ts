@@ -42,7 +42,7 @@ export async function runServerList(given: unknown): Promise<number | void> {
     const membership = shard ?? (leaving === undefined ? 'none' : `${leaving}, leaving`)
     return [id, url, membership, ...(hasLocal ? [showName(directory)] : [])]
   })
-  const headings = ['server', 'address', 'shard', ...(hasLocal ? ['directory'] : [])]
+  const headings = ['store', 'address', 'shard', ...(hasLocal ? ['directory'] : [])]
   for (const line of formatTable(headings, cells)) printLine(line)
-  printLine(countOf(rows.length, 'server'))
+  printLine(countOf(rows.length, 'store'))
 }

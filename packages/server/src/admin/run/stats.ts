@@ -43,7 +43,7 @@ function totalsOf({ servers, shards, daemons }: ClusterSnapshot) {
 function describeTotals(totals: Totals): string[] {
   const percent = Math.round(totals.usedRatio * 100)
   return [
-    `${countOf(totals.shards, 'shard')}, ${totals.writableShards} of them writable, on ${countOf(totals.servers, 'server')}`,
+    `${countOf(totals.shards, 'shard')}, ${totals.writableShards} of them writable, on ${countOf(totals.servers, 'store')}`,
     `${formatBytes(totals.usedBytes)} of ${formatBytes(totals.capacityBytes)} used (${percent} %), ${formatBytes(totals.diskBytes)} with all copies`,
     `${formatBytes(totals.availableBytes)} free, ${formatBytes(totals.writableBytes)} of that in writable shards`,
     `${countOf(totals.coordinators, 'coordinator')} and ${countOf(totals.replicators, 'replicator')} registered`,

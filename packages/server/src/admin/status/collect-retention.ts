@@ -65,7 +65,7 @@ export function describeDeviation(
   { id, state, applied }: StoreRetentionStatus,
   model: NamedStores,
 ): string | undefined {
-  const name = nameOfStore(model, 'Server', id)
+  const name = nameOfStore(model, 'Store', id)
   if (state === 'behind') return `${name} has not received the current setting`
   if (applied === undefined || describePeriods(applied) === describePeriods(setting)) return undefined
   return `${name} has options of its own: ${describePeriods(applied)}`

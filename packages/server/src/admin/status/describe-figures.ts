@@ -25,7 +25,7 @@ export function describeFigures(figures: QueueFigures, model: NamedStores): stri
   if (refusing > 0)
     lines.push(`${refusing} of them accept NO NEW TASKS: full, unable to save, or a read-only replica`)
   for (const [id, sinceMs] of Object.entries(needsRepair)) {
-    lines.push(`${nameOfStore(model, 'server', id)} NEEDS REPAIR since ${new Date(sinceMs).toISOString()}`)
+    lines.push(`${nameOfStore(model, 'store', id)} NEEDS REPAIR since ${new Date(sinceMs).toISOString()}`)
   }
   return lines
 }

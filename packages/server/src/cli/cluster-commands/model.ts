@@ -11,7 +11,7 @@ const path = { type: 'string', describe: 'The file that holds the saved cluster 
 
 const saveCommand: Command = {
   usage: 'save <path>',
-  describe: 'Save the cluster configuration (servers, shards, access lists and queue address) to a file',
+  describe: 'Save the cluster configuration (stores, shards, access lists and queue address) to a file',
   positionals: { path },
   options: jsonOption,
   examples: [
@@ -24,7 +24,7 @@ const saveCommand: Command = {
 
 const restoreCommand: Command = {
   usage: 'restore <path>',
-  describe: 'Restore a saved configuration to a cluster that has no servers or shards',
+  describe: 'Restore a saved configuration to a cluster that has no stores or shards',
   positionals: { path },
   options: askingEditOptions,
   examples: [['$0 model restore /backup/model.json', 'Recover after ZooKeeper has lost all its data']],

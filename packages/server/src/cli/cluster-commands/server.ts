@@ -8,17 +8,17 @@ import {
 
 const addCommand: Command = {
   usage: 'add <id> <url>',
-  describe: 'Register a store as a server of the cluster',
+  describe: 'Register a store with the cluster',
   positionals: {
-    id: { type: 'string', describe: "The server's ID: 1 to 32 letters, digits, - or _" },
+    id: { type: 'string', describe: "The store's ID: 1 to 32 letters, digits, - or _" },
     url: { type: 'string', describe: 'The URL of the store, such as http://one:10001' },
   },
   options: {
-    update: { type: 'boolean', default: false, describe: 'Change the URL of an existing server' },
+    update: { type: 'boolean', default: false, describe: 'Change the URL of an existing store' },
     ...editOptions,
   },
   examples: [
-    ['$0 server add 1 http://one:10001', 'Register a new server'],
+    ['$0 server add 1 http://one:10001', 'Register a new store'],
     ['$0 server add 1 http://three:10001 --update', 'Change its URL'],
   ],
   load: async () => (await import('../../admin/run/server.js')).runServerAdd,
@@ -26,7 +26,7 @@ const addCommand: Command = {
 
 const listCommand: Command = {
   usage: 'list',
-  describe: 'List the servers and their shards',
+  describe: 'List the stores and their shards',
   options: jsonOption,
   examples: [
     ['$0 server list', 'Print a table'],
@@ -39,7 +39,7 @@ const leavingOptions = {
   force: {
     type: 'boolean',
     default: false,
-    describe: 'Give up the restorable photos that only the trash of this server has',
+    describe: 'Give up the restorable photos that only the trash of this store has',
   },
   ...redisAccessOptions,
   ...editOptions,
@@ -47,9 +47,9 @@ const leavingOptions = {
 
 const replaceCommand: Command = {
   usage: 'replace <id> <url>',
-  describe: 'Replace a server with a new, empty machine or disk',
+  describe: 'Replace a store with a new, empty machine or disk',
   positionals: {
-    id: { type: 'string', describe: 'The ID of the server to replace' },
+    id: { type: 'string', describe: 'The ID of the store to replace' },
     url: {
       type: 'string',
       describe:
@@ -60,11 +60,11 @@ const replaceCommand: Command = {
     ...leavingOptions,
     force: {
       ...leavingOptions.force,
-      describe: 'Give up the writes and the restorable photos that only this server has',
+      describe: 'Give up the writes and the restorable photos that only this store has',
     },
   },
   examples: [
-    ['$0 server replace 4 http://three:10004', 'Replace a server whose disk or machine has failed'],
+    ['$0 server replace 4 http://three:10004', 'Replace a store whose disk or machine has failed'],
     ['$0 server replace 2 /mnt/new', 'Replace a failed disk of `backpack start`'],
     ['$0 server replace 4 http://three:10004 --dry-run', 'Preview the changes'],
   ],
@@ -75,25 +75,25 @@ const replaceCommand: Command = {
 
 const drainCommand: Command = {
   usage: 'drain <id>',
-  describe: 'Remove a server from its shard after copying its photos to the other servers',
-  positionals: { id: { type: 'string', describe: 'The ID of the server to drain' } },
+  describe: 'Remove a store from its shard after copying its photos to the other stores',
+  positionals: { id: { type: 'string', describe: 'The ID of the store to drain' } },
   options: {
     copies: {
       type: 'string',
       default: '2',
-      describe: 'The minimum number of servers that must remain in the shard',
+      describe: 'The minimum number of stores that must remain in the shard',
     },
     ...leavingOptions,
   },
   examples: [
-    ['$0 server drain 4', 'Drain server 4, so that it can be removed'],
+    ['$0 server drain 4', 'Drain store 4, so that it can be removed'],
     ['$0 server drain 4 --copies 1', 'Accept a single remaining copy'],
-    ['$0 server drain 4 --dry-run', 'Show what is missing on the other servers'],
+    ['$0 server drain 4 --dry-run', 'Show what is missing on the other stores'],
   ],
   epilogue: [
-    'The command compares the servers of the shard and copies missing photos to the remaining ones. It then stops uploads to the server and compares again. All photos stay readable throughout. If the command is interrupted, run it again.',
+    'The command compares the stores of the shard and copies missing photos to the remaining ones. It then stops uploads to the store and compares again. All photos stay readable throughout. If the command is interrupted, run it again.',
     '',
-    "Exit code 1: the server cannot be removed yet (see standard error). To cancel a drain, set the shard's stores again with shard add --update.",
+    "Exit code 1: the store cannot be removed yet (see standard error). To cancel a drain, set the shard's stores again with shard add --update.",
   ].join('\n'),
   load: async () => (await import('../../admin/run/server-drain.js')).runServerDrain,
 }
@@ -121,19 +121,19 @@ const promoteCommand: Command = {
 
 const removeCommand: Command = {
   usage: 'remove <ids..>',
-  describe: 'Unregister servers that belong to no shard',
-  positionals: { ids: { type: 'string', array: true, describe: 'The IDs of the servers' } },
+  describe: 'Unregister stores that belong to no shard',
+  positionals: { ids: { type: 'string', array: true, describe: 'The IDs of the stores' } },
   options: editOptions,
   examples: [
-    ['$0 server remove 7', 'Unregister server 7'],
-    ['$0 server remove 7 8 --dry-run', 'Check whether two servers can be removed'],
+    ['$0 server remove 7', 'Unregister store 7'],
+    ['$0 server remove 7 8 --dry-run', 'Check whether two stores can be removed'],
   ],
   load: async () => (await import('../../admin/run/server.js')).runServerRemove,
 }
 
 export const serverCommands: CommandGroup = {
   usage: 'server',
-  describe: 'Add, list, replace, promote and remove servers',
+  describe: 'Add, list, replace, promote and remove stores',
   commands: [addCommand, listCommand, replaceCommand, drainCommand, promoteCommand, removeCommand],
-  examples: [['$0 server add 1 http://one:10001', 'Register a server']],
+  examples: [['$0 server add 1 http://one:10001', 'Register a store']],
 }

@@ -25,12 +25,12 @@ describe.each(['file', 'zookeeper'] as const)('with the model in a %s', (kind) =
     const compared = await run('repair', '--dry-run')
     expect(compared).toMatchObject({
       code: 1,
-      stdout: 'Shard 1: its stores DIFFER\n  server 1 lacks 1 photo\n  server 2 lacks 3 photos\n',
+      stdout: 'Shard 1: its stores DIFFER\n  store 1 lacks 1 photo\n  store 2 lacks 3 photos\n',
     })
     expect(await two.read('a')).toBeUndefined()
 
     const node = await run('repair', '--node', '1', '--watch')
-    expect(node).toMatchObject({ code: 0, stdout: 'Shard 1: 1 photo copied, server 1 has everything\n' })
+    expect(node).toMatchObject({ code: 0, stdout: 'Shard 1: 1 photo copied, store 1 has everything\n' })
 
     const mended = await run('repair', '--shard', '1', '--watch', '--json')
     expect(mended.code).toBe(0)
@@ -45,7 +45,7 @@ describe.each(['file', 'zookeeper'] as const)('with the model in a %s', (kind) =
     await two.stop()
     const away = await run('repair', '--watch')
     expect(away.code).toBe(1)
-    expect(away.stdout).toMatch(/^Shard 1: NOT COMPLETE\n {2}server 2 was not compared completely: /)
+    expect(away.stdout).toMatch(/^Shard 1: NOT COMPLETE\n {2}store 2 was not compared completely: /)
   })
 })
 
@@ -63,7 +63,7 @@ test('reports at once that no replicator runs, and leaves no request behind', as
 
 test.each([
   { args: ['--shard', '7'], code: 1, says: 'There is no shard 7.' },
-  { args: ['--node', '7'], code: 1, says: 'There is no server 7.' },
+  { args: ['--node', '7'], code: 1, says: 'There is no store 7.' },
   { args: ['--shard'], code: 2, says: 'shard: needs a value' },
 ])('$args is refused', async ({ args, code, says }) => {
   const { run } = await startCluster()

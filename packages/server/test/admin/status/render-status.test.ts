@@ -142,7 +142,7 @@ Queue
   the oldest has waited 1 min
   4 tasks PARKED: see queue parked
   only 1 of 2 servers of the queue UP
-  server 4 NEEDS REPAIR since 2026-01-02T03:04:05.000Z
+  store 4 NEEDS REPAIR since 2026-01-02T03:04:05.000Z
 
 Daemons
   daemon       host  pid  address            up for  version
