@@ -9,6 +9,7 @@ const statsSchema = z.object({
   standalone: z.boolean(),
   clockMs: z.number(),
   passedMs: z.number(),
+  fences: z.object({ clock: z.string() }),
   /** A store shows the names only to those who may list it. */
   damagedBlobs: z.object({ count: z.number(), names: z.array(z.string()).optional() }),
 })
@@ -21,6 +22,8 @@ export interface TombstoneTime {
   readonly clockMs: number
   /** The time by which the store deletes. It is before `clockMs` if the store doubts its clock. */
   readonly passedMs: number
+  /** A random text that changes at each start of the store. */
+  readonly run: string
   /** Photos that the store cannot read any more, and the names of some of them. */
   readonly damaged: { readonly count: number; readonly names: ReadonlySet<string> }
 }
@@ -33,7 +36,7 @@ export async function queryTombstoneTime(
 ): Promise<TombstoneTime> {
   const { data } = statsSchema.safeParse(await nodes.getJson(node, '/-/stats', signal))
   if (data === undefined) throw notAStore(node, 200, 'unexpected statistics')
-  const { tombstonesSafeBeforeMs, damagedBlobs, ...rest } = data
+  const { tombstonesSafeBeforeMs, damagedBlobs, fences, ...rest } = data
   const damaged = { count: damagedBlobs.count, names: new Set(damagedBlobs.names) }
-  return { ...rest, safeBeforeMs: rest.standalone ? 0 : tombstonesSafeBeforeMs, damaged }
+  return { ...rest, safeBeforeMs: rest.standalone ? 0 : tombstonesSafeBeforeMs, run: fences.clock, damaged }
 }

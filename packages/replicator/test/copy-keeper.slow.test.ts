@@ -84,6 +84,24 @@ test.each([
   },
 )
 
+/** Records node 1 as the only current node. Returns what node 2 has at the moment when it becomes current again. */
+async function contentOnceCurrent(
+  { stores, tree, isCurrent, recordHolders }: Awaited<ReturnType<typeof comparedShard>>,
+  name: string,
+) {
+  let content: Buffer | undefined
+  const set = tree.set.bind(tree)
+  tree.set = async (path, data, version) => {
+    const entry =
+      path === treePaths.currentCopies ? copyRecordCodec.decode(path, data).stores['2'] : undefined
+    if (entry?.state === 'current' && !(await isCurrent())) content = await stores[1]!.read(name)
+    return set(path, data, version)
+  }
+  await recordHolders(['1'])
+  await until(isCurrent, 'the node is current')
+  return content?.toString()
+}
+
 //   replicator   lists the acknowledged x=2 on node 1, and remembers only its fingerprint
 //   C1           sends x=3 to node 1, and is killed
 //   replicator   lists x=1 on node 2, finds x=3 on node 1, and leaves the name to that writer
@@ -93,8 +111,8 @@ test.each([
 ])(
   'if failed writes replace a version during every repair, and the source %s, the node becomes current only with one of them',
   async (_, isRecordLost) => {
-    const { stores, tree, isCurrent, recordHolders } = await comparedShard(2)
-    const [source, outdated] = stores as [StoreNode, StoreNode]
+    const shard = await comparedShard(2)
+    const [source, outdated] = shard.stores as [StoreNode, StoreNode]
     const name = '-/b/photos/x'
     await outdated.store.put(name, Buffer.from('old'), { version: 2n })
     await source.store.put(name, Buffer.from('acknowledged'), { version: 4n })
@@ -109,16 +127,23 @@ test.each([
     }
     // The node with the most differences is listed second.
     await outdated.store.put('-/b/photos/y', Buffer.from('failed'))
-    let whenCurrent: Buffer | undefined
-    const set = tree.set.bind(tree)
-    tree.set = async (path, data, version) => {
-      const entry =
-        path === treePaths.currentCopies ? copyRecordCodec.decode(path, data).stores['2'] : undefined
-      if (entry?.state === 'current' && !(await isCurrent())) whenCurrent = await outdated.read(name)
-      return set(path, data, version)
-    }
-    await recordHolders(['1'])
-    await until(isCurrent, 'the node is current')
-    expect(whenCurrent?.toString()).toBe('failed')
+    expect(await contentOnceCurrent(shard, name)).toBe('failed')
   },
 )
+
+test('a node gets an acknowledged version although failed writes replace it on a third node during the repair', async () => {
+  const shard = await comparedShard(3)
+  const [source, outdated, third] = shard.stores as [StoreNode, StoreNode, StoreNode]
+  const name = '-/b/photos/x'
+  await outdated.store.put(name, Buffer.from('old'), { version: 2n })
+  await source.store.put(name, Buffer.from('acknowledged'), { version: 4n })
+  await third.store.put(name, Buffer.from('failed'), { version: 6n })
+  const { digests } = third.store
+  const pages = digests.pages.bind(digests)
+  let listings = 0
+  digests.pages = async function* (options) {
+    if (++listings === 2) await third.store.put(name, Buffer.from('failed again'), { version: 8n })
+    yield* pages(options)
+  }
+  expect(await contentOnceCurrent(shard, name)).toBe('failed again')
+})

@@ -126,8 +126,7 @@ export class CopyKeeper {
       if (join === undefined) return undefined
       const begun = epochs.begin()
       const finish = await beginJoins(this.#context, { joins: [join], planned, signal })
-      const sources = nodesIn(join).length > 1 ? join.sources : []
-      const listReplaced = await recordReplaced(this.#context.nodes, sources, signal)
+      const listReplaced = await recordReplaced(this.#context.nodes, recordersOf(join), signal)
       let isProof = true
       return {
         hasCurrentSource: shardCopiesOf(planned, shard) !== undefined,
@@ -304,6 +303,13 @@ function firstIdOf({ nodes }: Join): string {
 
 function nodesIn({ nodes, sources }: Join): ServerNode[] {
   return [...new Set([...sources, ...nodes])]
+}
+
+/** With three nodes, a comparison can leave a name to the turn of an outdated one, and a write may replace it there. */
+function recordersOf(join: Join): readonly ServerNode[] {
+  const all = nodesIn(join)
+  if (all.length === 1) return []
+  return all.length === 2 ? join.sources : all
 }
 
 function tasksFor({ id }: ServerNode, figures: QueueFigures | undefined): number {

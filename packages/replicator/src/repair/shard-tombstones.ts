@@ -11,8 +11,8 @@ export interface ShardTombstones {
   readonly droppedBeforeMs: number
   /** Nodes that may have photos that were deleted so long ago that others have dropped the tombstone. */
   readonly outdated: ReadonlySet<string>
-  /** A node is outdated if its own time is before this one. */
-  readonly outdatedBeforeMs: number
+  /** By node: the run in which it was judged. */
+  readonly runs: ReadonlyMap<string, string>
   /** The slowest clock of the nodes. A clock that runs ahead must not shorten the retention period. */
   readonly clockMs: number
   /** Why no further tombstones may be dropped, whatever a comparison finds. */
@@ -49,11 +49,10 @@ export async function queryTombstones(
   const droppedBeforeMs = Math.max(0, ...known.map(({ safeBeforeMs }) => safeBeforeMs))
   // A node's time plus the retention period is about when it was last found equal to the others. If that was on 1 March, and the others
   // have dropped the tombstones before 5 March, it may have a photo that was deleted on 3 March, and nothing records that deletion.
-  const outdatedBeforeMs = droppedBeforeMs - keepTombstonesMs
-  const isOutdated = ({ safeBeforeMs }: TombstoneTime) => safeBeforeMs < outdatedBeforeMs
+  const isOutdated = ({ safeBeforeMs }: TombstoneTime) => safeBeforeMs + keepTombstonesMs < droppedBeforeMs
   return {
     droppedBeforeMs,
-    outdatedBeforeMs,
+    runs: new Map([...times].map(([id, { run }]) => [id, run])),
     outdated: new Set([...times].flatMap(([id, time]) => (isOutdated(time) ? [id] : []))),
     clockMs: Math.min(Date.now(), ...known.map(({ passedMs }) => passedMs)),
     obstacle: obstacles[0],

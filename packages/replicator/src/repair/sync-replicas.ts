@@ -44,7 +44,7 @@ export interface SyncOptions {
   readonly copyTask: CopyTask
   readonly copyBatch?: CopyBatch | undefined
   /** Default: no node has dropped any. */
-  readonly tombstones?: Pick<ShardTombstones, 'droppedBeforeMs' | 'outdated' | 'outdatedBeforeMs'> | undefined
+  readonly tombstones?: Pick<ShardTombstones, 'droppedBeforeMs' | 'outdated' | 'runs'> | undefined
   /** Default: no node has any. */
   readonly damage?: ShardTombstones['damage']
   /** The unverified nodes, and how to delete a photo there. Default: there are none. */
@@ -201,16 +201,16 @@ class ReplicaSync {
   }
 
   /**
-   * A photo is forgotten because a node that was not outdated lacks it. But if that node was wiped or restored since the repair began,
-   * the unverified node has the last copy. False if such a node is left out.
+   * A photo is forgotten because a node that was not outdated lacks it. But if that node was restarted since the repair began,
+   * it may have responded from an empty or restored directory. False if such a node is left out.
    */
   async #confirmWitnesses(tasks: readonly Task[]): Promise<boolean> {
-    const { shard, nodes, tombstones: { outdatedBeforeMs = 0 } = {}, signal } = this.#options
+    const { shard, nodes, tombstones, signal } = this.#options
     const ids = new Set(tasks.flatMap((task) => (this.#forgotten.has(task) ? task.from : [])))
     for (const node of shard.nodes.filter(({ id }) => ids.has(id))) {
       try {
-        if ((await queryTombstoneTime(nodes, node, signal)).safeBeforeMs >= outdatedBeforeMs) continue
-        this.#leaveOut(node, 'it was wiped or restored during the repair')
+        if ((await queryTombstoneTime(nodes, node, signal)).run === tombstones?.runs.get(node.id)) continue
+        this.#leaveOut(node, 'it was restarted during the repair')
       } catch (error) {
         this.#leaveOut(node, error)
       }

@@ -65,17 +65,20 @@ export async function lookUpPage(
   { reachable, leaveOut }: ComparedNodes,
   names: readonly string[],
 ): Promise<DifferencePage> {
-  const present = new Map<string, ReadonlyMap<string, LookedUp>>()
-  const unlisted = names.map((name) => tombstoneOf({ name, version: '' }))
-  const lookUp = async (node: ServerNode) => present.set(node.id, await lookUpNeedles(lookup, node, unlisted))
-  await Promise.all(reachable().map((node) => lookUp(node).catch((error: unknown) => leaveOut(node, error))))
   const listings = new Map<string, Listing>()
-  for (const [id, found] of present) {
-    const readable = [...found.values()].filter((needle) => needle !== 'unreadable')
-    listings.set(id, new Map(readable.map((needle) => [needle.name, needle])))
+  const unlisted = names.map((name) => tombstoneOf({ name, version: '' }))
+  const lookUp = async (node: ServerNode) => {
+    const listing = new Map<string, ListedNeedle>()
+    for (const [name, needle] of await lookUpNeedles(lookup, node, unlisted)) {
+      // It may be the only copy of the newest version.
+      if (needle === 'unreadable')
+        return leaveOut(node, 'it cannot read a photo that was replaced during the repair')
+      listing.set(name, needle)
+    }
+    listings.set(node.id, listing)
   }
-  const isUnreadable = (nodeId: string, name: string) => present.get(nodeId)?.get(name) === 'unreadable'
-  return { names: names.length, listings, isUnreadable }
+  await Promise.all(reachable().map((node) => lookUp(node).catch((error: unknown) => leaveOut(node, error))))
+  return { names: names.length, listings, isUnreadable: () => false }
 }
 
 class PartSearch {

@@ -1,6 +1,6 @@
 // Asks a node what it has now in place of needles that it did not list. A name that it does not know costs it no disk read.
 import type { ServerNode } from '@backpack/cluster-model'
-import { codeOf, detailOf, pathOfName } from '@backpack/protocol'
+import { codeOf, pathOfName } from '@backpack/protocol'
 import { checksumOfEtag, type HeadResult, lostVersionOf, type NodeClient } from '@backpack/store-client'
 import { sleep, ThreadSlices } from '@backpack/system'
 import pMap from 'p-map'
@@ -28,7 +28,7 @@ export interface PresentNeedle extends ListedNeedle {
   readonly expires?: boolean
 }
 
-/** 'unreadable': the node knows the name, but may be unable to read its needle. */
+/** 'unreadable': the node may have the name, but does not show its needle. */
 export type LookedUp = PresentNeedle | 'unreadable'
 
 /** The node's needles by name. Throws NODE_AWAY, NODE_REFUSED and the signal's reason. */
@@ -78,8 +78,7 @@ async function head(
       const lost = lostVersionOf(error)
       if (lost !== undefined && lost > version) return { name, version: lost, checksum: '', tombstone: false }
       // A good copy replaces a needle that cannot be read. The store itself rejects a copy that is older.
-      if (codeOf(error) === 'NODE_REFUSED')
-        return detailOf(error, 'status') === 500 ? 'unreadable' : undefined
+      if (codeOf(error) === 'NODE_REFUSED') return 'unreadable'
       if (attempt === attemptsMax) throw error
       await sleep(retryMs, { signal })
     }

@@ -1,7 +1,8 @@
+import { ClusterError } from '@backpack/protocol'
 import { printedRandom } from '@backpack/test-cluster/seeded-random'
 import type { StoreNode } from '@backpack/test-cluster/store-node'
 import { subscribe, unsubscribe } from 'node:diagnostics_channel'
-import { open } from 'node:fs/promises'
+import { open, rename, rm } from 'node:fs/promises'
 import { Readable } from 'node:stream'
 import { text } from 'node:stream/consumers'
 import { expect, onTestFinished, test, vi } from 'vitest'
@@ -172,7 +173,7 @@ test('a tombstone that the digests omit deletes its photo, which is copied nowhe
   await fill(nodes.slice(0, 1), 1, () => moved)
   await nodes[1]!.store.delete('n0', { version: hoursAgo(100) })
   const { repair, tasks } = setUp(nodes)
-  await repair({ tombstones: { droppedBeforeMs: Date.now(), outdated: new Set(), outdatedBeforeMs: 0 } })
+  await repair({ tombstones: { droppedBeforeMs: Date.now(), outdated: new Set(), runs: new Map() } })
   expect(tasks).toMatchObject([{ op: 'delete', to: '1' }])
 })
 
@@ -213,8 +214,9 @@ test.each([
   await file.close()
   await expect(sibling.store.get('damaged')).rejects.toMatchObject({ code: 'BLOB_DAMAGED' })
   const forget = vi.fn<SyncOptions['copyTask']>(async () => 'done')
+  const runs = new Map([[sibling.id, sibling.store.fences.report().clock]])
   await setUp(nodes).repair({
-    tombstones: { droppedBeforeMs: Date.now(), outdated: new Set(['2']), outdatedBeforeMs: 0 },
+    tombstones: { droppedBeforeMs: Date.now(), outdated: new Set(['2']), runs },
     unverified: { nodeIds: new Set(['2']), forget },
   })
   expect(forget.mock.calls.map(([{ path }]) => path)).toEqual(['/deleted'])
@@ -243,7 +245,48 @@ test.each(['after its digest', 'before a replaced name is looked up'])(
       listMissed: () => wipe().then(() => ['n0']),
     })
     expect(forget.mock.calls.map(([{ path }]) => path)).toEqual([])
-    const reason = 'it was wiped or restored during the repair'
+    const reason = 'it was restarted during the repair'
     expect(report).toMatchObject({ complete: false, unreachable: [{ nodeId: sibling.id, reason }] })
   },
 )
+
+test('an old backup keeps its photos if the sibling runs without its disk for a part of the repair', async () => {
+  const nodes = await startNodes(2)
+  const [sibling, restored] = nodes as [StoreNode, StoreNode]
+  await fill(nodes, 3, () => moved)
+  await sibling.store.tombstones.raise(Date.now() - 1_000)
+  const disk = `${sibling.path}.unmounted`
+  const mount = async () => {
+    await sibling.stop()
+    await rm(sibling.path, { recursive: true })
+    await rename(disk, sibling.path)
+    await sibling.restart()
+  }
+  let mounted: Promise<void> | undefined
+  const { repair, client } = setUp(nodes, async ({ nodeId, target, read }) => {
+    if (isListing(target) && nodeId === restored.id) await (mounted ??= mount())
+    return read()
+  })
+  const { signal } = new AbortController()
+  const tombstones = await queryTombstones(nodes, { nodes: client, keepTombstonesMs: 1, signal })
+  await sibling.stop()
+  await rename(sibling.path, disk)
+  await sibling.restart()
+  const forget = vi.fn<SyncOptions['copyTask']>(async () => 'done')
+  const report = await repair({ tombstones, unverified: { nodeIds: new Set([restored.id]), forget } })
+  expect(forget.mock.calls.map(([{ path }]) => path)).toEqual([])
+  expect(report).toMatchObject({ complete: false, unreachable: [{ nodeId: sibling.id }] })
+})
+
+test.each([500, 502])('a repair is not complete if a replaced name gets %i from a node', async (status) => {
+  const nodes = await startNodes(2)
+  await fill(nodes, 1, () => moved)
+  const { repair, client } = setUp(nodes)
+  const head = client.head.bind(client)
+  client.head = (node, ...rest) =>
+    node.id === '1'
+      ? Promise.reject(new ClusterError('NODE_REFUSED', 'refused', { status }))
+      : head(node, ...rest)
+  const report = await repair({ listMissed: async () => ['n0'] })
+  expect(report).toMatchObject({ complete: false, unreachable: [{ nodeId: '1' }] })
+})
