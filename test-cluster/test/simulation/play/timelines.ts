@@ -69,6 +69,20 @@ function stalledJoin({ b, replicators }: Cast, missed: Names, random: SeededRand
   ]
 }
 
+/** B has missed a write, and the queue is unreachable. While the repair lists the stores, a failed write replaces the name on A. */
+function failedWriteInRepair({ b, replicators }: Cast, random: SeededRandom): Step[] {
+  return [
+    fault('refuse', replicators, queue, 0, 4_000),
+    fault('refuse', c1, b, 0, 4_000),
+    ...send(1, 'put', 50),
+    ...after('listing', 2_500, [
+      fault('hang disk', b, [], 0, random.between(100, 300)),
+      ...send(1, random.pick(['put', 'delete']), 0),
+    ]),
+    ...after('write', 2_500, [fault('kill', c1, [], 0, 100)]),
+  ]
+}
+
 export const timelines = {
   // Each coordinator reaches another store, and C2 learns late that its store is outdated.
   'late record': {
@@ -82,7 +96,10 @@ export const timelines = {
       ...send(1, anyWrite(random), random.between(100, 400)),
     ],
   },
-  'write before a join': { round: (cast, random) => stalledJoin(cast, cast.b, random) },
+  'write before a join': {
+    round: (cast, random) =>
+      random.chance(0.5) ? stalledJoin(cast, cast.b, random) : failedWriteInRepair(cast, random),
+  },
   'outdated source': {
     machines: 3,
     round: (cast, random) => stalledJoin(cast, [...cast.a, ...cast.b], random),
@@ -318,20 +335,6 @@ export const timelines = {
         after('write', 450, [fault('kill', c2, [], 0, 100)]),
         after('arrival', 450, [fault('hang disk', b, [], 0, 200), fault('refuse', c1, b, 0, 1_200)]),
       ]),
-    ],
-  },
-  // B has missed a write, and the queue is unreachable. While the repair lists the stores, a failed write replaces the name on A.
-  'failed write during a repair': {
-    shards: 1,
-    round: ({ b, replicators }, random) => [
-      fault('refuse', replicators, queue, 0, 4_000),
-      fault('refuse', c1, b, 0, 4_000),
-      ...send(1, 'put', 50),
-      ...after('listing', 2_500, [
-        fault('hang disk', b, [], 0, random.between(100, 300)),
-        ...send(1, random.pick(['put', 'delete']), 0),
-      ]),
-      ...after('write', 2_500, [fault('kill', c1, [], 0, 100)]),
     ],
   },
 } satisfies Record<string, Timeline>
