@@ -139,7 +139,7 @@ describe('in a cluster as on the page', { timeout: limitMs }, () => {
     await Promise.all([1, 2, 3].map((id) => cluster.zookeeper(id).loseData()))
     expect(await operated.read(operated.photos.slice(0, 10))).toEqual([200])
     await Promise.all([1, 2, 3].map((id) => cluster.zookeeper(id).restart()))
-    expect(await operated.run('Replacing a ZooKeeper server', 3)).toContain('Restored servers 1,2,3,4,5,6')
+    expect(await operated.run('Replacing a ZooKeeper server', 3)).toContain('Restored stores 1,2,3,4,5,6')
     const isTaken = async () => (await operated.upload('with-a-restored-model', 1)).length === 1
     await pollUntil(isTaken, 'photos are taken')
     await operated.expectAllWell()
