@@ -5,6 +5,7 @@ import {
   readCopyRecord,
   treePaths,
 } from '@backpack/cluster-model'
+import { silentLog } from '@backpack/system'
 import type { StoreNode } from '@backpack/test-cluster/store-node'
 import { until } from '@backpack/test-cluster/until'
 import { expect, test } from 'vitest'
@@ -18,7 +19,9 @@ async function comparedShard(nodeCount: number) {
   const nodes = stores.map(({ id, host, port, url, path }) => ({ id, host, port, url, localDirectory: path }))
   watch.snapshot = snapshotOf({ '1': nodes })
   const tree = await openTree()
-  const { loop, reports } = start(tree)
+  const warnings: unknown[] = []
+  const log = { ...silentLog, warn: (...fields: unknown[]) => void warnings.push(fields.at(-1)) }
+  const { loop, reports } = start(tree, { log })
   const isCurrent = async () => (await readCopyRecord(tree)).stores['2']?.state === 'current'
   await until(
     async () =>
@@ -34,7 +37,7 @@ async function comparedShard(nodeCount: number) {
     }
     return changeCopyRecord(tree, (record) => planMissedWrite(record, holders, Date.now())!)
   }
-  return { stores, tree, reports, isCurrent, recordHolders }
+  return { stores, tree, reports, warnings, isCurrent, recordHolders }
 }
 
 test('a node that is computing its sums becomes current by them, without a full comparison', async () => {
@@ -128,6 +131,7 @@ test.each([
     // The node with the most differences is listed second.
     await outdated.store.put('-/b/photos/y', Buffer.from('failed'))
     expect(await contentOnceCurrent(shard, name)).toBe('failed')
+    expect(shard.warnings.join().includes('stay outdated until the next repair')).toBe(isRecordLost)
   },
 )
 

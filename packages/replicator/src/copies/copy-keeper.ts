@@ -118,7 +118,7 @@ export class CopyKeeper {
 
   /** Call it before a repair of all versions. A failure only delays the nodes. */
   async beginRepair(shard: Shard, epochs: ShardEpochs): Promise<RepairJoin | undefined> {
-    const { tree } = this.#context
+    const { tree, log } = this.#context
     this.#toRepair.delete(shard.id)
     return this.#attempt(async (signal) => {
       const planned = await readCopyRecord(tree)
@@ -134,6 +134,11 @@ export class CopyKeeper {
           const names = await this.#attempt(listReplaced)
           if (names?.length === 0 || (await this.#attempt((later) => this.#compare(join, later)))) return []
           isProof = names !== undefined
+          if (!isProof)
+            log.warn(
+              { shard: shard.id, nodes: join.nodes.map(({ id }) => id) },
+              'stores stay outdated until the next repair: during this one, a store failed or restarted, or too many photos were overwritten or deleted',
+            )
           return names ?? []
         },
         finish: () =>

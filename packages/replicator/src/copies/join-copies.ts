@@ -23,7 +23,7 @@ export interface JoinContext {
   readonly tree: ClusterTree
   readonly watch: Pick<ClusterWatch, 'snapshot'>
   readonly nodes: Pick<NodeClient, 'post'>
-  readonly log: Pick<DaemonLog, 'info'>
+  readonly log: Pick<DaemonLog, 'info' | 'warn'>
 }
 
 /** `nodes` are to become current. */
