@@ -291,6 +291,7 @@ export {
 } from './copies/disk-records.js'
 export { noteQueuedMisses, recordLoss } from './copies/queued-misses.js'
 export {
+  allNodesOf,
   awaitedSiblingsOf,
   copyEntryOf,
   hasMissedWrites,

@@ -3,11 +3,13 @@ import {
   copyRecordCodec,
   planMissedWrite,
   readCopyRecord,
+  requestRepair,
   treePaths,
 } from '@backpack/cluster-model'
 import { silentLog } from '@backpack/system'
 import type { StoreNode } from '@backpack/test-cluster/store-node'
 import { until } from '@backpack/test-cluster/until'
+import { rename } from 'node:fs/promises'
 import { expect, test } from 'vitest'
 import { begin, snapshotOf } from './repair/loop-of-stores.js'
 import { startNodes } from './repair/store-nodes.js'
@@ -37,7 +39,11 @@ async function comparedShard(nodeCount: number) {
     }
     return changeCopyRecord(tree, (record) => planMissedWrite(record, holders, Date.now())!)
   }
-  return { stores, tree, reports, warnings, isCurrent, recordHolders }
+  const beginDrain = () => {
+    const shard = { ...watch.snapshot.shards.get('1')!, nodes: nodes.slice(1), leaving: nodes.slice(0, 1) }
+    watch.snapshot = { ...watch.snapshot, shards: new Map([['1', shard]]) }
+  }
+  return { stores, tree, reports, warnings, beginDrain, isCurrent, recordHolders }
 }
 
 test('a node that is computing its sums becomes current by them, without a full comparison', async () => {
@@ -150,4 +156,43 @@ test('a node gets an acknowledged version although failed writes replace it on a
     yield* pages(options)
   }
   expect(await contentOnceCurrent(shard, name)).toBe('failed again')
+})
+
+/** Node 2 is stopped, and has missed a write just before node 1 began to leave. */
+async function shardWithLeavingSource(name: string) {
+  const shard = await comparedShard(2)
+  const [source, outdated] = shard.stores as [StoreNode, StoreNode]
+  await outdated.stop()
+  await source.store.put(name, Buffer.from('acknowledged'))
+  await shard.recordHolders(['1'])
+  shard.beginDrain()
+  return { ...shard, source, outdated }
+}
+
+test('a node catches up by itself although the only current node is leaving', async () => {
+  const { outdated, isCurrent } = await shardWithLeavingSource('-/b/photos/x')
+  await outdated.restart()
+  await until(isCurrent, 'the node is current')
+  expect((await outdated.read('-/b/photos/x'))?.toString()).toBe('acknowledged')
+})
+
+test('a leaving node that has lost its disk makes no node current', async () => {
+  const { source, outdated, tree, reports, isCurrent } = await shardWithLeavingSource('-/b/photos/x')
+  await source.stop()
+  await rename(source.path, `${source.path}.unmounted`)
+  await source.restart()
+  await outdated.restart()
+  const repair = async () => {
+    const repairs = reports.length
+    await requestRepair(tree, { shard: '1', node: undefined, dryRun: false }, { mayJoin: false })
+    await until(() => reports.length > repairs, 'the nodes are compared')
+  }
+  await until(async () => {
+    await repair()
+    return (await readCopyRecord(tree)).stores['1'] === undefined || isCurrent()
+  }, 'the record has changed')
+  // The second repair begins when the first has changed the record.
+  await repair()
+  await repair()
+  expect(await isCurrent()).toBe(false)
 })

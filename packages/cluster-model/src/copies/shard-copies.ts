@@ -11,6 +11,11 @@ export interface ShardCopies {
   readonly unmerged: readonly ServerNode[]
 }
 
+/** Including those that are leaving. */
+export function allNodesOf({ nodes, leaving = [] }: Pick<Shard, 'nodes' | 'leaving'>): ServerNode[] {
+  return [...nodes, ...leaving]
+}
+
 /** Undefined if the record has no entry for this very store. */
 export function copyEntryOf(
   { stores }: Pick<CopyRecord, 'stores'>,

@@ -1,6 +1,7 @@
 // Keeps the record of current copies. It makes nodes current as soon as they provably have every acknowledged write,
 // and removes entries that no longer hold. It rests while all nodes are current. See docs/design/protocol.md#becoming-current-again.
 import {
+  allNodesOf,
   changeCopyRecord,
   type ClusterSnapshot,
   type ClusterWatch,
@@ -143,7 +144,7 @@ export class CopyKeeper {
         },
         finish: () =>
           this.#attempt(async (later) => {
-            if (!isProof || !(await epochs.areUnchanged(shard.nodes, begun, later))) return
+            if (!isProof || !(await epochs.areUnchanged(nodesIn(join), begun, later))) return
             await this.#sendGaps(join, planned, later)
             await finish([join])
           }),
@@ -311,10 +312,10 @@ function nodesIn({ nodes, sources }: Join): ServerNode[] {
 }
 
 /** With three nodes, a comparison can leave a name to the turn of an outdated one, and a write may replace it there. */
-function recordersOf(join: Join): readonly ServerNode[] {
-  const all = nodesIn(join)
+function recordersOf({ shard, sources }: Join): readonly ServerNode[] {
+  const all = allNodesOf(shard)
   if (all.length === 1) return []
-  return all.length === 2 ? join.sources : all
+  return all.length === 2 ? sources : all
 }
 
 function tasksFor({ id }: ServerNode, figures: QueueFigures | undefined): number {

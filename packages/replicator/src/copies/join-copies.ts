@@ -1,6 +1,7 @@
 // The steps before and after a comparison that makes nodes current. See docs/design/protocol.md#becoming-current-again.
 import {
   adoptModelVersion,
+  allNodesOf,
   changeCopyRecord,
   type ClusterTree,
   type ClusterWatch,
@@ -35,7 +36,7 @@ export interface Join extends ShardNodes {
 /** Undefined if all nodes are current, or the shard waits for the owner. Any one of the sources is enough if the record applies. */
 export function joinOf(record: CopyRecord, shard: Shard): Join | undefined {
   const isCurrent = (node: ServerNode) => copyEntryOf(record, shard, node)?.state === 'current'
-  const all = [...shard.nodes, ...(shard.leaving ?? [])]
+  const all = allNodesOf(shard)
   const nodes = shard.nodes.filter((node) => !isCurrent(node))
   const sources = shardCopiesOf(record, shard) === undefined ? all : all.filter(isCurrent)
   return nodes.length === 0 || sources.length === 0 ? undefined : { shard, nodes, sources }

@@ -8,6 +8,7 @@
 // 4. A repair makes the nodes equal. The store is told that it is verified, and only then is its new epoch recorded as healthy.
 //    The owner can promote the store instead of waiting for that repair.
 import {
+  allNodesOf,
   type EpochProblem,
   type EpochRecord,
   judgeEpochs,
@@ -84,6 +85,8 @@ export class ShardEpochs {
   readonly #known = new Map<string, KnownNode>()
   /** By node id: the nodes of the shard when that node was last seen empty, before its first comparison. */
   readonly #beganEmptyAmong = new Map<string, readonly string[]>()
+  /** Node ids. A node that leaves gets no copies and serves no reads. But a join may rely on it, so its loss must be noticed. */
+  #leaving: ReadonlySet<string> = new Set()
 
   constructor(shardId: string, context: ShardEpochsContext) {
     this.#shardId = shardId
@@ -91,7 +94,9 @@ export class ShardEpochs {
   }
 
   /** Watches these nodes from now on, and no others. */
-  async follow({ nodes }: Pick<Shard, 'nodes'>): Promise<void> {
+  async follow(shard: Pick<Shard, 'nodes' | 'leaving'>): Promise<void> {
+    const nodes = allNodesOf(shard)
+    this.#leaving = new Set(shard.leaving?.map(({ id }) => id))
     // A store with a new disk has another UUID, and accepts only requests signed for that one.
     const placeOf = ({ url, storeUuid }: ServerNode) => `${url} ${storeUuid}`
     const places = new Map(nodes.map((node) => [node.id, placeOf(node)]))
@@ -110,7 +115,7 @@ export class ShardEpochs {
   inNeed(): ServerNode[] {
     const all = [...this.#known.values()]
     if (all.filter(({ polled }) => isReport(polled)).length < 2) return []
-    return all.flatMap(({ node, polled, record, hasMoreDamage }) => {
+    return this.#staying().flatMap(({ node, polled, record, hasMoreDamage }) => {
       const isMisplaced = record?.problem === 'misplaced'
       const isInNeed = hasMoreDamage || record?.problem !== undefined
       return isInNeed && !isMisplaced && isReport(polled) ? [node] : []
@@ -140,7 +145,7 @@ export class ShardEpochs {
   }
 
   isAnyReachable(): boolean {
-    return [...this.#known.values()].some(({ polled }) => isReport(polled))
+    return this.#staying().some(({ polled }) => isReport(polled))
   }
 
   /** Whether there are several nodes, and all of them are reachable. */
@@ -195,8 +200,9 @@ export class ShardEpochs {
    */
   async settle(begun: BegunRepair): Promise<boolean> {
     let areNotified = true
-    for (const [id, known] of this.#known) {
+    for (const known of this.#staying()) {
       const { record, polled } = known
+      const { id } = known.node
       // Damage that was found meanwhile may have come too late for the comparison.
       if (begun.get(id)?.healed === known.healed) known.hasMoreDamage = false
       if (record?.problem === undefined || record.problem === 'misplaced') continue
@@ -252,13 +258,12 @@ export class ShardEpochs {
       if (isBack(known.polled, polled)) this.#context.onBack?.()
       known.polled = polled
       if (polled !== 'silent') known.respondedAtMs = performance.now()
-      else if ([...this.#known.values()].every((each) => each.polled === 'silent'))
-        this.#context.onAllUnreachable?.()
+      else if (this.#staying().every((each) => each.polled === 'silent')) this.#context.onAllUnreachable?.()
       if (isReport(polled)) await this.#judge(known, polled)
       await this.#sendVerdicts()
       if (isReport(polled)) await this.#acceptPromotion(known, polled)
       if (this.isIntact(node.id) && known.judged?.run !== runBefore) this.#context.onIntact?.()
-      if (isReport(polled)) await this.#heal(known, polled)
+      if (isReport(polled) && !this.#leaving.has(node.id)) await this.#heal(known, polled)
       if ((wasUnreachable || needOf(known) !== before) && this.inNeed().length > 0) this.#context.onNeed()
     }
     const watch: PeriodicJob = watchNode({ ...this.#context, node, onPoll })
@@ -336,7 +341,7 @@ export class ShardEpochs {
     if (problem === 'new') this.#context.log.info(about, 'a store was never compared with its shard')
     else this.#context.log.warn(about, 'a store was wiped or restored')
     await this.#record(known, { ...record, problem, sinceMs: Date.now() })
-    const problems = [...this.#known.values()].map((each) => each.record?.problem)
+    const problems = this.#staying().map((each) => each.record?.problem)
     if (problems.includes(unverifiedProblem) && !problems.includes(undefined))
       await this.#context.onAllUnverified?.()
   }
@@ -361,9 +366,8 @@ export class ShardEpochs {
   }
 
   async #sendVerdicts(): Promise<void> {
-    const all = [...this.#known.values()]
-    const canOthersServe = all.some(canServeReads)
-    for (const known of all) {
+    const canOthersServe = this.#staying().some(canServeReads)
+    for (const known of this.#known.values()) {
       const problem = known.record?.problem
       if (problem === 'misplaced') await this.#sendVerdict(known, 'misplaced')
       else if (problem === unverifiedProblem)
@@ -388,6 +392,10 @@ export class ShardEpochs {
       this.#context.log.info({ err, node: node.id }, 'the repair state could not be sent to a store')
       return false
     }
+  }
+
+  #staying(): KnownNode[] {
+    return [...this.#known.values()].filter(({ node }) => !this.#leaving.has(node.id))
   }
 
   #having(problem: EpochProblem): ReadonlySet<string> {

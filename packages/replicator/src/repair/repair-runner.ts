@@ -1,6 +1,7 @@
 // Repairs one shard. Whatever its occasion, a repair first makes the nodes equal, and then compares the shard with the other shards of
 // its buckets.
 import {
+  allNodesOf,
   claimIncomplete,
   type ClusterTree,
   type ClusterWatch,
@@ -174,9 +175,7 @@ export class RepairRunner {
     const onNodesEqual = async () => {
       for (const node of reachable) {
         // The queue has discarded its tasks, so nobody knows which versions it has missed.
-        const holders = [...shard.nodes, ...(shard.leaving ?? [])].flatMap(({ id }) =>
-          id === node.id ? [] : id,
-        )
+        const holders = allNodesOf(shard).flatMap(({ id }) => (id === node.id ? [] : id))
         await sendHistoryGap(nodes, node, { holders }, leadership.signal)
         await queue.endRepair(node.id)
       }
@@ -210,15 +209,14 @@ export class RepairRunner {
   async #runSteps(given: Shard, leadership: ShardLeadership, kind: RepairKind): Promise<Repaired> {
     const { beforeMs, isRequested = false, onlyTo, dryRun = false } = kind
     const whole = (await this.#options.prepare?.(given, leadership.signal)) ?? given
-    const leaving = whole.leaving ?? []
-    const all = [...whole.nodes, ...leaving]
+    const all = allNodesOf(whole)
     const { misplaced, unreachable } = await leadership.epochs.findMisplaced(all, leadership.signal)
     const shard = { ...whole, nodes: all.filter(({ id }) => !misplaced.has(id)) }
     const targets = new Set(onlyTo === undefined ? whole.nodes.map(({ id }) => id) : [onlyTo])
     const { nodes, copyTask, copyBatch, keepTombstonesMs, limits = {} } = this.#options
     const { signal } = leadership
     const queried = await queryTombstones(shard.nodes, { nodes, keepTombstonesMs, signal })
-    const obstacle = obstacleOf(leaving, misplaced) ?? queried.obstacle
+    const obstacle = obstacleOf(whole.leaving ?? [], misplaced) ?? queried.obstacle
     const tombstones = { ...queried, obstacle }
     const { damage } = tombstones
     const progress = new RepairProgress(targets, damage)

@@ -1,7 +1,7 @@
 // Two stores of separate daemons fail in turn. See docs/design/protocol.md#current-copies.
 // @module-tag redis
 // @module-tag zookeeper
-import { addBucket, treePaths } from '@backpack/cluster-model'
+import { addBucket, beginDrain, readCluster, treePaths } from '@backpack/cluster-model'
 import { codeOf } from '@backpack/protocol'
 import { LocalCluster } from '@backpack/test-cluster/local-cluster'
 import { freePort } from '@backpack/test-cluster/servers/free-port'
@@ -122,5 +122,29 @@ test('after an upgrade, a store with queued copies does not serve beside a sibli
   await cluster.store('2').restartEmpty()
   await expect.poll(read).toEqual(refused)
   expect((await run('server', 'promote', '--yes')).code).toBe(0)
+  expect(await read()).toEqual(['old', 'old', 'missing'])
+})
+
+// A write can miss store 1 just before store 2 begins to leave, and the command can be interrupted then.
+test('a drain of the only current store ends when the other store has caught up', async () => {
+  const { cluster, read, run } = await failInTurn()
+  await beginDrain(cluster.tree, { id: '2', copiesMin: 1 })
+  await cluster.store('2').restart()
+  expect((await run('server', 'drain', '2', '--copies', '1', '--force')).code).toBe(0)
+  await cluster.store('2').stop()
+  expect(await read()).toEqual(['new', 'missing', 'new'])
+})
+
+test('a drain of the only current store fails if that store has lost its disk', async () => {
+  const { cluster, read, run } = await failInTurn()
+  await beginDrain(cluster.tree, { id: '2', copiesMin: 1 })
+  await cluster.store('2').restartEmpty()
+  const drained = await run('server', 'drain', '2', '--copies', '1', '--force')
+  expect([drained.code, drained.stderr]).toEqual([1, expect.stringContaining('has missed writes')])
+  expect((await readCluster(cluster.tree)).shards.get('1')?.leaving).toHaveLength(1)
+  expect(await read()).toEqual(refused)
+
+  expect((await run('server', 'promote', '--yes')).code).toBe(0)
+  expect((await run('server', 'drain', '2', '--copies', '1', '--force')).code).toBe(0)
   expect(await read()).toEqual(['old', 'old', 'missing'])
 })

@@ -1,6 +1,7 @@
 // Compares a shard with the other shards of its buckets. Where a name has a newer needle in one shard, an older photo in another gets
 // a tombstone. Until then, only the newer needle keeps that photo from being served.
 import {
+  allNodesOf,
   type ClusterSnapshot,
   type CopyRecord,
   type ServerNode,
@@ -191,10 +192,6 @@ class Comparison {
       this.#failures.set(id, messageOf(error))
     }
   }
-}
-
-function allNodesOf({ nodes, leaving = [] }: Shard): ServerNode[] {
-  return [...nodes, ...leaving]
 }
 
 /** Skips the needles in `listed`, and adds the others. A store reads only the index logs that have versions of those hours. */

@@ -1,10 +1,14 @@
 // A replicator records a store as current only after its repair. Until then, no other machine may be stopped.
 import {
+  allNodesOf,
   type ClusterTree,
   copyEntryOf,
   programFor,
   readCluster,
   readLatestCopyRecord,
+  type ServerNode,
+  type Shard,
+  shardCopiesOf,
 } from '@backpack/cluster-model'
 import { CliError, showName } from '@backpack/command-line'
 import { describeLag } from '@backpack/coordinator/core'
@@ -19,22 +23,25 @@ export async function untilCurrent(
   signal: AbortSignal,
 ): Promise<void> {
   let lags: string[] = []
-  const areCurrent = async () => {
+  const isDecided = async () => {
     const model = await readCluster(tree)
     const record = await readLatestCopyRecord(tree)
-    lags = [...model.shards.values()]
-      .filter(({ id, nodes, isWaiting }) => shardIds.includes(id) && nodes.length > 1 && !isWaiting)
-      .flatMap((shard) =>
-        shard.nodes
-          .filter(
-            (node) =>
-              node.id === (nodeId ?? node.id) && copyEntryOf(record, shard, node)?.state !== 'current',
-          )
-          .map((node) => `${showName(describeLag(model, record, { shard, node }))}.`),
-      )
-    return lags.length === 0
+    const isCurrent = (shard: Shard, node: ServerNode) =>
+      copyEntryOf(record, shard, node)?.state === 'current'
+    const shards = [...model.shards.values()].filter(
+      (shard) => shardIds.includes(shard.id) && allNodesOf(shard).length > 1 && !shard.isWaiting,
+    )
+    lags = shards.flatMap((shard) =>
+      shard.nodes
+        .filter((node) => node.id === (nodeId ?? node.id) && !isCurrent(shard, node))
+        .map((node) => `${showName(describeLag(model, record, { shard, node }))}.`),
+    )
+    const awaitsOwner = (shard: Shard) =>
+      shardCopiesOf(record, shard) !== undefined && !allNodesOf(shard).some((node) => isCurrent(shard, node))
+    return lags.length === 0 || shards.some(awaitsOwner)
   }
-  if (await pollUntil(areCurrent, { ...polling, signal })) return
+  await pollUntil(isDecided, { ...polling, signal })
+  if (lags.length === 0) return
   throw new CliError(['The repair has ended, but not every copy is current.', ...lags].join('\n'), {
     advice: `\`${programFor(await readCluster(tree))} status\` says what to do.`,
   })

@@ -84,13 +84,16 @@ export async function drainServer(
 ): Promise<{ begun: EditReport; ended: EditReport }> {
   const context = { tree, shard, signal, isQuiet }
   const drained = { id, shard, model: await readCluster(tree) }
-  requireEqual(await compare(context, false), drained)
-  // If this is the only current store, the shard could not serve without it.
-  await untilCurrent(tree, { shardIds: [shard], nodeId: undefined }, signal)
+  const requireComplete = async () => {
+    requireEqual(await compare(context, false), drained)
+    // If this is the only current store, the shard could not serve without it. If it has lost its disk, being equal to it proves nothing.
+    await untilCurrent(tree, { shardIds: [shard], nodeId: undefined }, signal)
+  }
+  await requireComplete()
   await checkTrash?.()
   const begun = await beginDrain(tree, { id, copiesMin }, { signal })
   await sleep(uploadsMs, { signal })
-  requireEqual(await compare(context, false), drained)
+  await requireComplete()
   return { begun, ended: await endDrain(tree, { id }, { signal }) }
 }
 
