@@ -233,7 +233,7 @@ function startRepairs(
     copyTask: (task, signal) => copyTask(copy, task, signal),
     copyBatch: (tasks, signal, onDone) => copyBatch(copy, tasks, signal, onDone),
     prepare: async (given, signal) => {
-      const shard = await learnUuids({ tree, watch, nodes: copy.nodes, log }, given, signal)
+      const shard = await learnUuids({ tree, watch, queue, nodes: copy.nodes, log }, given, signal)
       await copy.breakers.tryAgain(shard.nodes)
       return shard
     },

@@ -9,7 +9,6 @@ import {
 import { silentLog } from '@backpack/system'
 import type { StoreNode } from '@backpack/test-cluster/store-node'
 import { until } from '@backpack/test-cluster/until'
-import { rename } from 'node:fs/promises'
 import { expect, test } from 'vitest'
 import { begin, snapshotOf } from './repair/loop-of-stores.js'
 import { startNodes } from './repair/store-nodes.js'
@@ -178,9 +177,7 @@ test('a node catches up by itself although the only current node is leaving', as
 
 test('a leaving node that has lost its disk makes no node current', async () => {
   const { source, outdated, tree, reports, isCurrent } = await shardWithLeavingSource('-/b/photos/x')
-  await source.stop()
-  await rename(source.path, `${source.path}.unmounted`)
-  await source.restart()
+  await source.restartEmpty()
   await outdated.restart()
   const repair = async () => {
     const repairs = reports.length

@@ -84,8 +84,13 @@ export class StoreNode {
   }
 
   /** Starts at the same port without data. */
-  async restartEmpty(): Promise<void> {
-    this.#path = temporaryDirectory()
+  restartEmpty(): Promise<void> {
+    return this.restartIn(temporaryDirectory())
+  }
+
+  /** Starts at the same port with the data in this directory. */
+  async restartIn(path: string): Promise<void> {
+    this.#path = path
     // These hooks run in reverse order, so the store is closed before its new directory is removed.
     onTestFinished(() => this.stop())
     await this.restart()

@@ -1,7 +1,7 @@
 // Every change of the record of current copies, as a plan for changeCopyRecord(). Pure.
 import type { ClusterSnapshot, ServerNode, Shard } from '../cluster-snapshot.js'
 import type { CopyEntries, CopyEntry, CopyRecord } from './copy-record.js'
-import { copyEntryOf, requiredStoresOf, shardCopiesOf } from './shard-copies.js'
+import { allNodesOf, copyEntryOf, emptiedStoreOf, requiredStoresOf, shardCopiesOf } from './shard-copies.js'
 
 /** Some nodes of one shard. */
 export interface ShardNodes {
@@ -99,8 +99,35 @@ export function planLost(
       return { ...stopped, state: 'outdated', revision: revision + 1 }
     return reduced.includes(entry.shard) ? stopped : entry
   }
-  const kept = Object.entries(stores).filter(([id]) => !nodeIds.includes(id))
+  const kept = Object.entries(stores).filter(
+    ([id, { emptiedWhile }]) => !nodeIds.includes(id) || emptiedWhile !== undefined,
+  )
   return Object.fromEntries(kept.map(([id, entry]) => [id, changed(entry)]))
+}
+
+/**
+ * Call it before planLost(), for a separate store that has started without its data. If its entry were the shard's last one to go, the
+ * shard would count as new, and report every photo as missing.
+ */
+export function planEmptied(record: CopyRecord, shard: Shard, nodeId: string): CopyEntries {
+  const [last, ...others] = allNodesOf(shard).flatMap((node) => {
+    const entry = copyEntryOf(record, shard, node)
+    return entry === undefined || entry.state === 'new' ? [] : { node, entry, state: entry.state }
+  })
+  if (last?.node.id !== nodeId || others.length > 0 || last.entry.emptiedWhile !== undefined)
+    return record.stores
+  const emptied = { ...last.entry, state: 'outdated', emptiedWhile: last.state } as const
+  // A comparison with it that is still running proves nothing.
+  return { ...planLost(record, [nodeId]), [nodeId]: emptied }
+}
+
+/** The store of emptiedStoreOf() has its own disk again, and has lost nothing. */
+export function planRemounted(record: CopyRecord, { id, storeUuid }: ServerNode): CopyEntries {
+  const present = record.stores[id]
+  if (present?.emptiedWhile === undefined || (present.uuid ?? storeUuid) !== storeUuid) return record.stores
+  const { emptiedWhile: state, ...entry } = present
+  const revision = state === 'current' ? record.revision + 1 : entry.revision
+  return { ...record.stores, [id]: { ...entry, state, revision } }
 }
 
 /** The last current store of the shard is back with all that it had, after an older disk was in its place. */
@@ -122,6 +149,8 @@ export function planPromotion(
   const revision = record.revision + 1
   for (const { shard, node } of promoted) {
     if (copyEntryOf(record, shard, node)?.state === 'current') continue
+    const emptied = emptiedStoreOf(record, shard)
+    if (emptied !== undefined) delete stores[emptied.id]
     for (const id of requiredStoresOf(record, shard.id)) {
       const { joining: _, ...entry } = stores[id] as CopyEntry
       stores[id] =
@@ -130,7 +159,7 @@ export function planPromotion(
           : entry
     }
     // The age of a restored store is unknown, so even an outdated sibling may have writes that it lacks.
-    const isRestored = copyEntryOf(record, shard, node)?.state !== 'outdated'
+    const isRestored = copyEntryOf({ stores }, shard, node)?.state !== 'outdated'
     for (const sibling of isRestored ? shard.nodes : []) {
       const entry = copyEntryOf({ stores }, shard, sibling) ?? entryFor(shard, sibling, 'new', revision)
       stores[sibling.id] = { ...entry, sinceMs: entry.sinceMs ?? nowMs, isUnmerged: true }
@@ -147,15 +176,15 @@ export function planPromotion(
 export function planRemovals(record: CopyRecord, { shards }: Pick<ClusterSnapshot, 'shards'>): CopyEntries {
   const stores: Record<string, CopyEntry> = {}
   for (const shard of shards.values()) {
-    const { nodes, leaving = [] } = shard
-    const all = [...nodes, ...leaving]
+    const { nodes } = shard
+    const all = allNodesOf(shard)
     const current = currentStoresOf(record, shard)
     if (current.length > 0 && !all.some(({ id }) => current.includes(id))) continue
     // A store that leaves gets no writes. Its entry is needed only until a sibling is current.
     for (const node of nodes.some(({ id }) => current.includes(id)) ? nodes : all) {
       const entry = copyEntryOf(record, shard, node)
       // A separate store can become current before its UUID is in the configuration. Without that, its successor would be current too.
-      if (entry !== undefined) stores[node.id] = { ...entry, ...uuidOf(node) }
+      if (entry !== undefined) stores[node.id] = { ...entry, ...(entry.uuid === undefined && uuidOf(node)) }
     }
   }
   return stores

@@ -28,6 +28,11 @@ export interface CopyEntry {
   readonly isUnmerged?: true | undefined
   /** Set if the owner has made the store current, and no comparison has done so since. */
   readonly isPromoted?: true | undefined
+  /**
+   * Set if a separate store runs without its data, and was the last of its shard to have any: the state that it had. The entry then counts
+   * as outdated whatever the store's UUID is, so that the shard waits for that disk or for the owner.
+   */
+  readonly emptiedWhile?: 'current' | 'outdated' | undefined
 }
 
 /** By server id. */
@@ -64,6 +69,7 @@ const plainCodec: ZnodeCodec<CopyRecord> = jsonCodec(
         lacksWritesOf: z.array(z.string()).optional(),
         isPromoted: z.literal(true).optional(),
         isUnmerged: z.literal(true).optional(),
+        emptiedWhile: z.enum(['current', 'outdated']).optional(),
       }),
     ),
   }),

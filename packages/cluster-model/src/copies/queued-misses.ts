@@ -2,9 +2,9 @@
 import type { ClusterSnapshot, Shard } from '../cluster-snapshot.js'
 import type { ReplicationQueue } from '../queue/replication-queue.js'
 import type { ClusterTree } from '../tree/cluster-tree.js'
-import { planEarlyMiss, planLost } from './copy-plans.js'
+import { planEarlyMiss, planEmptied, planLost } from './copy-plans.js'
 import { changeCopyRecord, type CopyRecord, readCopyRecord, reduceCopyRecord } from './copy-record.js'
-import { shardCopiesOf } from './shard-copies.js'
+import { allNodesOf, shardCopiesOf } from './shard-copies.js'
 
 type Queue = Pick<ReplicationQueue, 'figures' | 'parked'>
 
@@ -21,7 +21,7 @@ export async function noteQueuedMisses(
     let { stores } = record
     for (const shard of shards.values())
       for (const { id } of shard.nodes) {
-        const nodes = shard.nodes.filter((node) => node.id !== id)
+        const nodes = allNodesOf(shard).filter((node) => node.id !== id)
         if (targets.has(id) && stores[id]?.lacksWritesOf === undefined && nodes.length > 0)
           stores = planEarlyMiss({ ...record, stores }, { shard, nodes })
       }
@@ -29,24 +29,33 @@ export async function noteQueuedMisses(
   })
 }
 
+interface Loss {
+  readonly shard: Shard | undefined
+  readonly nodeId: string
+  /** It has nothing left, and the owner has not given it up. */
+  readonly isEmptied: boolean
+  /** A server does not open an empty disk, but a separate store does. */
+  readonly setup: ClusterSnapshot['setup']
+}
+
 /**
- * The store was wiped or restored. Resolves when no coordinator relies on it, or on a sibling that needed its writes. `isEmptied`: it has
- * nothing left, and the owner has not given it up. Throws the errors of the queue and the tree.
+ * The store was wiped or restored. Resolves when no coordinator relies on it, or on a sibling that needed its writes. Throws the errors
+ * of the queue and the tree.
  */
 export async function recordLoss(
   { tree, queue }: { readonly tree: ClusterTree; readonly queue: Queue },
-  {
-    shard,
-    nodeId,
-    isEmptied,
-  }: { readonly shard: Shard | undefined; readonly nodeId: string; readonly isEmptied: boolean },
+  { shard, nodeId, isEmptied, setup }: Loss,
 ): Promise<void> {
   if (
     isEmptied &&
     shard !== undefined &&
-    shard.nodes.length > 1 &&
+    allNodesOf(shard).length > 1 &&
     shardCopiesOf(await readCopyRecord(tree), shard) === undefined
   )
     await noteQueuedMisses(tree, queue, { shards: new Map([[shard.id, shard]]) })
-  await reduceCopyRecord(tree, (record) => planLost(record, [nodeId], { isEmptied }))
+  await reduceCopyRecord(tree, (record) => {
+    const mayWait = isEmptied && shard !== undefined && setup === 'daemons'
+    const stores = mayWait ? planEmptied(record, shard, nodeId) : record.stores
+    return planLost({ ...record, stores }, [nodeId], { isEmptied })
+  })
 }

@@ -24,17 +24,25 @@ export function copyEntryOf(
 ): CopyEntry | undefined {
   const entry = stores[id]
   if (entry?.shard !== shard.id) return undefined
-  return entry.uuid === undefined || entry.uuid === storeUuid ? entry : undefined
+  const isOwn = entry.uuid === undefined || entry.uuid === storeUuid
+  return isOwn || entry.emptiedWhile !== undefined ? entry : undefined
+}
+
+/** The store whose disk the shard waits for, because none of its stores has its data. */
+export function emptiedStoreOf(record: Pick<CopyRecord, 'stores'>, shard: Shard): ServerNode | undefined {
+  return allNodesOf(shard).find((node) => copyEntryOf(record, shard, node)?.emptiedWhile !== undefined)
 }
 
 /**
  * Undefined if the record does not apply to the shard: before its first comparison, after all its stores were restored, and while it
- * has only one store.
+ * has only one store, unless that was emptied.
  */
 export function shardCopiesOf(record: Pick<CopyRecord, 'stores'>, shard: Shard): ShardCopies | undefined {
-  const { nodes, leaving = [] } = shard
+  const { nodes } = shard
+  const all = allNodesOf(shard)
   const stateOf = (node: ServerNode) => copyEntryOf(record, shard, node)?.state ?? 'new'
-  if (nodes.length + leaving.length < 2 || nodes.every((node) => stateOf(node) === 'new')) return undefined
+  if (all.every((node) => stateOf(node) === 'new')) return undefined
+  if (all.length < 2 && emptiedStoreOf(record, shard) === undefined) return undefined
   return {
     current: nodes.filter((node) => stateOf(node) === 'current'),
     behind: nodes.filter((node) => stateOf(node) !== 'current'),

@@ -6,6 +6,7 @@ import {
   type ClusterSnapshot,
   type ClusterWatch,
   type CopyRecord,
+  emptiedStoreOf,
   planRemovals,
   type QueueFigures,
   readCluster,
@@ -24,6 +25,7 @@ import type { ShardEpochs } from '../epochs/shard-epochs.js'
 import { haveEqualSums } from './compare-sums.js'
 import { beginJoins, type Join, type JoinContext, joinOf } from './join-copies.js'
 import { recordReplaced } from './record-replaced.js'
+import { resumeEmptied } from './resume-emptied.js'
 
 export interface CopyKeeperContext extends JoinContext {
   readonly watch: Pick<ClusterWatch, 'snapshot' | 'onChange'>
@@ -32,7 +34,7 @@ export interface CopyKeeperContext extends JoinContext {
   readonly jobs: Jobs
   /** It knows no node unless this process leads the shard. */
   readonly epochsOf: (shardId: string) => ShardEpochs | undefined
-  /** Called when needsRepair() has become true. */
+  /** Called when needsRepair() has become true, or a repair that was in vain can now succeed. */
   readonly onNeed: (shardId: string) => void
 }
 
@@ -165,7 +167,7 @@ export class CopyKeeper {
     const joins = [...watch.snapshot.shards.values()].flatMap((shard) => this.#possibleJoins(planned, shard))
     for (const id of this.#lags.keys())
       if (!joins.some((join) => firstIdOf(join) === id)) this.#lags.delete(id)
-    this.#hasWork = joins.length > 0
+    this.#hasWork = (await this.#awaitDisks(planned)) || joins.length > 0
     if (!this.#hasWork) this.#scans.clear()
     // A join changes the record and the configuration version, so it begins only when it is likely to succeed.
     const rested = joins.filter((join) => this.#hasRested(join))
@@ -182,6 +184,21 @@ export class CopyKeeper {
         rested.filter((join) => !likely.includes(join)),
         await this.#figures(),
       )
+  }
+
+  /** Returns whether a shard was waiting for the disk of an emptied store. */
+  async #awaitDisks(record: CopyRecord): Promise<boolean> {
+    const { watch, epochsOf } = this.#context
+    let isWaiting = false
+    for (const shard of watch.snapshot.shards.values()) {
+      const node = emptiedStoreOf(record, shard)
+      const epochs = epochsOf(shard.id)
+      if (node === undefined || epochs === undefined) continue
+      isWaiting = true
+      if (await this.#attempt((signal) => resumeEmptied(this.#context, { node, epochs, signal })))
+        this.#context.onNeed(shard.id)
+    }
+    return isWaiting
   }
 
   /** The watch may not know yet of a store that the record has, so a removal rests on a new read. */

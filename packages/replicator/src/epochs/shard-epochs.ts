@@ -129,6 +129,10 @@ export class ShardEpochs {
     return this.#known.size === 1 || (record?.run === polled.run && record.problem === undefined)
   }
 
+  hasProblem(nodeId: string): boolean {
+    return this.#known.get(nodeId)?.record?.problem !== undefined
+  }
+
   /** Whether the nodes are still in the epochs of begin(), and those were judged. It queries them now. */
   async areUnchanged(
     nodes: readonly ServerNode[],
@@ -222,9 +226,10 @@ export class ShardEpochs {
     return true
   }
 
-  /** A restored node has lost its entry when this epoch was judged. So a promotion that it has now is not that of an earlier disk. */
+  /** A wiped or restored node has lost its entry when this epoch was judged. So a promotion that it has now is not that of an earlier disk. */
   async #acceptPromotion(known: KnownNode, report: LineageReport): Promise<void> {
-    if (known.judged !== report || known.record?.problem !== unverifiedProblem) return
+    const problem = known.record?.problem
+    if (known.judged !== report || problem === undefined || problem === 'misplaced') return
     // This is retried with the next report.
     const isPromoted = await this.#context.records.isPromoted(known.node.id).catch(() => false)
     if (isPromoted) await this.#markHealthy(known, report)

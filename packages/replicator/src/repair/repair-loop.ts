@@ -250,8 +250,10 @@ export class RepairLoop {
       log,
       jobs,
       records: new EpochRecords(tree),
-      noteLost: (nodeId, isEmptied) =>
-        recordLoss({ tree, queue }, { shard: watch.snapshot.shards.get(shardId), nodeId, isEmptied }),
+      noteLost: (nodeId, isEmptied) => {
+        const { shards, setup } = watch.snapshot
+        return recordLoss({ tree, queue }, { shard: shards.get(shardId), nodeId, isEmptied, setup })
+      },
       shardOf: (nodeId) =>
         [...watch.snapshot.shards.values()].find((shard) => shard.nodes.some(({ id }) => id === nodeId))?.id,
       onBack: () => {

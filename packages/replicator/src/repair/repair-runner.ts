@@ -5,6 +5,7 @@ import {
   claimIncomplete,
   type ClusterTree,
   type ClusterWatch,
+  emptiedStoreOf,
   readLatestCopyRecord,
   type RepairResult,
   type ReplicationQueue,
@@ -167,7 +168,7 @@ export class RepairRunner {
     leadership: ShardLeadership,
     { reachable, isRequested = false }: { reachable: readonly ServerNode[]; isRequested?: boolean },
   ): Promise<RepairResult | undefined> {
-    const { queue, nodes } = this.#options
+    const { tree, queue, nodes } = this.#options
     for (const { id } of reachable) await queue.beginRepair(id)
     const begun = leadership.epochs.begin()
     const join = await this.#copies.beginRepair(shard, leadership.epochs)
@@ -179,6 +180,8 @@ export class RepairRunner {
         await sendHistoryGap(nodes, node, { holders }, leadership.signal)
         await queue.endRepair(node.id)
       }
+      // Empty stores are equal too. Their records keep the epochs by which the right disks are recognised.
+      if (emptiedStoreOf(await readLatestCopyRecord(tree), shard) !== undefined) return
       // If this process died in between, the next leader would find a current node that counts as wiped, and take its entry away.
       const settlesFirst = join?.hasCurrentSource === true && leadership.epochs.hasLostNode()
       if (!settlesFirst) await join?.finish()

@@ -2,6 +2,7 @@
 import {
   awaitedSiblingsOf,
   copyEntryOf,
+  emptiedStoreOf,
   hasMissedWrites,
   hasBeenFilled,
   isMachineRunning,
@@ -174,6 +175,8 @@ export function catchUp(situation: Situation): string {
   const running = setup === 'daemons' ? 'the current copy and a replicator with repairs' : 'the current copy'
   const usual = `Keep ${running} running until \`${program} repair --watch\` has ended. If it is unreachable, \`${program} status\` shows the choices.`
   if (node === undefined || shard === undefined || copyRecord === undefined) return usual
+  if (emptiedStoreOf(copyRecord, shard) !== undefined)
+    return 'If a disk is not mounted, mount it and restart its store: nothing is lost then. Otherwise restore a store from a backup. To serve only the photos that the stores have now, run `backpack-cluster server promote`.'
   const copies = shardCopiesOf(copyRecord, shard)
   const { current = [] } = copies ?? {}
   const isUp = ({ id }: ServerNode) => facts.node(id).isUp

@@ -70,8 +70,9 @@ export function describeLag(
   record: CopyRecord,
   { shard, node }: { readonly shard: Shard; readonly node: ServerNode },
 ): string {
-  const { sinceMs, isUnmerged } = copyEntryOf(record, shard, node) ?? {}
+  const { sinceMs, isUnmerged, emptiedWhile } = copyEntryOf(record, shard, node) ?? {}
   const name = nameOfStore(model, 'Store', node.id)
+  if (emptiedWhile !== undefined) return `${name} was started without its data`
   if (sinceMs === undefined)
     return hasMissedWrites(record, shard, node)
       ? `${name} has missed writes`

@@ -182,8 +182,9 @@ const remedies: Record<AlarmCode, Record<Setup, Remedy>> = {
           `Check that the right disk is mounted. If it is lost, run ${rewindFromBackup}.`,
       }),
     ),
-    daemons:
+    daemons: whileCurrent(
       'No action is needed if you replaced the disk: replicators copy its photos. Otherwise check that the disk is mounted.',
+    ),
   },
   NODE_PUT_BACK: {
     ...serverAndMember(

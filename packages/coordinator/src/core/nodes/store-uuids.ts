@@ -1,6 +1,7 @@
 // Keeps the UUIDs of the stores in the model, so that daemons and gateways can sign for one store alone. One coordinator, the
 // leader, writes them. A store with a new disk has a new UUID, and proves with the cluster secret that it belongs here.
 import {
+  allNodesOf,
   type ClusterTree,
   type ClusterWatch,
   type EpochRecord,
@@ -68,12 +69,16 @@ export class StoreUuids {
     // local store is not replaced here.
     const isReplaced = node.storeUuid !== undefined && (node.localDirectory ?? node.machine) === undefined
     if (isReplaced) {
-      const shard = [...watch.snapshot.shards.values()].find((each) =>
-        each.nodes.some(({ id }) => id === node.id),
-      )
+      const { shards, setup } = watch.snapshot
+      const shard = [...shards.values()].find((each) => allNodesOf(each).some(({ id }) => id === node.id))
       const epochs = await readEpochRecord(tree, node)
       // No replicator may have noticed it yet, and the store serves as soon as its UUID is published.
-      await recordLoss(this.#context, { shard, nodeId: node.id, isEmptied: epochs?.isReplaced !== true })
+      await recordLoss(this.#context, {
+        shard,
+        nodeId: node.id,
+        isEmptied: epochs?.isReplaced !== true,
+        setup,
+      })
       if (epochs?.run === undefined) {
         if (shard !== undefined) await markIncomplete(tree, shard.id, 0)
         await sendHistoryGap(nodes, { ...node, storeUuid }, 'wiped', signal)

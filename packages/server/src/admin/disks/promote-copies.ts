@@ -6,6 +6,7 @@ import {
   type ClusterTree,
   copyEntryOf,
   type CopyRecord,
+  emptiedStoreOf,
   hasBeenFilled,
   ignoreUnreadable,
   lineageReportSchema,
@@ -24,6 +25,7 @@ import { CliError, printNote } from '@backpack/command-line'
 import { lineageTarget } from '@backpack/protocol'
 import { HttpNodeClient } from '@backpack/store-client'
 import { pollUntil } from '@backpack/system'
+import { queryStats } from '../../disks/query-stats.js'
 import { readEpochRecord } from '../../takeover/server-identity.js'
 import type { DiskContext } from './disk-commands.js'
 
@@ -39,6 +41,8 @@ export interface Promotion {
   readonly revision: number
   /** It has lost its entry, so nobody knows what it lacks. */
   readonly isRestored?: true
+  /** No store of the shard is known to have its data, so this one may be empty. */
+  readonly mayBeEmpty?: true
 }
 
 /** The available store that was current last, and among equals a local one. Undefined if none of them has ever been current. */
@@ -56,6 +60,18 @@ export function choosePromotion(
   return candidates.sort(
     (one, other) => other.revision - one.revision || distanceOf(one) - distanceOf(other),
   )[0]
+}
+
+/** Undefined unless the shard waits for the disk of an emptied store. A store that has data comes first. */
+export async function chooseAfterEmptying(
+  tree: ClusterTree,
+  record: CopyRecord,
+  { shard, availableIds }: { readonly shard: Shard; readonly availableIds: readonly string[] },
+): Promise<Promotion | undefined> {
+  if (emptiedStoreOf(record, shard) === undefined) return undefined
+  const restored = await chooseRestored(tree, shard, availableIds)
+  const node = restored?.node ?? shard.nodes.find(({ id }) => availableIds.includes(id))
+  return node && { shard, node, sinceMs: undefined, revision: 0, isRestored: true, mayBeEmpty: true }
 }
 
 /** For a shard without an outdated store that is available. A store that was never filled is no candidate. */
@@ -76,6 +92,24 @@ export async function chooseRestored(
 
 function distanceOf({ node }: Promotion): number {
   return node.localDirectory === undefined ? 1 : 0
+}
+
+/** The new UUID of an emptied store counts as a further loss when it is published, which would undo a promotion. Throws CliError. */
+export async function untilIdentified({ tree, watch, signal }: DiskContext): Promise<void> {
+  const record = await readLatestCopyRecord(tree)
+  const arePublished = async () => {
+    const shards = [...watch.snapshot.shards.values()].filter((shard) => emptiedStoreOf(record, shard))
+    const nodes = shards.flatMap((shard) => shard.nodes)
+    const reports = await queryStats(
+      nodes.map(({ id, url }) => ({ id, url })),
+      signal,
+    )
+    return nodes.every(({ id, storeUuid }) => (reports.get(id)?.figures.storeUuid ?? storeUuid) === storeUuid)
+  }
+  if (!(await pollUntil(arePublished, { everyMs: 200, withinMs: acceptMsMax, signal })))
+    throw new CliError('No coordinator has registered the new directories of the stores.', {
+      advice: 'Make sure that a coordinator is running, and repeat the command.',
+    })
 }
 
 /** Changes all shards at once, and writes the audit log. Throws CliError if a store was wiped since it was chosen, and the errors of the tree. */
@@ -131,9 +165,10 @@ export async function untilAccepted(
   const isAccepted = async () => {
     const epoch = await readEpochRecord(tree, node.id)
     const report = await query()
-    if (report.run !== run || !hasBeenFilled(epoch)) throw failure
+    if (report.run !== run || !(promotion.mayBeEmpty ?? hasBeenFilled(epoch))) throw failure
     if (copyEntryOf(await readLatestCopyRecord(tree), shard, node)?.state === 'current')
-      return epoch?.run === run && epoch.problem === undefined && !report.isUnverified
+      // A shard's only store may have no record of its epochs.
+      return epoch === undefined || (epoch.run === run && epoch.problem === undefined && !report.isUnverified)
     // A replicator removes the entry when it first sees this epoch, which may be after the promotion.
     await reduceCopyRecord(tree, (record) => {
       if (shard.nodes.some((each) => copyEntryOf(record, shard, each)?.state === 'current')) throw failure

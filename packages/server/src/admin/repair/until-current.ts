@@ -3,6 +3,7 @@ import {
   allNodesOf,
   type ClusterTree,
   copyEntryOf,
+  emptiedStoreOf,
   programFor,
   readCluster,
   readLatestCopyRecord,
@@ -15,6 +16,8 @@ import { describeLag } from '@backpack/coordinator/core'
 import { pollUntil } from '@backpack/system'
 
 const polling = { everyMs: 200, withinMs: 60_000 }
+/** A shard without a current store waits for the owner. But right after a restore, a replicator may be about to end that. */
+const ownerPollsMax = 15
 
 /** Resolves when the stores of these shards, or only the one with `nodeId`, are recorded as current. Throws CliError. */
 export async function untilCurrent(
@@ -23,13 +26,17 @@ export async function untilCurrent(
   signal: AbortSignal,
 ): Promise<void> {
   let lags: string[] = []
+  let ownerPolls = 0
   const isDecided = async () => {
     const model = await readCluster(tree)
     const record = await readLatestCopyRecord(tree)
     const isCurrent = (shard: Shard, node: ServerNode) =>
       copyEntryOf(record, shard, node)?.state === 'current'
     const shards = [...model.shards.values()].filter(
-      (shard) => shardIds.includes(shard.id) && allNodesOf(shard).length > 1 && !shard.isWaiting,
+      (shard) =>
+        shardIds.includes(shard.id) &&
+        !shard.isWaiting &&
+        (allNodesOf(shard).length > 1 || emptiedStoreOf(record, shard) !== undefined),
     )
     lags = shards.flatMap((shard) =>
       shard.nodes
@@ -38,7 +45,8 @@ export async function untilCurrent(
     )
     const awaitsOwner = (shard: Shard) =>
       shardCopiesOf(record, shard) !== undefined && !allNodesOf(shard).some((node) => isCurrent(shard, node))
-    return lags.length === 0 || shards.some(awaitsOwner)
+    ownerPolls = shards.some(awaitsOwner) ? ownerPolls + 1 : 0
+    return lags.length === 0 || ownerPolls === ownerPollsMax
   }
   await pollUntil(isDecided, { ...polling, signal })
   if (lags.length === 0) return

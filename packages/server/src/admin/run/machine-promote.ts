@@ -23,11 +23,13 @@ import { readEpochRecord } from '../../takeover/server-identity.js'
 import { promoteRefused } from '../disks/accept-disks.js'
 import { type DiskContext, diskContextOf, diskShape, storesContextOf } from '../disks/disk-commands.js'
 import {
+  chooseAfterEmptying,
   choosePromotion,
   chooseRestored,
   promoteCopies,
   type Promotion,
   untilAccepted,
+  untilIdentified,
 } from '../disks/promote-copies.js'
 import { isAvailable, surveyDisks } from '../disks/survey-disks.js'
 import { printReport } from '../run-edit.js'
@@ -54,8 +56,10 @@ function promote(given: unknown, signal: AbortSignal, contextOf: typeof diskCont
   const args = parseArguments(schema, given)
   const { dryRun, json } = args
   return withServer(args, async (server) => {
-    const context = await contextOf(server, args, signal)
-    if (await promoteRefused(context, args)) return
+    const opened = await contextOf(server, args, signal)
+    if (await promoteRefused(opened, args)) return
+    if (!dryRun) await untilIdentified(opened)
+    const context = { ...opened, snapshot: opened.watch.snapshot }
     const plan = await planPromotions(context)
     const warnings = [
       ...plan.warnings,
@@ -104,7 +108,9 @@ async function planPromotions(context: DiskContext): Promise<Plan> {
         : copies.behind.length > 0
     if (!lags) continue
     const promotion =
-      choosePromotion(record, shard, available) ?? (await chooseRestored(tree, shard, available))
+      (await chooseAfterEmptying(tree, record, { shard, availableIds: available })) ??
+      choosePromotion(record, shard, available) ??
+      (await chooseRestored(tree, shard, available))
     lagging.push({ shard, current: copies?.current ?? [], promotion })
   }
   if (lagging.length === 0)
@@ -128,12 +134,16 @@ async function planPromotions(context: DiskContext): Promise<Plan> {
   const siblingsOfRestored = promotions.flatMap(({ shard, node, isRestored }) =>
     isRestored ? shard.nodes.filter((each) => each !== node) : [],
   )
+  const describe = ({ shard, node, isRestored, mayBeEmpty }: Promotion) => {
+    const name = nameOfStore(snapshot, 'Store', node.id)
+    if (mayBeEmpty)
+      return `Shard ${shard.id} was started without its data. It will serve only the photos that its stores have now`
+    return isRestored && !hasMissedWrites(record, shard, node)
+      ? `${name} may be a copy or snapshot, and then lacks any writes since that was made`
+      : describeLag(snapshot, record, { shard, node })
+  }
   const warnings = [
-    ...promotions.map((promotion) =>
-      promotion.isRestored && !hasMissedWrites(record, promotion.shard, promotion.node)
-        ? `${nameOfStore(snapshot, 'Store', promotion.node.id)} may be a copy or snapshot, and then lacks any writes since that was made`
-        : describeLag(snapshot, record, promotion),
-    ),
+    ...promotions.map(describe),
     costOfMissedWrites,
     ...[...new Set([...passedOver, ...siblingsOfRestored])].map(
       ({ id }) =>
