@@ -290,7 +290,7 @@ export {
   readDiskRecords,
   unansweredDoubtOf,
 } from './copies/disk-records.js'
-export { noteQueuedMisses, recordLoss } from './copies/queued-misses.js'
+export { noteQueuedMisses, recordLoss, recordOtherStore } from './copies/queued-misses.js'
 export {
   allNodesOf,
   awaitedSiblingsOf,

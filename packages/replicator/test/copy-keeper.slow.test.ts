@@ -186,7 +186,7 @@ test('a leaving node that has lost its disk makes no node current', async () => 
   }
   await until(async () => {
     await repair()
-    return (await readCopyRecord(tree)).stores['1'] === undefined || isCurrent()
+    return (await readCopyRecord(tree)).stores['1']?.state !== 'current' || isCurrent()
   }, 'the record has changed')
   // The second repair begins when the first has changed the record.
   await repair()

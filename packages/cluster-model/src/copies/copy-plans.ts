@@ -106,19 +106,21 @@ export function planLost(
 }
 
 /**
- * Call it before planLost(), for a separate store that has started without its data. If its entry were the shard's last one to go, the
- * shard would count as new, and report every photo as missing.
+ * Call it before planLost(), for a separate store that has started without its data. It keeps its entry unless a sibling can stand in for
+ * it. Without any entry, the shard would count as new, and report every photo as missing.
  */
 export function planEmptied(record: CopyRecord, shard: Shard, nodeId: string): CopyEntries {
-  const [last, ...others] = allNodesOf(shard).flatMap((node) => {
-    const entry = copyEntryOf(record, shard, node)
-    return entry === undefined || entry.state === 'new' ? [] : { node, entry, state: entry.state }
-  })
-  if (last?.node.id !== nodeId || others.length > 0 || last.entry.emptiedWhile !== undefined)
+  const entries = new Map(allNodesOf(shard).map((node) => [node.id, copyEntryOf(record, shard, node)]))
+  const entry = entries.get(nodeId)
+  if (entry === undefined || entry.state === 'new' || entry.emptiedWhile !== undefined) return record.stores
+  entries.delete(nodeId)
+  if ([...entries.values()].some((other) => other?.state === 'current' || other?.state === entry.state))
     return record.stores
-  const emptied = { ...last.entry, state: 'outdated', emptiedWhile: last.state } as const
   // A comparison with it that is still running proves nothing.
-  return { ...planLost(record, [nodeId]), [nodeId]: emptied }
+  return {
+    ...planLost(record, [nodeId]),
+    [nodeId]: { ...entry, state: 'outdated', emptiedWhile: entry.state },
+  }
 }
 
 /** The store of emptiedStoreOf() has its own disk again, and has lost nothing. */

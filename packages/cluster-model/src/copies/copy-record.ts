@@ -29,7 +29,7 @@ export interface CopyEntry {
   /** Set if the owner has made the store current, and no comparison has done so since. */
   readonly isPromoted?: true | undefined
   /**
-   * Set if a separate store runs without its data, and was the last of its shard to have any: the state that it had. The entry then counts
+   * Set if a separate store runs without its data, and no sibling had as much: the state that it had. The entry then counts
    * as outdated whatever the store's UUID is, so that the shard waits for that disk or for the owner.
    */
   readonly emptiedWhile?: 'current' | 'outdated' | undefined

@@ -1,10 +1,14 @@
 // A write from before the record of current copies shows only in the queue. See docs/design/protocol.md#before-the-first-comparison.
 import type { ClusterSnapshot, Shard } from '../cluster-snapshot.js'
+import { lineageReportSchema } from '../judge-epochs.js'
 import type { ReplicationQueue } from '../queue/replication-queue.js'
+import { epochRecordCodec } from '../znode-codec.js'
 import type { ClusterTree } from '../tree/cluster-tree.js'
+import { readIfValid } from '../znode-codec.js'
+import { treePaths } from '../znode-paths.js'
 import { planEarlyMiss, planEmptied, planLost } from './copy-plans.js'
 import { changeCopyRecord, type CopyRecord, readCopyRecord, reduceCopyRecord } from './copy-record.js'
-import { allNodesOf, shardCopiesOf } from './shard-copies.js'
+import { allNodesOf, emptiedStoreOf, shardCopiesOf } from './shard-copies.js'
 
 type Queue = Pick<ReplicationQueue, 'figures' | 'parked'>
 
@@ -39,13 +43,13 @@ interface Loss {
 }
 
 /**
- * The store was wiped or restored. Resolves when no coordinator relies on it, or on a sibling that needed its writes. Throws the errors
- * of the queue and the tree.
+ * The store was wiped or restored. Resolves when no coordinator relies on it, or on a sibling that needed its writes. Returns whether the
+ * shard now waits for the disk of a store. Throws the errors of the queue and the tree.
  */
 export async function recordLoss(
   { tree, queue }: { readonly tree: ClusterTree; readonly queue: Queue },
   { shard, nodeId, isEmptied, setup }: Loss,
-): Promise<void> {
+): Promise<boolean> {
   if (
     isEmptied &&
     shard !== undefined &&
@@ -53,9 +57,26 @@ export async function recordLoss(
     shardCopiesOf(await readCopyRecord(tree), shard) === undefined
   )
     await noteQueuedMisses(tree, queue, { shards: new Map([[shard.id, shard]]) })
-  await reduceCopyRecord(tree, (record) => {
+  const reduced = await reduceCopyRecord(tree, (record) => {
     const mayWait = isEmptied && shard !== undefined && setup === 'daemons'
     const stores = mayWait ? planEmptied(record, shard, nodeId) : record.stores
     return planLost({ ...record, stores }, [nodeId], { isEmptied })
   })
+  return shard !== undefined && emptiedStoreOf(reduced, shard) !== undefined
+}
+
+/**
+ * Call it before the new UUID of a store is published, because the store then serves, and its entry no longer counts. `lineage` is its
+ * response to `GET /-/lineage`. Throws like recordLoss().
+ */
+export async function recordOtherStore(
+  context: { readonly tree: ClusterTree; readonly queue: Queue },
+  { shards, setup }: Pick<ClusterSnapshot, 'shards' | 'setup'>,
+  { nodeId, lineage }: { readonly nodeId: string; readonly lineage: unknown },
+): Promise<void> {
+  const shard = [...shards.values()].find((each) => allNodesOf(each).some(({ id }) => id === nodeId))
+  const epochs = await readIfValid(context.tree, `${treePaths.lineage}/${nodeId}`, epochRecordCodec)
+  // A disk that was compared before has come back, or a replicator has filled this one already.
+  const wasCompared = lineageReportSchema.safeParse(lineage).data?.node !== undefined
+  await recordLoss(context, { shard, nodeId, isEmptied: epochs?.isReplaced !== true && !wasCompared, setup })
 }

@@ -28,7 +28,7 @@ export function copyEntryOf(
   return isOwn || entry.emptiedWhile !== undefined ? entry : undefined
 }
 
-/** The store whose disk the shard waits for, because none of its stores has its data. */
+/** The separate store whose disk the shard waits for. */
 export function emptiedStoreOf(record: Pick<CopyRecord, 'stores'>, shard: Shard): ServerNode | undefined {
   return allNodesOf(shard).find((node) => copyEntryOf(record, shard, node)?.emptiedWhile !== undefined)
 }

@@ -16,7 +16,7 @@ export async function resumeEmptied(
   }: { readonly node: ServerNode; readonly epochs: ShardEpochs; readonly signal: AbortSignal },
 ): Promise<boolean> {
   // The owner has restored a backup, so the record of the shard begins again.
-  if (epochs.unverified().size > 0) {
+  if (epochs.hasBackup()) {
     await changeCopyRecord(tree, ({ stores }) => {
       const { [node.id]: entry, ...others } = stores
       return entry?.emptiedWhile === undefined ? stores : others

@@ -37,7 +37,7 @@ const unreachableMsMax = 10_000
 export interface ShardEpochsContext {
   readonly records: Pick<EpochRecords, 'read' | 'write' | 'isPromoted'>
   /** See recordLoss(). */
-  readonly noteLost: (nodeId: string, isEmptied: boolean) => Promise<void>
+  readonly noteLost: (nodeId: string, isEmptied: boolean) => Promise<boolean>
   readonly nodes: HealerContext['nodes']
   /** Copies a photo to a node that has a damaged one. */
   readonly copyTask: HealerContext['copyTask']
@@ -183,6 +183,17 @@ export class ShardEpochs {
     return this.#having(unverifiedProblem)
   }
 
+  /** Whether a node is running from a copy of an earlier disk. */
+  hasBackup(): boolean {
+    return [...this.#known.values()].some(
+      ({ polled, judged, record }) =>
+        isReport(polled) &&
+        judged?.run === polled.run &&
+        record?.problem === unverifiedProblem &&
+        polled.earlierRuns.length > 0,
+    )
+  }
+
   /** Whether a node was wiped or restored, and is not complete again yet. */
   hasLostNode(): boolean {
     return this.#having('emptied').size + this.unverified().size > 0
@@ -306,10 +317,14 @@ export class ShardEpochs {
   async #judge(known: KnownNode, report: LineageReport): Promise<void> {
     const { id } = known.node
     const judge = () => judgeEpochs(known.record, report, (nodeId) => this.#isForeign(nodeId))
+    let awaitsDisk = false
     try {
       if (known.judged === undefined) known.record = await this.#context.records.read(id)
       if (known.judged?.run !== report.run && (judge() ?? 'new') !== 'new')
-        await this.#context.noteLost(id, judge() === 'emptied' && known.record?.isReplaced !== true)
+        awaitsDisk = await this.#context.noteLost(
+          id,
+          judge() === 'emptied' && known.record?.isReplaced !== true,
+        )
     } catch {
       // Without the tree nobody leads a shard. This is retried with the next report.
       return
@@ -317,7 +332,9 @@ export class ShardEpochs {
     known.judged = report
     const { record } = known
     if (report.isEmpty && record?.run === undefined) this.#beganEmptyAmong.set(id, [...this.#known.keys()])
-    const judged = judge()
+    // While the disks are missing, a store without epochs is no backup. It has taken plain uploads into its empty directory.
+    const isStray = awaitsDisk && report.node === undefined && judge() === unverifiedProblem
+    const judged = isStray ? 'emptied' : judge()
     if (judged === undefined) {
       const isDue =
         !known.isRecorded ||
@@ -328,7 +345,10 @@ export class ShardEpochs {
       return
     }
     // The first problem detected remains the reason: a wiped node is no longer empty once its refill has begun.
-    const isWorse = judged === 'misplaced' || report.isUnverified
+    const isWorse =
+      judged === 'misplaced' ||
+      report.isUnverified ||
+      (judged === 'emptied' && record?.problem === unverifiedProblem)
     const problem = isWorse ? judged : (record?.problem ?? judged)
     // There is nothing to compare it with until the shard has another node.
     if (problem === 'new' && this.#known.size < 2) {

@@ -3,16 +3,15 @@
 import {
   type ClusterTree,
   type ClusterWatch,
-  recordLoss,
+  recordOtherStore,
   type ReplicationQueue,
   type ServerNode,
   setStoreUuid,
   type Shard,
 } from '@backpack/cluster-model'
-import { codeOf } from '@backpack/protocol'
+import { codeOf, lineageTarget } from '@backpack/protocol'
 import { type DaemonLog, pollUntil, sleep } from '@backpack/system'
 import type { NodeClient } from '@backpack/store-client'
-import { EpochRecords } from '../epochs/epoch-records.js'
 
 const knownMsMax = 5_000
 const recheckMs = 20
@@ -22,7 +21,7 @@ export interface LearnUuidsContext {
   readonly tree: ClusterTree
   readonly watch: Pick<ClusterWatch, 'snapshot'>
   readonly queue: Pick<ReplicationQueue, 'figures' | 'parked'>
-  readonly nodes: Pick<NodeClient, 'identify'>
+  readonly nodes: Pick<NodeClient, 'identify' | 'getJson'>
   readonly log: Pick<DaemonLog, 'info'>
 }
 
@@ -33,7 +32,7 @@ export async function learnUuids(
   signal: AbortSignal,
 ): Promise<Shard> {
   const { watch } = context
-  const learnt = await Promise.all(shard.nodes.map((node) => learnOne(context, { shard, node }, signal)))
+  const learnt = await Promise.all(shard.nodes.map((node) => learnOne(context, node, signal)))
   const isKnown = () =>
     shard.nodes.every(({ id }, at) => {
       return learnt[at] === undefined || watch.snapshot.servers.get(id)?.storeUuid === learnt[at]
@@ -45,7 +44,7 @@ export async function learnUuids(
 /** Returns the new UUID if it is in the model now, or will soon be. */
 async function learnOne(
   { tree, watch, queue, nodes, log }: LearnUuidsContext,
-  { shard, node }: { readonly shard: Shard; readonly node: ServerNode },
+  node: ServerNode,
   signal: AbortSignal,
 ): Promise<string | undefined> {
   if (node.storeUuid === undefined) return undefined
@@ -54,11 +53,9 @@ async function learnOne(
     if (uuid === undefined || uuid === node.storeUuid) return undefined
     // Two servers are the same store, or one is a copy: a coordinator reports that.
     if ([...watch.snapshot.servers.values()].some(({ storeUuid }) => storeUuid === uuid)) return undefined
-    const { setup } = watch.snapshot
-    // The store serves as soon as its UUID is published, and its entry then no longer shows that it had data.
-    if (setup === 'daemons') {
-      const isEmptied = (await new EpochRecords(tree).read(node.id))?.isReplaced !== true
-      await recordLoss({ tree, queue }, { shard, nodeId: node.id, isEmptied, setup })
+    if (watch.snapshot.setup === 'daemons') {
+      const lineage = await nodes.getJson({ ...node, storeUuid: uuid }, lineageTarget, signal)
+      await recordOtherStore({ tree, queue }, watch.snapshot, { nodeId: node.id, lineage })
     }
     await publish(tree, node.id, uuid)
     return uuid

@@ -29,6 +29,7 @@ import type { ShardLeadership } from './schedule/shard-leadership.js'
 import { queryTombstones } from './shard-tombstones.js'
 import type { CopyKeeper } from '../copies/copy-keeper.js'
 import { spreadLosses } from '../copy/spread-losses.js'
+import type { BegunRepair } from '../epochs/shard-epochs.js'
 
 /** A dry run omits younger photos, because they may still be in flight. */
 const inFlightMs = 10_000
@@ -168,7 +169,7 @@ export class RepairRunner {
     leadership: ShardLeadership,
     { reachable, isRequested = false }: { reachable: readonly ServerNode[]; isRequested?: boolean },
   ): Promise<RepairResult | undefined> {
-    const { tree, queue, nodes } = this.#options
+    const { queue, nodes } = this.#options
     for (const { id } of reachable) await queue.beginRepair(id)
     const begun = leadership.epochs.begin()
     const join = await this.#copies.beginRepair(shard, leadership.epochs)
@@ -180,8 +181,7 @@ export class RepairRunner {
         await sendHistoryGap(nodes, node, { holders }, leadership.signal)
         await queue.endRepair(node.id)
       }
-      // Empty stores are equal too. Their records keep the epochs by which the right disks are recognised.
-      if (emptiedStoreOf(await readLatestCopyRecord(tree), shard) !== undefined) return
+      if (await this.#mayAwaitDisk(shard, leadership, begun)) return
       // If this process died in between, the next leader would find a current node that counts as wiped, and take its entry away.
       const settlesFirst = join?.hasCurrentSource === true && leadership.epochs.hasLostNode()
       if (!settlesFirst) await join?.finish()
@@ -197,6 +197,21 @@ export class RepairRunner {
     if (isComplete && isSettled) leadership.done()
     else leadership.retryLater()
     return result
+  }
+
+  /**
+   * Whether the nodes must keep their problems although they are equal. The record of an emptied node has the epoch by which its disk is
+   * recognised. And a restored node ends the wait for that disk, so it stays unverified while the loss of a sibling may be unnoticed.
+   */
+  async #mayAwaitDisk(
+    shard: Shard,
+    { epochs, signal }: ShardLeadership,
+    begun: BegunRepair,
+  ): Promise<boolean> {
+    const { tree, watch } = this.#options
+    if (watch.snapshot.setup !== 'daemons') return false
+    if (epochs.hasBackup() && !(await epochs.areUnchanged(shard.nodes, begun, signal))) return true
+    return emptiedStoreOf(await readLatestCopyRecord(tree), shard) !== undefined
   }
 
   /** A repair that throws stays unfinished in the tree. */

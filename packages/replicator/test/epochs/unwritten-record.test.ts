@@ -17,7 +17,7 @@ test('a failed write to the tree is retried at the next check, even if nothing c
   const epochs = new ShardEpochs('1', {
     jobs: new Jobs(silentLog),
     nodes: client,
-    noteLost: () => Promise.resolve(),
+    noteLost: () => Promise.resolve(false),
     records: {
       read: (id) => Promise.resolve(written.get(id)),
       isPromoted: () => Promise.resolve(false),

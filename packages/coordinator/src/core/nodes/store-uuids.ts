@@ -1,19 +1,19 @@
 // Keeps the UUIDs of the stores in the model, so that daemons and gateways can sign for one store alone. One coordinator, the
 // leader, writes them. A store with a new disk has a new UUID, and proves with the cluster secret that it belongs here.
 import {
-  allNodesOf,
   type ClusterTree,
   type ClusterWatch,
   type EpochRecord,
   epochRecordCodec,
   markIncomplete,
   readIfValid,
-  recordLoss,
+  recordOtherStore,
   type ReplicationQueue,
   type ServerNode,
   setStoreUuid,
   treePaths,
 } from '@backpack/cluster-model'
+import { lineageTarget } from '@backpack/protocol'
 import type { DaemonLog } from '@backpack/system'
 import { type NodeClient, sendHistoryGap } from '@backpack/store-client'
 import type { NodeFigures } from './measurements.js'
@@ -22,7 +22,7 @@ export interface StoreUuidsContext {
   readonly tree: ClusterTree
   readonly watch: ClusterWatch
   readonly queue: Pick<ReplicationQueue, 'figures' | 'parked'>
-  readonly nodes: Pick<NodeClient, 'identify' | 'post'>
+  readonly nodes: Pick<NodeClient, 'identify' | 'getJson' | 'post'>
   /** Whether there is a cluster secret. Without one, nobody can prove anything. */
   readonly signs: boolean
   readonly log: DaemonLog
@@ -69,17 +69,13 @@ export class StoreUuids {
     // local store is not replaced here.
     const isReplaced = node.storeUuid !== undefined && (node.localDirectory ?? node.machine) === undefined
     if (isReplaced) {
-      const { shards, setup } = watch.snapshot
-      const shard = [...shards.values()].find((each) => allNodesOf(each).some(({ id }) => id === node.id))
-      const epochs = await readEpochRecord(tree, node)
-      // No replicator may have noticed it yet, and the store serves as soon as its UUID is published.
-      await recordLoss(this.#context, {
-        shard,
-        nodeId: node.id,
-        isEmptied: epochs?.isReplaced !== true,
-        setup,
-      })
-      if (epochs?.run === undefined) {
+      const shard = [...watch.snapshot.shards.values()].find((each) =>
+        each.nodes.some(({ id }) => id === node.id),
+      )
+      // No replicator may have noticed it yet.
+      const lineage = await nodes.getJson({ ...node, storeUuid }, lineageTarget, signal)
+      await recordOtherStore(this.#context, watch.snapshot, { nodeId: node.id, lineage })
+      if ((await readEpochRecord(tree, node))?.run === undefined) {
         if (shard !== undefined) await markIncomplete(tree, shard.id, 0)
         await sendHistoryGap(nodes, { ...node, storeUuid }, 'wiped', signal)
       }

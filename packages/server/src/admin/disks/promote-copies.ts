@@ -53,7 +53,7 @@ export function choosePromotion(
 ): Promotion | undefined {
   const candidates = shard.nodes.flatMap((node) => {
     const entry = copyEntryOf(record, shard, node)
-    return entry?.state === 'outdated' && availableIds.includes(node.id)
+    return entry?.state === 'outdated' && entry.emptiedWhile === undefined && availableIds.includes(node.id)
       ? { shard, node, sinceMs: entry.sinceMs, revision: entry.revision }
       : []
   })
@@ -62,7 +62,7 @@ export function choosePromotion(
   )[0]
 }
 
-/** Undefined unless the shard waits for the disk of an emptied store. A store that has data comes first. */
+/** For a shard without an outdated store that is available. Undefined unless it waits for the disk of an emptied store. A store that has data comes first. */
 export async function chooseAfterEmptying(
   tree: ClusterTree,
   record: CopyRecord,

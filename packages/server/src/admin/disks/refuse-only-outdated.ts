@@ -4,6 +4,7 @@ import {
   type ClusterSnapshot,
   type ClusterTree,
   copyEntryOf,
+  emptiedStoreOf,
   hasMissedWrites,
   programFor,
   readLatestCopyRecord,
@@ -34,7 +35,8 @@ export async function refuseOnlyOutdated(
     shardCopiesOf(record, shard) === undefined
       ? awaitedSiblingsOf(record, shard, kept).length > 0
       : kept.some(isOutdated) && !kept.some(isCurrent)
-  if (!losesWrites) return
+  const emptied = emptiedStoreOf(record, shard)
+  if (!losesWrites && (emptied === undefined || kept.includes(emptied))) return
   const force = canForce ? ', or with `backpack-cluster server replace --force`' : ''
   throw new CliError(`The stores that would stay in shard ${shard.id} have missed writes.`, {
     advice: `Wait for \`${programFor(model)} repair --watch\`. If the current copy is lost, give up those writes with \`backpack-cluster server promote\`${force}.`,

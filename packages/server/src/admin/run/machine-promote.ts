@@ -108,8 +108,8 @@ async function planPromotions(context: DiskContext): Promise<Plan> {
         : copies.behind.length > 0
     if (!lags) continue
     const promotion =
-      (await chooseAfterEmptying(tree, record, { shard, availableIds: available })) ??
       choosePromotion(record, shard, available) ??
+      (await chooseAfterEmptying(tree, record, { shard, availableIds: available })) ??
       (await chooseRestored(tree, shard, available))
     lagging.push({ shard, current: copies?.current ?? [], promotion })
   }
