@@ -309,11 +309,16 @@ async function sendTo(
     isArriving: arrival !== undefined,
     fence: blob.deadline.fenceWith(expected),
   }
+  const mayRepeat = () => {
+    // The node has responded. It is not late because this coordinator had to read the configuration, which can take seconds.
+    options.signal = undefined
+    return blob.deadline.isAuthorized()
+  }
   const startedAtMs = performance.now()
   let error: unknown
   try {
     const result = await queryNode(health, node, () =>
-      model.send(() => nodes.put(node, path, body, options), blob.deadline.isAuthorized),
+      model.send(() => nodes.put(node, path, body, options), mayRepeat),
     )
     if (result.outcome === 'older') return { node, outcome: 'older', version: result.version }
     if (result.created) {

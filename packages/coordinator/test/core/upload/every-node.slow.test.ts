@@ -1,4 +1,5 @@
 // Every node of the shard gets an upload at once. The queue gets only what a node did not accept.
+import { modelHeader } from '@backpack/protocol'
 import { faultCount } from '@backpack/test-cluster/fault-count'
 import {
   dueTasks,
@@ -30,14 +31,16 @@ async function targetsOf({ queue }: SmallCluster): Promise<string[]> {
   return (await dueTasks(queue)).map(({ task }) => `${task.path} from ${task.from.join()} to ${task.to}`)
 }
 
-/** A node that responds to everything at once, but to uploads only after recover(). */
-async function stuckNode() {
+/** A node that responds to everything at once, but to uploads only after recover(). It rejects the first `rejected` uploads as outdated. */
+async function stuckNode({ rejected = 0 } = {}) {
   let recover = () => undefined as void
   const recovered = new Promise<void>((resolve) => (recover = resolve))
   const node = { uploads: 0, url: '', recover }
   node.url = await falseNode((request, response) => {
     if (request.method === 'PUT') node.uploads++
+    const isRejected = request.method === 'PUT' && node.uploads <= rejected
     request.resume().on('end', () => {
+      if (isRejected) return void response.writeHead(412, { [modelHeader]: '1' }).end()
       void recovered.then(() => response.writeHead(201, { ETag: etagOf(request, 'x') }).end())
     })
   })
@@ -115,6 +118,20 @@ test('an upload that requests two copies waits for a slow node', async () => {
   })
   const reply = put(cluster, 'a', { 'X-Backpack-Copies': '2' })
   await until(() => slow.uploads === 1, 'it is asked')
+  expect(await put(cluster, 'b')).toEqual([200, '1'])
+  slow.recover()
+  expect(await reply).toEqual([200, '2'])
+})
+
+test('a node is not late if it has made the coordinator read the configuration again', async () => {
+  const slow = await stuckNode({ rejected: 1 })
+  const cluster = await smallCluster({
+    otherNodes: { 12: slow.url },
+    limits: { furtherCopiesMs: 100, lateNodeTriedEveryMs: 0 },
+  })
+  const reply = put(cluster, 'a')
+  await until(() => slow.uploads === 2, 'it is asked again')
+  // This takes as long as a late node is waited for.
   expect(await put(cluster, 'b')).toEqual([200, '1'])
   slow.recover()
   expect(await reply).toEqual([200, '2'])
