@@ -11,6 +11,7 @@ import {
   treePaths,
 } from '@backpack/cluster-model'
 import type { LocalCluster } from '@backpack/test-cluster/local-cluster'
+import { freePort } from '@backpack/test-cluster/servers/free-port'
 import { sharedServers } from '@backpack/test-cluster/shared-servers'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { until } from '@backpack/test-cluster/until'
@@ -70,11 +71,12 @@ async function startUnmounted(options: Parameters<typeof start>[1]) {
 }
 
 test.for(sites)('a shard of %s does not serve until its disks are mounted', async ([, options]) => {
-  const { disks, photos, read, run } = await startUnmounted(options)
+  const { coordinator, disks, photos, read, run } = await startUnmounted(options)
   expect((await run('repair', '--watch')).code).toBe(1)
   expect(await read()).toEqual(refused)
   await expect(photos.list()).rejects.toMatchObject({ code: 'NODES_AWAY' })
   await expect(photos.put('more', Buffer.from('new'))).rejects.toMatchObject({ code: 'NODES_AWAY' })
+  await expect(coordinator.put('plain.jpg', Buffer.from('new'))).rejects.toMatchObject({ code: 'NODES_AWAY' })
   const status = (await run('status')).stdout.replaceAll(/\s+/g, ' ')
   expect(status).toMatch(/was started without its data.*If a disk is not mounted/)
 
@@ -151,11 +153,13 @@ test('an empty store that has taken a plain upload does not count as a backup', 
 })
 
 test('the only current store is current again when its disk is mounted', async () => {
-  const { cluster, read, run } = await failInTurn(servers)
+  const { cluster, coordinator, read, run } = await failInTurn(servers)
   const store = cluster.store('2')
   const { path } = store
   await store.restartEmpty()
   expect((await run('repair', '--watch')).code).toBe(1)
+  // The outdated store has its disk, so the plain API goes on.
+  await coordinator.put('plain.jpg', Buffer.from('new'))
   await store.restartIn(path)
   await until(
     async () => (await readCopyRecord(cluster.tree)).stores['1']?.state === 'current',
@@ -200,4 +204,13 @@ test('before the first comparison, a drain fails if the store that had the queue
   await replicate()
   expect((await run('server', 'drain', '2', '--copies', '1', '--force')).code).toBe(1)
   expect(await read()).toEqual(refused)
+})
+
+test('the second of two stores is not replaced before the first has been filled', async () => {
+  const { cluster, run } = await start(servers)
+  for (const store of cluster.stores.values()) await store.stop()
+  const replace = async (id: string) => run('server', 'replace', id, `http://127.0.0.1:${await freePort()}`)
+  expect((await replace('1')).code).toBe(0)
+  const second = await replace('2')
+  expect([second.code, second.stderr]).toEqual([1, expect.stringContaining('--force')])
 })

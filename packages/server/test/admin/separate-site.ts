@@ -35,6 +35,7 @@ export async function start(servers: Servers, { stores = ['1', '2'], clusterSecr
   for (const name of ['replaced', 'deleted']) await photos.put(name, Buffer.from('old'))
   return {
     cluster,
+    coordinator,
     photos,
     replicator,
     replicate,

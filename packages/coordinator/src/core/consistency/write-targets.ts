@@ -1,14 +1,14 @@
 // What the record of current copies means for the choice of the nodes that get a write. This only avoids failures: safety rests on
 // CurrentCopies.recordHolders(), which follows the write.
-import type { ServerNode, Shard } from '@backpack/cluster-model'
+import { copyEntryOf, emptiedStoreOf, type ServerNode, type Shard } from '@backpack/cluster-model'
 import { ClusterError, namespaceInName } from '@backpack/protocol'
 import type { ConsistencyContext } from './consistency-context.js'
 import { noCurrentCopy } from './plan-outage.js'
 import type { WritePlan } from './conditional-write.js'
 
 /**
- * Refuses a write that only outdated nodes could take. It would fail, and still take effect later. Throws NODES_AWAY with
- * `details.isUnsent`.
+ * Refuses a write to a bucket that only outdated nodes could take. It would fail, and still take effect later. Also refuses a plain upload
+ * that only nodes without their disks could take, because mounting those would hide it. Throws NODES_AWAY with `details.isUnsent`.
  */
 export async function requireCurrentNode(
   { currentCopies, rechecks, isUp }: Pick<ConsistencyContext, 'currentCopies' | 'rechecks' | 'isUp'>,
@@ -16,12 +16,21 @@ export async function requireCurrentNode(
   name: string,
   plan: WritePlan | undefined,
 ): Promise<void> {
+  const isPlain = namespaceInName(name) === undefined
   const isPossible = () => {
+    if (isPlain && !currentCopies.awaitsOwner(shard)) return true
     const up = shard.nodes.filter(isUp)
+    if (isPlain) {
+      const { record } = currentCopies
+      const emptied = emptiedStoreOf(record, shard)
+      const hasDisk = (node: ServerNode) =>
+        node !== emptied && copyEntryOf(record, shard, node)?.state === 'outdated'
+      return emptied === undefined || up.some(hasDisk)
+    }
     // Without a record that says where to wait, a write also tries nodes that count as down.
     return currentCopies.areEnough(shard, up) || (up.length === 0 && currentCopies.of(shard) === undefined)
   }
-  if (namespaceInName(name) === undefined || isPossible()) return
+  if (isPossible()) return
   await rechecks.run([shard], name)
   if (isPossible()) return
   plan?.noteUnsent()

@@ -42,8 +42,8 @@ export class ShardLeadership {
   #retryAtMs = 0
   /** How many repairs in a row have failed. */
   #failures = 0
-  /** Whether a node has come back since the last repair began. */
-  #isNodeBack = false
+  /** Whether retryNow() was called since the last repair began. */
+  #skipsWait = false
 
   constructor(
     leadership: HeldNode,
@@ -93,13 +93,13 @@ export class ShardLeadership {
     return performance.now() >= this.#retryAtMs
   }
 
+  /** The running repair may have begun too early to succeed. In that case, too, the next repair does not wait. */
   retryNow(): void {
+    this.#skipsWait = true
     this.#retryAtMs = 0
   }
 
-  /** The running repair may already have given up on the node. In that case, too, the next repair does not wait. */
   noteNodeBack(): void {
-    this.#isNodeBack = true
     this.#failures = 0
     this.retryNow()
   }
@@ -107,7 +107,7 @@ export class ShardLeadership {
   /** Call this before each repair. */
   begin(): void {
     this.hasFailed = false
-    this.#isNodeBack = false
+    this.#skipsWait = false
   }
 
   /** Call this when the whole shard was compared and repaired. */
@@ -128,7 +128,7 @@ export class ShardLeadership {
   retryLater(): void {
     const { repairEveryMs, retryMsMin, retryMsMax } = this.#times
     const retryMs = backoffMs(this.#failures++, { firstMs: retryMsMin, mostMs: retryMsMax })
-    this.#retryAtMs = this.#isNodeBack ? 0 : performance.now() + retryMs
+    this.#retryAtMs = this.#skipsWait ? 0 : performance.now() + retryMs
     this.#dueAtMs = performance.now() + Math.min(retryMs, repairEveryMs)
   }
 

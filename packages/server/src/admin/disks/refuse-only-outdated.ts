@@ -31,10 +31,12 @@ export async function refuseOnlyOutdated(
   const kept = shard.nodes.filter(stays)
   const isOutdated = (node: ServerNode) => hasMissedWrites(record, shard, node)
   const isCurrent = (node: ServerNode) => copyEntryOf(record, shard, node)?.state === 'current'
+  // The store that stays may be the empty successor of another one.
+  const replacesCurrent = canForce && shard.nodes.some(isCurrent)
   const losesWrites =
     shardCopiesOf(record, shard) === undefined
       ? awaitedSiblingsOf(record, shard, kept).length > 0
-      : kept.some(isOutdated) && !kept.some(isCurrent)
+      : (kept.some(isOutdated) || replacesCurrent) && !kept.some(isCurrent)
   const emptied = emptiedStoreOf(record, shard)
   if (!losesWrites && (emptied === undefined || kept.includes(emptied))) return
   const force = canForce ? ', or with `backpack-cluster server replace --force`' : ''
