@@ -1,5 +1,5 @@
-// What the record of current copies means for the choice of the nodes that get a write. This only avoids failures: safety rests on
-// CurrentCopies.recordHolders(), which follows the write.
+// What the record of current copies means for the choice of the nodes that get a write. In a bucket, this only avoids failures:
+// safety rests on CurrentCopies.recordHolders(), which follows the write.
 import { copyEntryOf, emptiedStoreOf, type ServerNode, type Shard } from '@backpack/cluster-model'
 import { ClusterError, namespaceInName } from '@backpack/protocol'
 import type { ConsistencyContext } from './consistency-context.js'
