@@ -4,6 +4,7 @@ export {
   batchHeadTarget,
   batchReadTarget,
   withExpected,
+  fencingStatus,
   onDiskStatus,
   withVariantStatus,
   type BatchRecord,

@@ -4,10 +4,13 @@ import {
   type ClusterSnapshot,
   type ClusterTree,
   type ClusterWatch,
+  copyLeaseMsOf,
   type CopyRecord,
+  markIncomplete,
   readCluster,
   readCopyRecord,
 } from '@backpack/cluster-model'
+import { Sequence, sleep } from '@backpack/system'
 
 export class CurrentModel {
   readonly #tree: ClusterTree
@@ -15,6 +18,11 @@ export class CurrentModel {
   readonly #freshMs: number
   #fresh: Promise<ClusterSnapshot> | undefined
   #freshAtMs = 0
+  readonly #reads = new Sequence()
+  /** A read of the record of current copies that has not begun yet. */
+  #nextRead: Promise<CopyRecord> | undefined
+  /** By shard id: the last call of markIncomplete(), and the end of its wait. */
+  readonly #marks = new Map<string, { readonly atMs: number; readonly known: Promise<void> }>()
 
   constructor(tree: ClusterTree, watch: Pick<ClusterWatch, 'snapshot' | 'hasCluster'>, freshMs: number) {
     this.#tree = tree
@@ -30,9 +38,21 @@ export class CurrentModel {
     return this.#watch.hasCluster
   }
 
-  /** Undefined if it cannot be read. */
-  copyRecord(): Promise<CopyRecord | undefined> {
-    return readCopyRecord(this.#tree).catch(() => undefined)
+  /** It is read after the call. Concurrent calls share that. Throws like readCopyRecord(). */
+  readCopyRecord(): Promise<CopyRecord> {
+    return (this.#nextRead ??= this.#reads.run(() => {
+      this.#nextRead = undefined
+      return readCopyRecord(this.#tree)
+    }))
+  }
+
+  /** Resolves when every coordinator knows it. Calls that follow each other closely share that wait. Throws the errors of the tree. */
+  async markIncomplete(shardId: string, versionMs: number): Promise<void> {
+    await markIncomplete(this.#tree, shardId, versionMs)
+    const [atMs, leaseMs, last] = [performance.now(), copyLeaseMsOf(this.#tree), this.#marks.get(shardId)]
+    const known = last !== undefined && atMs - last.atMs < 2 * leaseMs ? last.known : sleep(leaseMs)
+    this.#marks.set(shardId, { atMs, known })
+    await known
   }
 
   /** Read from the tree, at most freshMs ago. Throws TREE_AWAY, TREE_CLOSED, MODEL_MISSING. */

@@ -34,6 +34,7 @@ import type {
   DeleteNodeResult,
   GetResult,
   HeadResult,
+  FenceResult,
   NodeClient,
   NodeResponse,
   NodeVersions,
@@ -154,8 +155,12 @@ export class HttpNodeClient implements NodeClient {
     return this.#lookups.isDirect(node)
   }
 
-  lacks(node: StoreNode, name: string): boolean {
-    return this.#lookups.lacks(node, name)
+  lacks(node: StoreNode, name: string, fences?: boolean): boolean {
+    return this.#lookups.lacks(node, name, fences)
+  }
+
+  fenceName(node: StoreNode, name: string): Promise<FenceResult> {
+    return this.#lookups.fenceName(node, name)
   }
 
   peek(node: StoreNode, name: string, variantKey?: string): Promise<PeekResult> {

@@ -85,6 +85,8 @@ export type HeadResult = { readonly outcome: 'found'; readonly blob: NodeBlob } 
 /** 'on disk': the node has a needle of the name, and must read its disk to say more. */
 export type PeekResult = HeadResult | { readonly outcome: 'on disk' }
 
+export type FenceResult = PeekResult | { readonly outcome: 'being written' }
+
 export type GetResult =
   { readonly outcome: 'found'; readonly blob: NodeBlob; readonly body: Readable } | Absence
 
@@ -134,6 +136,10 @@ export interface WriteFence {
   readonly model?: number | undefined
   /** The newest version that a conditional write saw, or `noVersion`. If the store has a newer one, the outcome is 'older'. */
   readonly expected?: string | undefined
+  /** On the clock of performance.now(). The store rejects the write if its name may have been fenced since then. */
+  readonly sinceMs?: number | undefined
+  /** Called after such a rejection, and first of all without `sinceMs`. Unless it throws, the write is sent with the time of this call. */
+  readonly recheck?: (() => Promise<unknown>) | undefined
 }
 
 export interface UndeleteNodeOptions {
@@ -224,11 +230,13 @@ export interface NodeClient extends AsyncDisposable {
   lookUp(node: StoreNode, name: string, variantKey?: string): Promise<HeadResult>
   /** Whether the node is a store of this process. */
   isDirect(node: StoreNode): boolean
-  /** True if the node is a store of this process, and lookUp() would find nothing now. False says nothing. */
-  lacks(node: StoreNode, name: string): boolean
+  /** True if the node is a store of this process, and lookUp() would find nothing now. False says nothing. With `fences`, true also stands for fenceName(). */
+  lacks(node: StoreNode, name: string, fences?: boolean): boolean
   /** The first step of lookUp(), which the node serves from memory. */
   peek(node: StoreNode, name: string, variantKey?: string): Promise<PeekResult>
-  /** The second step. */
+  /** Like peek(). Afterwards the node rejects the writes of this name whose fence has an earlier `sinceMs`. */
+  fenceName(node: StoreNode, name: string): Promise<FenceResult>
+  /** The second step of lookUp(). */
   lookUpOnDisk(node: StoreNode, name: string, variantKey?: string): Promise<HeadResult>
   get(node: StoreNode, path: string, signal?: AbortSignal): Promise<GetResult>
   put(node: StoreNode, path: string, body: ResendableBody, options: PutNodeOptions): Promise<PutNodeResult>

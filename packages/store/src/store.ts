@@ -140,7 +140,8 @@ export class Store implements AsyncDisposable {
     this.clock = clock
     this.retention = context.retention
     const presentWrites = () => this.#writers.blobs.presentWrites()
-    this.fences = new FenceGuard({ ...options, writable: !options.readOnly, presentWrites })
+    const isLocked = (name: string) => this.#writers.blobs.isLocked(name)
+    this.fences = new FenceGuard({ ...options, writable: !options.readOnly, presentWrites, isLocked })
     this.hotReader = keyMap instanceof TableKeyMap ? new HotReader(keyMap, volumes, disk) : undefined
     this.#finder = new BlobFinder(keyMap, volumes, this.hotReader)
     this.digests = new StoreDigests({

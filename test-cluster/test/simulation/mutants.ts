@@ -6,6 +6,7 @@ import { mutants as ofHistories } from '../consistency/mutants.js'
 type SimulatedMutant = Omit<Mutant, 'suite'>
 
 const consistency = 'coordinator/src/core/consistency'
+const fenceGuard = 'store/src/engine/blob/fence-guard.ts'
 
 const revertedFixes: readonly SimulatedMutant[] = [
   {
@@ -119,6 +120,34 @@ const revertedFixes: readonly SimulatedMutant[] = [
     title: 'makes a node current without the names that were replaced during its repair',
     edits: [
       { file: 'replicator/src/copies/copy-keeper.ts', text: 'return names ?? []', replacement: 'return []' },
+    ],
+  },
+  {
+    title: 'stores a late write although its name was fenced',
+    edits: [{ file: fenceGuard, text: 'this.#names.hasSince(name, sinceMs)', replacement: 'false' }],
+  },
+  {
+    title: 'fences a name without regard to a write that waits for the disk',
+    edits: [{ file: fenceGuard, text: 'return !this.#isLocked(name)', replacement: 'return true' }],
+  },
+  {
+    title: 'leaves a node current that has missed the fence of a name',
+    edits: [
+      {
+        file: `${consistency}/other-shards.ts`,
+        text: 'await currentCopies.recordHolders(shard, fenced)',
+        replacement: ';',
+      },
+    ],
+  },
+  {
+    title: 'ignores a node that has missed the fence of a name before the first comparison',
+    edits: [
+      {
+        file: `${consistency}/other-shards.ts`,
+        text: 'undefined) holders.push(shard)',
+        replacement: 'undefined);',
+      },
     ],
   },
 ]

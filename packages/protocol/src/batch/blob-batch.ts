@@ -20,6 +20,8 @@ const conditionalStatus = 409
 export const withVariantStatus = 203
 /** The status of a lookup that must not wait for the disk, and of its result if it would have to. */
 export const onDiskStatus = 202
+/** The status of such a lookup that also fences the name, and of its result if the name is being written. */
+export const fencingStatus = 423
 
 const magic = 0x5441_4250 // "PBAT"
 const formatVersion = 1
@@ -35,7 +37,7 @@ export interface Allocator {
 
 /** What is sent, requested or reported about a photo. Omitted fields are 0 or empty. */
 export interface BatchRecord {
-  /** The status that a request for this photo alone would get. In a request: 0, `onlyNewStatus` or `onDiskStatus`. */
+  /** The status that a request for this photo alone would get. In a request: 0, `onlyNewStatus`, `onDiskStatus` or `fencingStatus`. */
   readonly status?: number
   /** The index of the photo in the request, from 0. Only in a response. */
   readonly place?: number

@@ -1,5 +1,5 @@
 // A fence states the assumptions of a request, so that a store can reject it when they are out of date. It is sent as
-// `X-Backpack-Fence: <model>:<clock>:<deadline>:<expected>`, with `-` for each missing field. Copies by replicators have none.
+// `X-Backpack-Fence: <model>:<clock>:<deadline>:<expected>[:<since>]`, with `-` for each missing field. Most copies by replicators have none.
 
 export const fenceHeader = 'x-backpack-fence'
 /** In a response that rejects a model version: the highest that the store has seen. */
@@ -12,7 +12,8 @@ export const trailingDeadlineBytes = 15
 export const plausibleModelMax = 10 ** 14
 export const fenceClockPattern = /^[0-9a-f]{8}$/
 
-const fencePattern = /^(?:(\d{1,15})|-):(?:([0-9a-f]{8}):(\d{1,15}|\+\d{0,5})|-:-):(?:([0-9a-f]{16})|-)$/
+const fencePattern =
+  /^(?:(\d{1,15})|-):(?:([0-9a-f]{8}):(\d{1,15}|\+\d{0,5})|-:-):(?:([0-9a-f]{16})|-)(?::(\d{1,15}))?$/
 
 export interface Fence {
   /** The version of the cluster model that the request was planned with. */
@@ -20,6 +21,8 @@ export interface Fence {
   readonly deadline?: FenceDeadline | undefined
   /** The newest version of the name that a conditional write saw, as sixteen hex digits. */
   readonly expected?: string | undefined
+  /** On the clock of the deadline. The write assumes that no other shard has taken its name since then. */
+  readonly sinceMs?: number | undefined
 }
 
 export interface FenceDeadline {
@@ -34,23 +37,24 @@ export interface FenceDeadline {
   readonly metadataBytes?: number | undefined
 }
 
-export function formatFence({ model, deadline, expected }: Fence): string {
+export function formatFence({ model, deadline, expected, sinceMs }: Fence): string {
   const time =
     deadline === undefined
       ? '-:-'
       : `${deadline.clock}:${deadline.atMs ?? `+${deadline.metadataBytes ?? ''}`}`
-  return `${model ?? '-'}:${time}:${expected ?? '-'}`
+  return `${model ?? '-'}:${time}:${expected ?? '-'}${sinceMs === undefined ? '' : `:${sinceMs}`}`
 }
 
 /** Undefined if the text is malformed. */
 export function parseFence(text: string): Fence | undefined {
   const match = fencePattern.exec(text)
   if (match === null) return undefined
-  const [, model, clock, time = '', expected] = match
+  const [, model, clock, time = '', expected, since] = match
   return {
     model: model === undefined ? undefined : Number(model),
     deadline: clock === undefined ? undefined : deadlineOf(clock, time),
     expected,
+    sinceMs: since === undefined ? undefined : Number(since),
   }
 }
 

@@ -61,6 +61,11 @@ export async function beginJoins(
     throw new ClusterError('NODES_AWAY', 'A store has become outdated meanwhile')
   })
   if (copyLeaseMsOf(tree) > 0) await fence(context, new Set(joins.flatMap(({ sources }) => sources)), signal)
+  // Before the first comparison, a write leaves a tombstone where a node has missed its fence.
+  const unfenced = joins.flatMap(({ shard, nodes }) => (shardCopiesOf(begun, shard) ? nodes : []))
+  await Promise.all(
+    unfenced.map((node) => context.nodes.post(node, `${leaseTarget}?term=0&fence=all`, signal)),
+  )
   return async (succeeded) => {
     const { stores } = await changeCopyRecord(tree, (record) => planJoined(record, begun, succeeded))
     const nodes = succeeded.flatMap((join) =>

@@ -1,11 +1,12 @@
 // Runs many tasks of a repair with few requests. The source gets one request at a time, in the order of the tasks, so its disk reads
 // sequentially. Meanwhile the target stores what was read before. This handles only the simple cases. Everything else is left to the
 // caller, which runs each such task by itself.
-import type { Task } from '@backpack/cluster-model'
-import { codeOf, storedNameOfTarget } from '@backpack/protocol'
+import type { Shard, Task } from '@backpack/cluster-model'
+import { codeOf, namespaceInName, noVersion, storedNameOfTarget } from '@backpack/protocol'
 import type { FetchedPhotos, StoreNode } from '@backpack/store-client'
 import { ThreadSlices } from '@backpack/system'
 import type { CopyContext } from './copy-context.js'
+import { guardCopy } from './guard-copy.js'
 import { PendingWrites } from './pending-writes.js'
 import { placeTask } from './place-task.js'
 import { runTask } from './run-task.js'
@@ -19,6 +20,12 @@ interface Wanted {
   readonly task: Task
   readonly name: string
   readonly version: string | undefined
+}
+
+interface Route {
+  readonly shard: Shard
+  readonly source: StoreNode
+  readonly target: StoreNode
 }
 
 /**
@@ -82,7 +89,7 @@ class BatchCopy {
   }
 
   /** Undefined if the work must end, for example because a node is unreachable or has left the shard. */
-  #usableNodes(): { source: StoreNode; target: StoreNode } | undefined {
+  #usableNodes(): Route | undefined {
     const { model, breakers } = this.#context
     const task = this.#tasks[0] as Task
     const place = placeTask(task, model.snapshot)
@@ -90,7 +97,7 @@ class BatchCopy {
     const { target, shard } = place
     const source = shard.nodes.find(({ id }) => id === task.from[0] && id !== target.id)
     if (source === undefined || breakers.has(source.id) || breakers.has(target.id)) return undefined
-    return { source, target }
+    return { shard, source, target }
   }
 
   async #storeTombstones(target: StoreNode, wanted: readonly Wanted[]): Promise<void> {
@@ -102,10 +109,8 @@ class BatchCopy {
   }
 
   /** Resolves when the source has sent some of the photos. Returns the others. */
-  async #copySome(
-    { source, target }: { source: StoreNode; target: StoreNode },
-    waiting: readonly Wanted[],
-  ): Promise<Wanted[]> {
+  async #copySome(route: Route, waiting: readonly Wanted[]): Promise<Wanted[]> {
+    const { source } = route
     const { batches, bandwidth, breakers } = this.#context
     const photos = await this.#tolerating(() => batches.fetch(source, waiting, this.#signal))
     if (photos === undefined || photos.responded.length === 0) {
@@ -117,16 +122,23 @@ class BatchCopy {
     else {
       breakers.noteSuccess(source.id, 'read')
       await bandwidth.take(photos.data.length, this.#signal)
-      this.#writes.add(this.#store(target, photos, waiting))
+      this.#writes.add(this.#store(route, photos, waiting))
     }
     for (const place of photos.tooLarge) await this.#copyLarge(waiting[place] as Wanted)
     const responded = new Set(photos.responded)
     return waiting.filter((_, place) => !responded.has(place))
   }
 
-  async #store(target: StoreNode, photos: FetchedPhotos, requested: readonly Wanted[]): Promise<void> {
-    const { batches, breakers } = this.#context
-    const stored = await this.#tolerating(() => batches.store(target, photos, this.#signal))
+  async #store(route: Route, photos: FetchedPhotos, requested: readonly Wanted[]): Promise<void> {
+    const { batches, breakers, model } = this.#context
+    const { target } = route
+    const [version] = requested
+      .flatMap((each) => (namespaceInName(each.name) === undefined ? [] : (each.version ?? noVersion)))
+      .sort()
+    const stored = await this.#tolerating(async () => {
+      const needsFence = version !== undefined && (await guardCopy(model, { ...route, version }))
+      return needsFence ? undefined : batches.store(target, photos, this.#signal)
+    })
     photos.release()
     if (stored === undefined || stored.length === 0) this.#failures++
     else {

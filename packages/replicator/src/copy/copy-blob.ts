@@ -9,20 +9,29 @@ import {
   type PutNodeResult,
 } from '@backpack/store-client'
 import type { Readable } from 'node:stream'
-import { ClusterError, codeOf, msOfVersion } from '@backpack/protocol'
+import { ClusterError, codeOf, messageOf, msOfVersion, namespaceInPath } from '@backpack/protocol'
 import type { CopyContext } from './copy-context.js'
 import { PassingBody, readWhole } from './checked-body.js'
 import { deleteBlob } from './delete-blob.js'
+import { guardCopy } from './guard-copy.js'
 import { isAsGood, probeReplicas, newestOf, versionIn } from './probe-replicas.js'
 import { failedAtAll, type Miss, sourceFailure, targetFailure } from './node-failures.js'
 import type { TaskPlace } from './place-task.js'
-import { done, type TaskResult } from './task-result.js'
+import { done, failed, type TaskResult } from './task-result.js'
 import { queryTombstoneTime } from '../tombstone-time.js'
 
 const clockAheadMsMax = 5_000
+/** The copy waits until the record of current copies can be read. */
+const treeCodes: ReadonlySet<unknown> = new Set([
+  'TREE_AWAY',
+  'TREE_CLOSED',
+  'MODEL_INVALID',
+  'VERSION_MISMATCH',
+])
 
 interface CopyRequest {
   readonly task: Task
+  readonly shard: Shard
   readonly target: ServerNode
   readonly signal: AbortSignal
   /** What the target has, if it was probed. */
@@ -60,7 +69,7 @@ export async function copyBlob(
   if ('result' in probed) return probed.result
   const { there, newest, metadataChecksum } = probed
   const wanted = newestOf([version, newest])
-  const request = { task, target, signal, there, onRead }
+  const request = { task, shard, target, signal, there, onRead }
   let copied = await copyFromAny(context, sources, { ...request, atLeast: wanted, metadataChecksum })
   // If the newest version cannot be read anywhere, the one that the task names is better than none.
   if ('misses' in copied && (wanted !== version || metadataChecksum !== undefined)) {
@@ -159,7 +168,7 @@ async function doubtExpiry(
 async function forward(
   context: CopyContext,
   { source, blob, body }: { source: ServerNode; blob: NodeBlob; body: Readable },
-  { task, target, signal, onRead }: CopyRequest,
+  { task, shard, target, signal, onRead }: CopyRequest,
 ): Promise<{ result: TaskResult } | { miss: Miss }> {
   const { sizeBytes, contentType, version, headers, expiresAtMs } = blob
   const again = async () => {
@@ -181,15 +190,20 @@ async function forward(
     onRead?.()
   }
   try {
+    const sinceMs = performance.now()
+    const recheck = () => guardCopy(context.model, { shard, source, target, version })
+    const fence =
+      namespaceInPath(task.path) !== undefined && (await recheck()) ? { sinceMs, recheck } : undefined
     const checksum = checksumOfEtag(blob.etag)
     const metadata = blob.detailsChecksum === undefined ? undefined : { headers, expiresAtMs }
     // The MAC then trails the body, which would otherwise be read twice.
     const isArriving = whole === undefined && context.needsMac(target)
-    const options = { sizeBytes, contentType, version, checksum, isArriving, metadata, signal }
+    const options = { sizeBytes, contentType, version, checksum, isArriving, metadata, fence, signal }
     put = await context.nodes.put(target, task.path, whole ?? (() => passing.open()), options)
   } catch (error) {
     if (passing.failure !== undefined) return sourceFailure(context, source, passing.failure.error, signal)
     signal.throwIfAborted()
+    if (treeCodes.has(codeOf(error))) return { result: failed(messageOf(error), Number.POSITIVE_INFINITY) }
     return { result: await targetFailure(context, target, error) }
   }
   context.breakers.noteSuccess(source.id, 'read')

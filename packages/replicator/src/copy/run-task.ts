@@ -62,7 +62,7 @@ async function judgeWrite(
 ): Promise<'given-up' | 'undecided' | 'wanted'> {
   const { from, to, version } = task
   const { snapshot } = model
-  const stores = (await model.copyRecord())?.stores
+  const stores = (await model.readCopyRecord().catch(() => undefined))?.stores
   if (
     stores === undefined ||
     Object.values(stores).some(({ shard, isUnmerged }) => shard === place.shard.id && isUnmerged)

@@ -5,6 +5,7 @@
 // disk have batches and connections of their own.
 import {
   batchHeadTarget,
+  fencingStatus,
   formatVersion,
   headersInLines,
   onDiskStatus,
@@ -14,7 +15,7 @@ import {
 } from '@backpack/protocol'
 import { BatchedRequests, type FencedRecord, sameTurn } from './batched-requests.js'
 import { errorIn } from '../node-responses.js'
-import type { HeadResult, NodeClient, PeekResult, StoreNode } from '../node-client.js'
+import type { FenceResult, HeadResult, NodeClient, PeekResult, StoreNode } from '../node-client.js'
 import { damaged, requestBatched } from './send-batch.js'
 import type { StoreFences } from '../dispatch/store-fences.js'
 import type { StoreRequests } from '../dispatch/store-requests.js'
@@ -29,6 +30,7 @@ interface BlobFacts {
 
 const missing: HeadResult = { outcome: 'missing' }
 const onDisk: PeekResult = { outcome: 'on disk' }
+const beingWritten: FenceResult = { outcome: 'being written' }
 const knownMissing = Promise.resolve(missing)
 
 export interface NameLookupsContext {
@@ -54,15 +56,23 @@ export class NameLookups {
     return directStoreOf(this.#context.directStores, node) !== undefined
   }
 
-  lacks(node: StoreNode, name: string): boolean {
+  lacks(node: StoreNode, name: string, fencesName = false): boolean {
     const { fences, directStores } = this.#context
-    return directStoreOf(directStores, node)?.lacks(name, fences.ofLookup(name)) === true
+    return directStoreOf(directStores, node)?.lacks(name, fences.ofLookup(name), fencesName) === true
   }
 
   peek(node: StoreNode, name: string, variantKey = ''): Promise<PeekResult> {
     if (this.lacks(node, name)) return knownMissing
+    return this.#askMemory(node, name, variantKey, onDiskStatus) as Promise<PeekResult>
+  }
+
+  fenceName(node: StoreNode, name: string): Promise<FenceResult> {
+    return this.lacks(node, name, true) ? knownMissing : this.#askMemory(node, name, '', fencingStatus)
+  }
+
+  #askMemory(node: StoreNode, name: string, variantKey: string, status: number): Promise<FenceResult> {
     const fence = this.#context.fences.ofLookup(name)
-    const record = { name, contentType: variantKey, checksum: 0, fence, status: onDiskStatus }
+    const record = { name, contentType: variantKey, checksum: 0, fence, status }
     const alone = () => this.#lookUpAlone(node, record)
     return this.#inMemory.request(node, { recordOf: () => record, alone, signal: undefined })
   }
@@ -72,30 +82,34 @@ export class NameLookups {
     const record = { name, contentType: variantKey, checksum: 0, fence, status: 0 }
     const alone = () => this.#lookUpAlone(node, record)
     const result = await this.#onDisk.request(node, { recordOf: () => record, alone, signal: undefined })
-    if (result.outcome === 'on disk') throw damaged(node)
+    if (result.outcome === 'on disk' || result.outcome === 'being written') throw damaged(node)
     return result
   }
 
-  async #lookUpAlone(node: StoreNode, record: FencedRecord & { name: string }): Promise<PeekResult> {
+  async #lookUpAlone(node: StoreNode, record: FencedRecord & { name: string }): Promise<FenceResult> {
     const [result] = (await this.#send(node, [record])) ?? []
     if (result instanceof Error) throw result
-    return result ?? this.#context.client.head(node, pathOfName(record.name))
+    if (result !== undefined) return result
+    // A HEAD shows why the batch was refused, but fences nothing.
+    const found = await this.#context.client.head(node, pathOfName(record.name))
+    return record.status === fencingStatus ? beingWritten : found
   }
 
   async #send(
     node: StoreNode,
     records: readonly FencedRecord[],
-  ): Promise<(PeekResult | Error)[] | undefined> {
-    const requests = this.#context.requests[records[0]?.status === onDiskStatus ? 'memory' : 'disk']
+  ): Promise<(FenceResult | Error)[] | undefined> {
+    const requests = this.#context.requests[records[0]?.status === 0 ? 'disk' : 'memory']
     const results = await requestBatched(requests, node, { target: batchHeadTarget, records })
     return results?.map((record) => resultOf(node, record))
   }
 }
 
-function resultOf(node: StoreNode, record: ReceivedRecord): PeekResult | Error {
+function resultOf(node: StoreNode, record: ReceivedRecord): FenceResult | Error {
   const { status, data, expirySeconds } = record
   if (status === 404) return missing
   if (status === onDiskStatus) return onDisk
+  if (status === fencingStatus) return beingWritten
   const version = formatVersion(record.version)
   if (status === 410) return { outcome: 'deleted', version }
   if (status !== 200 && status !== withVariantStatus) return errorIn(node, status, data.toString('utf8'))

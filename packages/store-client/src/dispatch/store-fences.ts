@@ -10,6 +10,7 @@ import {
   plausibleModelMax,
   trailingDeadlineBytes,
 } from '@backpack/protocol'
+import { sleep } from '@backpack/system'
 import * as z from 'zod'
 import type { StoreNode, WriteFence } from '../node-client.js'
 import { notAStore, showNode } from '../node-responses.js'
@@ -24,8 +25,10 @@ const statsSchema = z.object({
 })
 const inBucket = /^\/-\/(?:undelete\/-\/)?[bupe]\//
 const aboutBuckets = /^\/-\/(?:names\?|history[/?]|stats$)/
-/** A write is sent again if it shared the fence of a batch, and again if the store's clock was not as estimated. */
+/** A write is sent again if it shared the fence of a batch, and again if the store's clock was not as estimated or its name was fenced. */
 const sendsMax = 3
+/** A store's clock has whole milliseconds, so only a write that is planned this long after a fence counts as later. */
+const afterFenceMs = 2
 const latestMs = 10 ** trailingDeadlineBytes - 1
 
 export interface StoreFencesOptions {
@@ -81,23 +84,30 @@ export class StoreFences {
     return model === undefined ? undefined : { model }
   }
 
-  /** Sends a write with its fence. Throws DEADLINE_EXCEEDED, NODE_REFUSED if the node reports no clock, and what `queryStats` and `send` throw. */
+  /** Sends a write with its fence. Throws DEADLINE_EXCEEDED, NODE_REFUSED if the node reports no clock, and what its callbacks throw. */
   async write<Result>(
     node: StoreNode,
     { path, fence, queryStats, send }: FencedWrite<Result>,
   ): Promise<Result> {
     const model = fence.model ?? (inBucket.test(path) ? this.#options.model?.() : undefined)
-    const { expected } = fence
+    const { expected, recheck } = fence
+    let { sinceMs } = fence
     let needsClock = !this.#clocks.has(node.url)
     for (let sends = 1; ; sends++) {
       if (needsClock) await queryStats()
+      if (recheck !== undefined && (sinceMs === undefined || (needsClock && sends > 1))) {
+        if (needsClock) await sleep(afterFenceMs)
+        sinceMs = performance.now()
+        await recheck()
+      }
       const { deadlineMs } = fence
       if (deadlineMs !== undefined && performance.now() >= deadlineMs) throw deadlineExceeded()
       const known = this.#clocks.get(node.url)
       if (known === undefined) throw notAStore(node, 200, 'no clock for fences')
       try {
         const deadline = { clock: known.clock, atMs: timeAt(known, deadlineMs) }
-        return await send({ model, deadline, expected }, sends === 1)
+        const since = sinceMs === undefined ? undefined : timeAt(known, sinceMs)
+        return await send({ model, deadline, expected, sinceMs: since }, sends === 1)
       } catch (error) {
         const code = codeOf(error) === 'NODE_REFUSED' ? detailOf(error, 'code') : undefined
         const isStale = code === 'DEADLINE_EXCEEDED'
@@ -140,12 +150,14 @@ export function deadlineExceeded(): ClusterError {
 export function strictestOf(records: readonly { readonly fence?: Fence | undefined }[]): Fence | undefined {
   let model: Fence['model']
   let deadline: Fence['deadline']
+  let sinceMs: Fence['sinceMs']
   for (const { fence } of records) {
     if (fence?.model !== undefined) model = Math.min(model ?? fence.model, fence.model)
+    if (fence?.sinceMs !== undefined) sinceMs = Math.min(sinceMs ?? fence.sinceMs, fence.sinceMs)
     const own = fence?.deadline
     // If the clocks differ, the first record has the older one, which the store rejects.
     if (deadline === undefined || (own?.clock === deadline.clock && (own.atMs ?? 0) < (deadline.atMs ?? 0)))
       deadline = own
   }
-  return model === undefined && deadline === undefined ? undefined : { model, deadline }
+  return model === undefined && deadline === undefined ? undefined : { model, deadline, sinceMs }
 }

@@ -20,8 +20,8 @@ export interface DirectStore {
   readonly storeUuid: string | undefined
   /** False once the store's port accepts no connections. */
   readonly isOpen: boolean
-  /** True only if a lookup of the name with this fence would find nothing now. False says nothing. */
-  lacks(name: string, fence: Fence | undefined): boolean
+  /** True only if a lookup of the name with this fence would find nothing now. False says nothing. See NodeClient.lacks(). */
+  lacks(name: string, fence: Fence | undefined, fences: boolean): boolean
   /** Must not respond before it returns. */
   serve(call: DirectCall): void
 }

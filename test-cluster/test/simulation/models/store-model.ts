@@ -75,7 +75,8 @@ export class StoreModel {
     this.openedWithChangeMs = files.changedAtMs
     if (files.node !== undefined) files.runs = [this.run, ...files.runs]
     const presentWrites = () => Promise.all(this.#locks.values())
-    this.fences = new FenceGuard({ writable: false, presentWrites } as unknown as FenceGuardContext)
+    const isLocked = (name: string) => this.#locks.has(name)
+    this.fences = new FenceGuard({ writable: false, presentWrites, isLocked } as unknown as FenceGuardContext)
     this.fences.learn({ model: files.model })
     const sums = new VersionSums(sumsFromMs(Date.now()), { isScanned: true })
     for (const [name, needle] of files.needles)
@@ -113,10 +114,9 @@ export class StoreModel {
   /** Throws VERSION_CONFLICT and the errors of a fence. 'needless': a tombstone that the store may drop already. */
   write(write: Write): Promise<'created' | 'same' | 'needless'> {
     const result = (this.#locks.get(write.name) ?? Promise.resolve()).then(() => this.#writeLocked(write))
-    this.#locks.set(
-      write.name,
-      result.catch(() => undefined),
-    )
+    const release = () => this.#locks.get(write.name) === ended && this.#locks.delete(write.name)
+    const ended: Promise<unknown> = result.then(release, release)
+    this.#locks.set(write.name, ended)
     return result
   }
 
@@ -129,7 +129,7 @@ export class StoreModel {
     const { name, needle, fence } = write
     const old = await this.read(name)
     const present = old && ({ rank: { version: old.version } } as PresentNeedle)
-    checkPreconditions(present, { checkFence: this.fences.checkOf(fence, needle.version) })
+    checkPreconditions(present, { checkFence: this.fences.checkOf(fence, name, needle.version) })
     const isKnownToAll = Number(needle.version >> 16n) < this.files.tombstonesSafeBeforeMs
     if (old === undefined && needle.data === undefined && isKnownToAll) return 'needless'
     if (old !== undefined && rankOf(old) > rankOf(needle)) refuseOlder(present)

@@ -6,6 +6,7 @@ import {
   expectedIn,
   type Fence,
   fenceHeader,
+  fencingStatus,
   formatChecksum,
   formatVersion,
   headerLines,
@@ -186,7 +187,8 @@ async function deleteRecord(
 }
 
 async function headRecord({ store }: Call, { name, status }: ReceivedRecord): Promise<BatchRecord> {
-  const needle = status === onDiskStatus ? store.peek(name) : await store.read(name)
+  if (status === fencingStatus && !store.fences.fenceName(name)) return { status }
+  const needle = status === 0 ? await store.read(name) : store.peek(name)
   if (needle === 'on disk') return { status: onDiskStatus }
   if (needle?.data === undefined) return absenceOf(needle)
   const { version, contentType, metadata, data } = needle
@@ -218,6 +220,7 @@ async function grantLease({ store, query }: Call): Promise<StoreResponse> {
     store.learn({ model: Number(query.get('model')) })
     await fences.olderWrites
   }
+  if (query.has('fence')) await fences.fenceAllNames()
   const after = query.has('after') ? Number(query.get('after')) : undefined
   const report = query.has('term') ? leases.report(after) : leases.grant(after)
   return jsonResponse({ ...report, model: fences.report().model, disk: disk.report() })

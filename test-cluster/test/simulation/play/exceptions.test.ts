@@ -221,27 +221,3 @@ describe('the second version of a write', () => {
     { 'the ETag of its last version is refused': { operations: [write, refusal('40')] } },
   )
 }
-
-describeException(
-  'A shard is unreachable after a write has failed',
-  {
-    operations: [put(0, 5, '2', failed), put(10, 15, '4'), get(20, 25, '2'), get(30, 35, '4')],
-    replicas: [on(1, '2', 2), on(3, '4', 12)],
-    faults: [outage({ nodes: [3, 4], endMs: 28 })],
-  },
-  {
-    'the first write was acknowledged': {
-      operations: [put(0, 5, '2'), put(10, 15, '4'), get(20, 25, '2'), get(30, 35, '4')],
-    },
-    'a listing shows it': {
-      operations: [
-        put(0, 5, '2', failed),
-        put(10, 15, '4'),
-        { ...get(20, 25, '2'), label: 'list: done' },
-        get(30, 35, '4'),
-      ],
-    },
-    'the later write is reachable': { faults: [outage({ nodes: [4], endMs: 28 })] },
-    'both writes are in one shard': { replicas: [on(4, '2', 2), on(3, '4', 12)] },
-  },
-)

@@ -31,7 +31,6 @@ type Exception = (operation: Operation, history: SimulatedHistory) => Operation[
 /** By their headings. */
 const exceptions = {
   'A write fails, and a copy fails too': overlooking(hiddenMoves),
-  'A shard is unreachable after a write has failed': overlooking(successorsAway),
   'Conditional and unconditional writes compete for one name while nodes fail': overlooking(delayedRivals),
   'Competing conditional writes both fail': overlooking(failedRivals),
   'A conditional write fails after another write has failed': overlooking(loneCopies),
@@ -94,25 +93,6 @@ function hiddenMoves(operation: Operation, history: SimulatedHistory): Value[] {
   return moves.flatMap(({ node, value, version }) =>
     previous.some((old) => old.version < version && !shardOf(node, history).includes(old.node)) ? value : [],
   )
-}
-
-/** A read returns a write that was not acknowledged before. It overlooks the later versions that only unreachable nodes of other shards have. */
-function successorsAway(operation: Operation, history: SimulatedHistory): Value[] {
-  const { expects, writes, startMs } = operation
-  if (writes !== undefined || expects === undefined || !('is' in expects) || expects.is === null) return []
-  // A listing needs every shard.
-  if (operation.label.startsWith('list')) return []
-  const { operations, replicas } = history
-  const write = operations.find((each) => each.writes === expects.is)
-  if (write === undefined || isCertainBefore(write, startMs)) return []
-  const own = replicas.filter(({ value, version }) => value === expects.is && version === operation.version)
-  const unreachable = unreachableFor(operation, history)
-  const later = replicas.filter((each) => own.some(({ version }) => version < each.version))
-  const isInOwnShard = ({ node }: SentReplica) =>
-    own.some((each) => shardOf(each.node, history).includes(node))
-  if (later.some((each) => each.fromMs < startMs && (isInOwnShard(each) || !unreachable.includes(each.node))))
-    return []
-  return later.flatMap((each) => (each.fromMs < startMs ? [each.value] : []))
 }
 
 /**

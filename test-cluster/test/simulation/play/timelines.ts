@@ -265,29 +265,43 @@ export const timelines = {
       ...send(2, 'get', 1_100),
     ],
   },
-  // An upload is late or has failed, so a later one of the same name in another shard does not see it. Then a reader cannot reach that shard.
-  'rival in a lost shard': {
+  // An upload is on its way to the stores or to their disks, so a later one in another shard does not find it. A reader cannot reach that shard.
+  'late rival of a lost shard': {
     shards: 2,
     cacheMs: 60_000,
-    round: ({ a, b, shard, otherShards, replicators }, random) => [
+    round: ({ shard, otherShards }, random) => [
       ...send(2, 'delete', 0),
       fault('refuse', c1, otherShards, 100, 2_000),
       ...send(1, 'put', 150),
       ...random.pick([
-        after('arrival', 100, [
-          fault('hang disk', shard, [], 0, random.between(60, 300)),
-          ...send(2, 'put', random.between(1, 30)),
-        ]),
+        after('arrival', 150, [fault('hang disk', shard, [], 0, 300), ...send(2, 'put', 50)]),
         [
-          fault('pause', replicators, [], 0, 2_900),
-          fault('refuse', c1, b, 100, 2_000),
-          ...after('write', 100, [fault('kill', c1, [], 0, 100)]),
-          fault('refuse', c2, a, 100, 900),
-          ...send(2, 'put', 300),
+          { ...fault('delay', c1, shard, 100, 1_000), isOneWay: true, amount: 200 },
+          ...send(2, 'put', random.pick([450, 650, 850])),
         ],
       ]),
-      ...send(1, random.pick(['get', 'conditional put']), 1_300),
+      ...after('write', 440, [fault('kill', c1, [], 0, 100)]),
+      ...send(1, random.pick(['get', 'get', 'conditional put']), 1_500),
       ...send(2, 'get', 2_300),
+    ],
+  },
+  // A failed upload is only on A, which the later one cannot reach. Then B fails, or gets a copy.
+  'failed rival of a lost shard': {
+    shards: 2,
+    cacheMs: 60_000,
+    uncomparedShare: 0.3,
+    round: ({ a, b, otherShards, replicators }, random) => [
+      ...send(2, 'delete', 0),
+      fault('refuse', c1, [...otherShards, ...b], 100, 1_000),
+      fault('pause', replicators, [], 0, random.pick([1_100, 2_900])),
+      ...send(1, 'put', 150),
+      ...after('write', 100, [fault('kill', c1, [], 0, 100)]),
+      fault('refuse', c2, a, 100, 900),
+      ...send(2, 'put', 300),
+      fault('refuse', [...c1, ...replicators], otherShards, 1_100, 1_800),
+      ...random.pick([[], [fault('refuse', c1, b, 1_100, 1_800)]]),
+      ...send(1, random.pick(['get', 'get', 'conditional put']), 1_300, 2_000, 2_800),
+      ...send(2, 'get', 2_950),
     ],
   },
   // A shard takes an upload, but its responses are lost. C2 reads and replaces the object before C1 turns to another shard.

@@ -28,6 +28,8 @@ export interface WritePlan {
   readonly version: string
   /** A node that has a newer version than this rejects the write. */
   readonly expected: string
+  /** From before the version was chosen, on the clock of performance.now(). */
+  readonly sinceMs?: number
   /** Call it if the write is dropped before any node was contacted. */
   readonly noteUnsent: () => void
 }
@@ -116,12 +118,13 @@ export class ConditionalWrite {
    */
   async attempt<Result>(shard: Shard, send: (plan: WritePlan) => Promise<Result>): Promise<Result> {
     for (let tries = 1; ; tries++) {
+      const sinceMs = performance.now()
       const intent = await this.#record(shard)
       const unsent: WriteIntent[] = []
       const noteUnsent = () => unsent.push(...this.#own.splice(-1))
       try {
         if (intent.path !== unrecorded) await this.#requireUnchanged(shard.id, noteUnsent)
-        return await send({ version: intent.version, expected: this.#seen, noteUnsent })
+        return await send({ version: intent.version, expected: this.#seen, sinceMs, noteUnsent })
       } catch (error) {
         // Its intent would block the name while a node of the shard is down.
         await this.#intents.remove(unsent).catch(ignoreUnreachable)

@@ -114,7 +114,9 @@ async function findOnce(
   const mayBeOld =
     newest !== undefined &&
     unreachable.length > 0 &&
-    (found.distrusted?.some(({ result }) => versionIn(result) > newest.version) === true ||
+    // An outdated node has no task for a fence that it has missed.
+    (vouched.some((node) => newest.shard.nodes.includes(node)) ||
+      found.distrusted?.some(({ result }) => versionIn(result) > newest.version) === true ||
       (await mayBeSuperseded(context, newest.shard, unreachable)))
   const isAllRead = isComplete && responses.every(({ result }) => result !== unread)
   return { responses, unreachable, isComplete: isAllRead, cause, newest, mayBeSuperseded: mayBeOld }
@@ -174,13 +176,14 @@ function reveal(
   return asking ?? (isFromOne ? undefined : revealVersion(context, revealed, own, before))
 }
 
-/** Whether all nodes of the shard are stores of this process, and have just reported that they lack the name. */
+/** Whether all nodes of the shard are stores of this process, and have just reported that they lack the name. See lacks() for `fences`. */
 export function isAbsentFrom(
   { nodes: client, isUp, currentCopies }: ConsistencyContext,
   shard: Shard,
   name: string,
+  fences = false,
 ): boolean {
-  for (const node of shard.nodes) if (!client.lacks(node, name) || !isUp(node)) return false
+  for (const node of shard.nodes) if (!client.lacks(node, name, fences) || !isUp(node)) return false
   return shard.nodes.length > 0 && !currentCopies.awaitsOwner(shard)
 }
 

@@ -13,11 +13,10 @@ import { codeOf } from '@backpack/protocol'
 import { isDeepStrictEqual } from 'node:util'
 import { isConditional } from '../clock/version-clock.js'
 import type { ConsistencyScope } from './consistency-context.js'
-import { bucketOf, withShards } from './current-bucket.js'
-import { findIn, findName, type NameLookup } from './find-name.js'
+import { findName, type NameLookup } from './find-name.js'
 import type { WriteIntent } from './intent-reader.js'
 import { unread } from './name-query.js'
-import type { LeaseUse } from './read-leases.js'
+import { fenceOtherShards, type OtherShards, requireNoRivalElsewhere } from './other-shards.js'
 import { writeConflict } from './write-conflict.js'
 
 /** A write that at least one node has stored. */
@@ -41,7 +40,7 @@ export class UnconditionalWrite {
   readonly #startedAtMs = performance.now()
   /** The ids of the shards that have taken an earlier version of this write. */
   readonly #storedIn = new Set<string>()
-  #elsewhere: NameLookup | undefined
+  #elsewhere: OtherShards | undefined
 
   /** Takes the stored name, and the lookup with which the write began. */
   constructor(scope: ConsistencyScope, name: string, before?: NameLookup) {
@@ -51,12 +50,14 @@ export class UnconditionalWrite {
     this.#recordBefore = scope.context.currentCopies.record
   }
 
-  /**
-   * What the other shards had after the write, if they were queried and every node of its own has it. Otherwise a lease may hide it from
-   * a writer in another shard, so they must be queried again once its missing copies are queued, which waits for the leases.
-   */
-  get elsewhere(): NameLookup | undefined {
+  /** What the other shards had after the write. Undefined if they could not be queried. */
+  get elsewhere(): OtherShards | undefined {
     return this.#elsewhere
+  }
+
+  /** See requireNoRivalElsewhere(). */
+  recheck(shardId: string, version: string): Promise<void> {
+    return requireNoRivalElsewhere(this.#scope, { name: this.#name, shardId, version })
   }
 
   /** Undefined if the write may be acknowledged. Otherwise it must be sent again, with a version above the returned one. Throws COORDINATOR_BUSY and NODES_AWAY. */
@@ -67,10 +68,9 @@ export class UnconditionalWrite {
     // Until then, another write could rely on a node that lacks this one.
     if (sent.nodes.length < shard.nodes.length)
       await this.#scope.context.currentCopies.recordHolders(shard, sent.nodes)
-    const leaseUse = isOnAllNodes ? 'keep' : undefined
     // After an error, the missing copies must still be queued. removeOlderCopies() repeats the lookup, and reports it.
-    const elsewhere = await findElsewhere(this.#scope, this.#name, shard.id, leaseUse).catch(ignoreCoded)
-    this.#elsewhere = isOnAllNodes ? elsewhere : undefined
+    const elsewhere = await fenceOtherShards(this.#scope, this.#name, shard.id).catch(ignoreCoded)
+    this.#elsewhere = elsewhere
     const rival = elsewhere?.newest?.version ?? ''
     if (rival > version && isConditional(rival)) return rival
     // The usual case, which needs no ZooKeeper: every node now rejects a conditional write that has not seen this one.
@@ -92,7 +92,7 @@ export class UnconditionalWrite {
    * shard would return this write, and later readers the other one. A version that is chosen after the arrival exceeds every such write.
    * Later writers find this one, and leave a tombstone here.
    */
-  #mayHaveUnseenRival({ shard, isDeletion }: SentWrite, elsewhere: NameLookup | undefined): boolean {
+  #mayHaveUnseenRival({ shard, isDeletion }: SentWrite, elsewhere: OtherShards | undefined): boolean {
     if (isDeletion === true || this.#storedIn.has(shard.id)) return false
     this.#storedIn.add(shard.id)
     // One server has no writer that reaches a shard which this one has missed from the start.
@@ -131,25 +131,6 @@ export class UnconditionalWrite {
   #hasQueriedAllOf({ id, nodes }: Shard): boolean {
     return this.#before?.responses.filter(({ shard }) => shard.id === id).length === nodes.length
   }
-}
-
-/** Looks a name up in the other shards of the bucket. Undefined if there are none. */
-export async function findElsewhere(
-  scope: ConsistencyScope,
-  name: string,
-  shardId: string,
-  leaseUse?: LeaseUse,
-): Promise<NameLookup | undefined> {
-  if (bucketOf(scope).shards.length === 1) return undefined
-  return withShards(scope, (shards) =>
-    findIn(
-      scope.context,
-      shards.filter(({ id }) => id !== shardId),
-      name,
-      'write',
-      { leaseUse },
-    ),
-  )
 }
 
 function ignoreCoded(error: unknown): undefined {

@@ -18,6 +18,9 @@ import type { WritePlan } from './conditional-write.js'
 /** The caller's last check before a delete is sent, after its version is chosen. It rejects to drop the delete. */
 export type BeforeSend = () => Promise<void>
 
+/** `sinceMs` counts only with `recheck`. */
+export type Assumptions = Pick<WriteFence, 'expected' | 'sinceMs' | 'recheck'>
+
 export class WriteDeadline {
   #started: { readonly deadlineMs: number; readonly suspended: SuspendedTime } | undefined
   readonly #limits: CoordinatorLimits
@@ -34,16 +37,8 @@ export class WriteDeadline {
     return this.#started && this.#started.deadlineMs - this.#started.suspended.totalMs
   }
 
-  /** The fence follows later changes of the deadline: an early upload is sent before its deadline starts. */
-  fenceWith(expected: string | undefined): WriteFence {
-    if (expected === undefined) return this
-    const read = () => this.deadlineMs
-    return {
-      expected,
-      get deadlineMs() {
-        return read()
-      },
-    }
+  fenceWith(assumed: Assumptions): WriteFence {
+    return new FollowingFence(this, assumed)
   }
 
   /**
@@ -86,6 +81,25 @@ export class WriteDeadline {
       plan?.noteUnsent()
       throw error
     }
+  }
+}
+
+/** It follows later changes of the deadline: an early upload is sent before its deadline starts. */
+class FollowingFence implements WriteFence {
+  readonly expected: Assumptions['expected']
+  readonly sinceMs: Assumptions['sinceMs']
+  readonly recheck: Assumptions['recheck']
+  readonly #deadline: WriteDeadline
+
+  constructor(deadline: WriteDeadline, { expected, sinceMs, recheck }: Assumptions) {
+    this.expected = expected
+    this.sinceMs = recheck && sinceMs
+    this.recheck = recheck
+    this.#deadline = deadline
+  }
+
+  get deadlineMs(): number | undefined {
+    return this.#deadline.deadlineMs
   }
 }
 

@@ -81,7 +81,7 @@ export async function writeTombstones(
   deadline = new WriteDeadline(context.limits).start(),
 ): Promise<string> {
   const { id: shardId, nodes } = shard
-  const fence = deadline.fenceWith(plan?.expected)
+  const fence = deadline.fenceWith({ expected: plan?.expected })
   let newest = newerThan
   for (let round = 0; round < roundsMax; round++) {
     const version = plan?.version ?? (await context.versions.next(newest))

@@ -51,7 +51,7 @@ export class EarlyUpload {
     context.inFlight.add(shard.id, sizeBytes)
     // The checksum is not known yet. finish() adds it to `arrival`.
     const blob = { name, path, contentType, metadata, deadline, sizeBytes, body, checksum: '', arrival }
-    this.#stored = writeToShard(context, write, { shard, blob, copies: copiesOf(context, write) })
+    this.#stored = writeToShard(context, request, { shard, blob, copies: copiesOf(context, write) })
     // Nothing awaits it if the client disconnects.
     this.#stored.catch(() => undefined)
   }

@@ -47,7 +47,7 @@ export async function storeSomewhere(
       const sent = begunShard === undefined ? undefined : begun?.finish(blob)
       begun = undefined
       const stored = await (sent ??
-        writeToShard(context, write, { shard, blob, copies, orphanVersion: orphans.at(-1)?.version }))
+        writeToShard(context, request, { shard, blob, copies, orphanVersion: orphans.at(-1)?.version }))
       // Nobody would look for a copy on a server that was drained or replaced while the blob was sent.
       const present = context.watch.snapshot.shards.get(shard.id)
       const staying = stored.nodes.filter((node) => isInShard(present, node))

@@ -27,6 +27,8 @@ export interface UploadRequest {
   readonly contentType: string | undefined
   /** Whether a shard may take the blob. Called before and after the body has arrived, and may throw to end the upload. Default: always. */
   readonly mayUse?: ((shard: Shard) => boolean) | undefined
+  /** Only for an object in a bucket. See requireNoRivalElsewhere(). */
+  readonly recheck?: ((shardId: string, version: string) => Promise<void>) | undefined
 }
 
 export type WriteKind = PlainWrite | BucketWrite

@@ -23,7 +23,7 @@ import type { WritePlan } from '../consistency/conditional-write.js'
 import { isOutdated } from '../consistency/model-version.js'
 import type { UnconditionalWrite } from '../consistency/unconditional-write.js'
 import { writeConflict } from '../consistency/write-conflict.js'
-import type { WriteDeadline } from '../consistency/write-deadline.js'
+import type { Assumptions, WriteDeadline } from '../consistency/write-deadline.js'
 import type { CoreContext } from '../core-context.js'
 import { queryNode } from '../nodes/node-health.js'
 import { orderNodes } from '../nodes/node-order.js'
@@ -61,6 +61,8 @@ interface UploadOptions {
   readonly plan?: WritePlan | undefined
   /** Only for an unconditional write of an object in a bucket. */
   readonly review?: UnconditionalWrite | undefined
+  /** See UploadRequest. */
+  readonly recheck?: ((shardId: string, version: string) => Promise<void>) | undefined
 }
 
 export interface StoredBlob {
@@ -70,8 +72,7 @@ export interface StoredBlob {
   readonly nodes: readonly ServerNode[]
   /** Every version that a node may have of this upload. */
   readonly versions: readonly string[]
-  /** See WritePlan. */
-  readonly expected: string | undefined
+  readonly assumed: Assumptions
 }
 
 /** Filled in when the whole blob has arrived. Until then no node can have all of it. */
@@ -103,8 +104,8 @@ export interface UploadedBlob {
 
 type NodeOutcome = { readonly node: ServerNode } & (
   | { readonly outcome: 'stored'; readonly created: boolean }
-  /** The node has something newer: `version`, if it reports which. */
-  | { readonly outcome: 'older'; readonly version: string | undefined }
+  /** The node has something newer: `version`, if it reports which. With `isElsewhere`, only another shard has that, or may have. */
+  | { readonly outcome: 'older'; readonly version: string | undefined; readonly isElsewhere?: true }
   /** `mayHaveIt`: the node may have the blob nevertheless, or get it later. */
   | { readonly outcome: 'failed'; readonly error: unknown; readonly mayHaveIt: boolean }
 )
@@ -112,7 +113,7 @@ type NodeOutcome = { readonly node: ServerNode } & (
 interface SendOptions {
   readonly blob: UploadedBlob
   readonly version: string
-  readonly expected: string | undefined
+  readonly assumed: Assumptions
   /** Once the first node has the blob, the others time out at twice its time plus this. Default: only when they stop responding. */
   readonly furtherMs?: number | undefined
   /** These do not time out. */
@@ -142,11 +143,19 @@ const tooSlowStatus = 408
  */
 export async function writeReplicas(context: WriteContext, options: UploadOptions): Promise<StoredBlob> {
   const versions: string[] = []
-  const { shard, plan, review, fixedVersion } = options
+  const { shard, plan, review, fixedVersion, recheck } = options
   await requireCurrentNode(context, shard, options.blob.name, plan)
-  let version = fixedVersion ?? plan?.version ?? (await context.versions.next(options.newerThan))
+  let { newerThan } = options
   for (let tries = 1; ; tries++) {
-    const outcomes = await sendVersion(context, options, version)
+    // A version that is chosen after a fence exceeds the write that has set it. A fixed one does not, so it begins with a recheck.
+    const sinceMs = fixedVersion === undefined ? (plan?.sinceMs ?? performance.now()) : undefined
+    const version = fixedVersion ?? plan?.version ?? (await context.versions.next(newerThan))
+    const assumed = {
+      expected: plan?.expected,
+      sinceMs,
+      recheck: recheck && (() => recheck(shard.id, version)),
+    }
+    const outcomes = await sendVersion(context, options, version, assumed)
     if (outcomes.some((each) => each.outcome === 'stored' || (each.outcome === 'failed' && each.mayHaveIt)))
       versions.push(version)
     const newer = outcomes
@@ -159,19 +168,25 @@ export async function writeReplicas(context: WriteContext, options: UploadOption
     // A node that has something newer even now was given it since the last try.
     const nodes = outcomes.flatMap(({ node, outcome }) => (outcome === 'failed' ? [] : [node]))
     const isOutranked = fixedVersion !== undefined && newer !== undefined
+    const isFenced = outcomes.some(isFencedOut)
+    if (isOutranked && isFenced && newer === version) throw writeConflict({ mayBeStored: true })
     const toExceed =
-      review === undefined || stored.length === 0
+      review === undefined || stored.length === 0 || isFenced
         ? newer
         : await review.versionToExceed({ shard, version, holders, nodes, newer })
     if (toExceed !== undefined && !isOutranked && tries < triesMax) {
-      version = await context.versions.next(toExceed)
+      newerThan = toExceed
       continue
     }
     if (stored.length === 0 && !isOutranked) throw failureOf(outcomes, { shard, versions })
     if (toExceed !== undefined && review !== undefined) throw writeConflict({ mayBeStored: true })
     if (stored.some(({ created }) => created)) noteStored(context, options)
-    return { version, etag: etagOf(options.blob, version), nodes, versions, expected: plan?.expected }
+    return { version, etag: etagOf(options.blob, version), nodes, versions, assumed }
   }
+}
+
+function isFencedOut(each: NodeOutcome): boolean {
+  return each.outcome === 'older' && each.isElsewhere === true
 }
 
 /** Ends when a node has something newer, because then all nodes get another version, or when the request is to blame. */
@@ -179,6 +194,7 @@ async function sendVersion(
   context: WriteContext,
   { shard, blob, copies, plan }: UploadOptions,
   version: string,
+  assumed: Assumptions,
 ): Promise<NodeOutcome[]> {
   await blob.deadline.checkUnsent(plan)
   const { isUp, health, stragglers, limits } = context
@@ -194,7 +210,7 @@ async function sendVersion(
   )
   const waiting = [...ready, ...ordered.filter((node) => !ready.includes(node))]
   const furtherMs = copies === undefined ? limits.furtherCopiesMs : undefined
-  const options = { blob, version, expected: plan?.expected, furtherMs, awaited }
+  const options = { blob, version, assumed, furtherMs, awaited }
   const outcomes: NodeOutcome[] = []
   const wanted = copies ?? 1
   let atOnce = copies ?? Math.max(1, ready.length)
@@ -256,7 +272,7 @@ function etagOf({ checksum, arrival }: UploadedBlob, version: string): string {
 async function sendToNodes(
   context: WriteContext,
   nodes: readonly ServerNode[],
-  { blob, version, expected, furtherMs, awaited }: SendOptions,
+  { blob, version, assumed, furtherMs, awaited }: SendOptions,
 ): Promise<NodeOutcome[]> {
   const startedAtMs = performance.now()
   const lateNodes = furtherMs === undefined || nodes.length === 1 ? undefined : new AbortController()
@@ -265,7 +281,7 @@ async function sendToNodes(
   const outcomes = await Promise.all(
     nodes.map(async (node) => {
       const signal = awaited?.includes(node) === true ? undefined : lateNodes?.signal
-      const outcome = await sendTo(context, node, { blob, version, expected, signal })
+      const outcome = await sendTo(context, node, { blob, version, assumed, signal })
       if (lateNodes !== undefined && outcome.outcome !== 'failed') {
         context.stragglers.noteInTime(node.id)
         deadline ??= new ProgressDeadline(
@@ -295,7 +311,7 @@ function stragglerError(): ClusterError {
 async function sendTo(
   { model, nodes, health, writes, log }: WriteContext,
   node: ServerNode,
-  { blob, version, expected, signal }: SendOptions & { signal: AbortSignal | undefined },
+  { blob, version, assumed, signal }: SendOptions & { signal: AbortSignal | undefined },
 ): Promise<NodeOutcome> {
   const { path, body, sizeBytes, contentType, checksum, metadata, arrival } = blob
   const options = {
@@ -307,7 +323,7 @@ async function sendTo(
     version,
     signal,
     isArriving: arrival !== undefined,
-    fence: blob.deadline.fenceWith(expected),
+    fence: blob.deadline.fenceWith(assumed),
   }
   const mayRepeat = () => {
     // The node has responded. It is not late because this coordinator had to read the configuration, which can take seconds.
@@ -330,6 +346,8 @@ async function sendTo(
     if (result.etag === etagOf(blob, version)) return { node, outcome: 'stored', created: result.created }
     error = new ClusterError('NODE_REFUSED', `The copy has the ETag ${result.etag}`, { nodeId: node.id })
   } catch (thrown) {
+    const toExceed = detailOf(thrown, 'toExceed') as string | undefined
+    if (toExceed !== undefined) return { node, outcome: 'older', version: toExceed, isElsewhere: true }
     error = thrown
     if (isFaultOfNode(error)) writes.noteFailed(node.id, performance.now())
   }
@@ -359,7 +377,7 @@ export async function secureCopies(
   context: WriteContext,
   { shard, blob, stored, made, copies }: SecureOptions,
 ): Promise<readonly ServerNode[]> {
-  const { version, versions, expected } = stored
+  const { version, versions, assumed } = stored
   const from = made.map(({ id }) => id)
   const lacking = shard.nodes.filter(({ id }) => !from.includes(id))
   if (lacking.length > 0) {
@@ -369,8 +387,12 @@ export async function secureCopies(
     if (await context.queue.pushMissed(tasks)) {
       context.uploads.queuedCopies += tasks.length
     } else {
-      const outcomes = await sendToNodes(context, lacking, { blob, version, expected })
-      if (expected !== undefined && outcomes.some(({ outcome }) => outcome === 'older'))
+      const outcomes = await sendToNodes(context, lacking, { blob, version, assumed })
+      if (
+        outcomes.some((each) =>
+          assumed.expected === undefined ? isFencedOut(each) : each.outcome === 'older',
+        )
+      )
         throw writeConflict({ mayBeStored: true })
       made = [...made, ...outcomes.flatMap(({ node, outcome }) => (outcome === 'failed' ? [] : [node]))]
       if (made.length < shard.nodes.length) {

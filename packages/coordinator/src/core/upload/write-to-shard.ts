@@ -1,6 +1,6 @@
 // The one place where the kind of a write decides how it gets its version.
 import type { Shard } from '@backpack/cluster-model'
-import type { WriteKind } from './upload-request.js'
+import type { UploadRequest } from './upload-request.js'
 import { type StoredBlob, type UploadedBlob, type WriteContext, writeReplicas } from './write-replicas.js'
 
 interface ShardAttempt {
@@ -15,7 +15,7 @@ interface ShardAttempt {
 /** Throws like writeReplicas(), and like ConditionalWrite.attempt(). */
 export function writeToShard(
   context: WriteContext,
-  write: WriteKind,
+  { write, recheck }: UploadRequest,
   { shard, blob, copies, orphanVersion }: ShardAttempt,
 ): Promise<StoredBlob> {
   switch (write.kind) {
@@ -24,13 +24,15 @@ export function writeToShard(
       return writeReplicas(context, { shard, blob, copies, newerThan: orphanVersion })
     case 'unconditional': {
       const newerThan = orphanVersion ?? write.newerThan
-      return writeReplicas(context, { shard, blob, copies, newerThan, review: write.review })
+      return writeReplicas(context, { shard, blob, copies, newerThan, review: write.review, recheck })
     }
     case 'fetched':
-      return writeReplicas(context, { shard, blob, copies, fixedVersion: write.version })
+      return writeReplicas(context, { shard, blob, copies, fixedVersion: write.version, recheck })
     case 'conditional':
     case 'retag':
       // The guard has the intents of earlier attempts, and chooses a version above them.
-      return write.guard.attempt(shard, (plan) => writeReplicas(context, { shard, blob, copies, plan }))
+      return write.guard.attempt(shard, (plan) =>
+        writeReplicas(context, { shard, blob, copies, plan, recheck }),
+      )
   }
 }

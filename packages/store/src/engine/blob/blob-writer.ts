@@ -117,6 +117,10 @@ export class BlobWriter {
     return Promise.all(this.#locks.heldNames().map((name) => this.holding(name, () => Promise.resolve())))
   }
 
+  isLocked(name: string): boolean {
+    return this.#locks.isHeld(name)
+  }
+
   /** Like put(), for a caller that is holding the name. */
   async putHeld(name: string, { encoded, body, options }: NewBlob): Promise<PutResult> {
     const { name: nameBytes, contentType, metadata, expirySeconds } = encoded
@@ -309,6 +313,10 @@ export class NameLocks {
       return undefined
     }
     return new Promise((resolve) => waiting.push(resolve))
+  }
+
+  isHeld(name: string): boolean {
+    return this.#waiting.has(name)
   }
 
   heldNames(): string[] {

@@ -7,6 +7,7 @@ import { randomBytes } from 'node:crypto'
 import * as z from 'zod'
 import { StoreError } from '../../errors.js'
 import { StateFile, type StateFileContext } from '../disk/state-file.js'
+import { FencedNames } from './fenced-names.js'
 
 /** No version of a znode is higher. */
 const znodeVersionMax = 2 ** 31
@@ -19,6 +20,7 @@ export interface FenceGuardContext extends StateFileContext {
   readonly writable: boolean
   /** Resolves when the writes that hold a lock now have ended. */
   readonly presentWrites: () => Promise<unknown>
+  readonly isLocked: (name: string) => boolean
 }
 
 /** Receives the version that the name has, while its lock is held. Throws if the write must not happen. */
@@ -35,10 +37,13 @@ export class FenceGuard {
   readonly #saves = new Sequence()
   readonly #suspended = new SuspendedTime()
   readonly #presentWrites: () => Promise<unknown>
+  readonly #isLocked: (name: string) => boolean
+  readonly #names = new FencedNames(this.#nowMs())
   #olderWrites: Promise<unknown> | undefined
 
   constructor(context: FenceGuardContext) {
     this.#presentWrites = context.presentWrites
+    this.#isLocked = context.isLocked
     this.#file = context.writable ? new StateFile(context, 'fence.json', fileSchema) : undefined
     this.#model = this.#file?.read()?.model ?? 0
     this.#savedModel = this.#model
@@ -88,6 +93,18 @@ export class FenceGuard {
     if (digests.model > this.#digests.model && digests.model <= this.#model) this.#digests = digests
   }
 
+  /** Rejects the writes of this name that were planned until now. Returns false if one of them may have passed its check, and is not stored yet. */
+  fenceName(name: string): boolean {
+    this.#names.add(name, this.#nowMs())
+    return !this.#isLocked(name)
+  }
+
+  /** The same for every name. Resolves when the writes that have passed their check have ended. */
+  fenceAllNames(): Promise<unknown> {
+    this.#names.addAll(this.#nowMs())
+    return this.#presentWrites()
+  }
+
   /** Resolves when the model version will survive a restart, unless the disk has failed or stalled. */
   async saved(): Promise<void> {
     if (this.#savedModel < this.#model) await within(saveMsMax, this.#saves.idle)
@@ -125,13 +142,15 @@ export class FenceGuard {
    * Suppose a conditional write saw v4 and writes v7. If the store has v6, another write came in between, and this one is rejected. It is
    * accepted if the store has v4, if it has v2 or nothing (this node is merely behind), or if it has v7 (the request was repeated).
    */
-  checkOf(fence: Fence | undefined, version: bigint | undefined): WriteCheck | undefined {
+  checkOf(fence: Fence | undefined, name: string, version: bigint | undefined): WriteCheck | undefined {
     if (fence === undefined) return undefined
     return (present) => {
-      const { deadline, expected } = fence
+      const { deadline, expected, sinceMs } = fence
       if (this.isOutdated(fence)) throw this.outdatedError()
       if (deadline !== undefined && (deadline.clock !== this.#clock || this.#nowMs() > (deadline.atMs ?? -1)))
         throw new StoreError('DEADLINE_EXCEEDED', 'The write arrived after its deadline')
+      if (sinceMs !== undefined && present !== version && this.#names.hasSince(name, sinceMs))
+        throw new StoreError('DEADLINE_EXCEEDED', 'The name may have been written to another shard meanwhile')
       if (expected === undefined || present === undefined || present === version) return
       if (formatVersion(present) <= expected) return
       const message = 'The blob has changed since the condition was checked'

@@ -1,5 +1,5 @@
 // Handles POST /-/blobs/head: returns for each name what the response to a HEAD would contain, and a variant of the photo if the
-// record names one. A record can also ask only for what the store knows without its disk.
+// record names one. A record can also ask only for what the store knows without its disk, and fence its name.
 //
 // The key of the variant is in the field for the content type. The data of a result is JSON, in which `variantType` is null if the variant
 // is not stored, and missing if it must be requested by itself. With the status 203, the data is the variant, and the JSON is the name.
@@ -7,6 +7,7 @@ import {
   batchBytesMax,
   type BatchRecord,
   encodeBatch,
+  fencingStatus,
   formatChecksum,
   onDiskStatus,
   type ReceivedRecord,
@@ -61,7 +62,7 @@ export async function headBatch(
       reserve,
       take,
       isAbandoned,
-      isOnlyCached: record.status === onDiskStatus,
+      isOnlyCached: record.status === onDiskStatus || record.status === fencingStatus,
     }),
   )
   const { bytes, memory } = encodeBatch(await Promise.all(responses), buffers)
@@ -76,12 +77,13 @@ export async function headBatch(
 /** Never rejects. */
 async function headOne(
   { store, log }: HeadContext,
-  { name, namespace, contentType: variantKey }: ReceivedRecord,
+  { name, namespace, contentType: variantKey, status: requested }: ReceivedRecord,
   place: number,
   memory: VariantMemory,
 ): Promise<BatchRecord> {
   try {
     if (namespace !== '') return { status: responseCatalogue.NOT_FOUND, place }
+    if (requested === fencingStatus && !store.fences.fenceName(name)) return { status: fencingStatus, place }
     const { isOnlyCached = false } = memory
     const startedAtMs = performance.now()
     const both =

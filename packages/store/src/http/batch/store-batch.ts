@@ -56,7 +56,11 @@ export async function storeBatch(
     }
     try {
       const expected = expectedIn(record)
-      const checkFence = store.fences.checkOf(expected ? { ...fence, expected } : fence, record.version)
+      const checkFence = store.fences.checkOf(
+        expected ? { ...fence, expected } : fence,
+        record.name,
+        record.version,
+      )
       store.batches.writes.put(record.name, record.data, optionsOf(record, isSigned, checkFence), onPut)
     } catch (error) {
       onPut(error, undefined)

@@ -36,6 +36,9 @@ async function storeTombstone(
     throw new StoreError('BATCH_INVALID', 'A tombstone in a batch may have neither data nor a condition')
   if (version === 0n) throw new StoreError('VERSION_REQUIRED', 'A tombstone in a batch must have a version')
   if ((await store.findInMemory(name)) !== undefined) return onDiskStatus
-  const { outcome } = await store.delete(name, { version, checkFence: store.fences.checkOf(fence, version) })
+  const { outcome } = await store.delete(name, {
+    version,
+    checkFence: store.fences.checkOf(fence, name, version),
+  })
   return outcome === 'missing' ? responseCatalogue.NOT_FOUND : 204
 }

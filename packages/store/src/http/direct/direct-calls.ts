@@ -57,10 +57,11 @@ export class DirectCalls implements DirectStore {
     this.#writes = reader && new DirectWrites(shared)
   }
 
-  lacks(name: string, fence: Fence | undefined): boolean {
+  lacks(name: string, fence: Fence | undefined, fences: boolean): boolean {
     const { store } = this.#context
     try {
-      return admitRequest(store, 'lookup', fence) === 'admitted' && store.lacks(name)
+      if (admitRequest(store, 'lookup', fence) !== 'admitted') return false
+      return (!fences || store.fences.fenceName(name)) && store.lacks(name)
     } catch {
       // The batch of lookups that follows reports the error.
       return false

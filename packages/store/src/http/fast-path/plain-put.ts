@@ -19,7 +19,7 @@ export function putOptionsOf(
     headers: own?.attributes,
     version: own?.version,
     checksum,
-    checkFence: fences.checkOf(own?.fence, own?.version),
+    checkFence: fences.checkOf(own?.fence, name, own?.version),
   }
 }
 

@@ -84,7 +84,7 @@ async function servePut(store: Store, bodies: BodyReader, request: FastifyReques
     checksum,
     client: clientOfAddress(request.raw.socket.remoteAddress),
     ...preconditionsOf(request),
-    checkFence: (present) => store.fences.checkOf(fence, version)?.(present),
+    checkFence: (present) => store.fences.checkOf(fence, name, version)?.(present),
   })
   reply.code(statusOfPut(result))
   const { etag } = result
@@ -279,7 +279,7 @@ async function serveDelete(store: Store, request: FastifyRequest, reply: Fastify
   const requested = requestedVersion(request)
   const { outcome, version } = await store.delete(name, {
     version: requested,
-    checkFence: store.fences.checkOf(fenceIn(request.headers), requested),
+    checkFence: store.fences.checkOf(fenceIn(request.headers), name, requested),
     ...preconditionsOf(request),
   })
   if (version !== undefined) reply.header(versionHeader, formatVersion(version))

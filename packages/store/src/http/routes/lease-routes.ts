@@ -23,6 +23,8 @@ const grantQuery = z.strictObject({
   term: z.literal('0').optional(),
   /** The report includes every write that the store will ever accept with a lower version. */
   model: modelArgument.optional(),
+  /** For a store that is about to become current, and may have missed the fence of any name. */
+  fence: z.literal('all').optional(),
 })
 
 const digestsQuery = z.strictObject({
@@ -59,13 +61,14 @@ export async function grantBody(
   query: unknown,
 ): Promise<object> {
   access.requireReader()
-  const { after, term, model } = parsedQuery(grantQuery, { query })
+  const { after, term, model, fence } = parsedQuery(grantQuery, { query })
   const { leases, fences } = store
   if (model !== undefined) {
     fences.learn({ model })
     await fences.olderWrites
     await fences.saved()
   }
+  if (fence !== undefined) await fences.fenceAllNames()
   const report = term === undefined ? leases.grant(after) : leases.report(after)
   return Object.assign(report, { model: fences.report().model, disk: store.disk.report() })
 }

@@ -42,7 +42,7 @@ export function registerUndeleteRoute(app: FastifyInstance, { store, bodies, log
     const newVersion = requestedVersion(request)
     const { version } = await readOptions(undeleteOptions, { request, reply, bodies })
     const client = clientOfAddress(request.raw.socket.remoteAddress)
-    const checkFence = store.fences.checkOf(fenceIn(request.headers), newVersion)
+    const checkFence = store.fences.checkOf(fenceIn(request.headers), name, newVersion)
     const conditions = { ...preconditionsOf(request), checkFence }
     return sendWhenDone(reply, store.undelete(name, { version, newVersion, client, ...conditions }), log)
   })

@@ -4,7 +4,7 @@ import { pathOfName, versionBefore } from '@backpack/protocol'
 import { isConditional } from '../../clock/version-clock.js'
 import { bucketOf } from '../../consistency/current-bucket.js'
 import { findIn, findName, type NameLookup, type Needle } from '../../consistency/find-name.js'
-import { findElsewhere } from '../../consistency/unconditional-write.js'
+import { fenceOtherShards, type OtherShards } from '../../consistency/other-shards.js'
 import { writeConflict } from '../../consistency/write-conflict.js'
 import { deleteAt, queueDeletes } from '../../delete/handle-delete.js'
 import type { BucketWriteScope } from './bucket-scope.js'
@@ -23,22 +23,19 @@ export async function removeOlderCopies(
   scope: BucketWriteScope,
   name: string,
   written: { readonly shardId: string; readonly version: string },
-  elsewhere?: NameLookup,
+  elsewhere?: OtherShards,
 ): Promise<void> {
   const { context } = scope
   context.places.note(name, written.shardId, written.version)
   const { shards } = bucketOf(scope)
   const own = shards.find(({ id }) => id === written.shardId)
   if (shards.length === 1 || own === undefined) return
-  const lookup = elsewhere ?? (await findElsewhere(scope, name, own.id))
-  if (lookup === undefined) return
-  const { newest, responses, unreachable } = lookup
-  if (newest === undefined && unreachable.length === 0) return
+  const { newest, holders, unreachable } = elsewhere ?? (await fenceOtherShards(scope, name, own.id))
+  if (newest === undefined && holders.length + unreachable.length === 0) return
   const isBeaten = newest !== undefined && newest.version > written.version
   if (isBeaten) await requireEstablished(scope, name, newest)
   const winner = isBeaten ? newest : { shard: own, version: written.version }
   context.places.note(name, winner.shard.id, winner.version)
-  const holders = responses.flatMap(({ shard, result }) => (result.outcome === 'found' ? shard : []))
   const losers = new Set([own, ...holders, ...unreachable])
   losers.delete(winner.shard)
   const path = pathOfName(name)

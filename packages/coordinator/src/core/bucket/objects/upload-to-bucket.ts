@@ -4,6 +4,7 @@ import type { BlobHeaders, BlobMetadata } from '@backpack/protocol'
 import { announceShards, hasUnannouncedShard, isWritable } from '../../consistency/announce-model.js'
 import { requireNotClosed } from '../../consistency/closed-buckets.js'
 import { bucketOf } from '../../consistency/current-bucket.js'
+import { requireNoRivalElsewhere } from '../../consistency/other-shards.js'
 import { mergeAttributes, type ObjectAttributes } from '../../object-attributes.js'
 import {
   type ArrivingBody,
@@ -95,7 +96,20 @@ async function uploadAdmitted(
     if (write.kind !== 'internal') requireNotClosed(scope)
     return isWritable(context, bucket, id)
   }
-  const upload = new Upload(context, { name, write, client, requester, announcedBytes, contentType, mayUse })
+  const recheck =
+    write.kind === 'internal'
+      ? undefined
+      : (shardId: string, version: string) => requireNoRivalElsewhere(scope, { name, shardId, version })
+  const upload = new Upload(context, {
+    name,
+    write,
+    client,
+    requester,
+    announcedBytes,
+    contentType,
+    mayUse,
+    recheck,
+  })
   try {
     await upload.admit()
 

@@ -68,13 +68,15 @@ export async function restoreVersion(
     const holders = shard.nodes.filter(hasIt)
     if (holders.length < shard.nodes.length) await requireQueue(context)
     await prepare?.(chosen, look)
+    const sinceMs = performance.now()
     const newVersion = await context.versions.next(
       toExceed !== undefined && toExceed > present ? toExceed : present,
     )
     // A store may have to search all its index logs first, so this gets as long as the largest upload.
     const deadline = new WriteDeadline(context.limits, requester).start(context.limits.blobBytesMax)
     await deadline.check()
-    const options = { version: chosen.version, newVersion, fence: deadline }
+    const recheck = review && (() => review.recheck(shard.id, newVersion))
+    const options = { version: chosen.version, newVersion, fence: deadline.fenceWith({ sinceMs, recheck }) }
     const undeleteAt = (node: ServerNode) =>
       tryNode(context, node, () => context.nodes.undelete(node, path, options), 'a restore failed on a store')
     const results = await Promise.all(holders.map(undeleteAt))
