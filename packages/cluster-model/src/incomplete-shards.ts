@@ -34,15 +34,20 @@ export interface IncompleteClaim {
 
 /**
  * `versionMs` is the time of the missed version. It is rounded down to the hour, so that writes that arrive slightly out of order need
- * not lower the record again. Throws TREE_AWAY and TREE_CLOSED.
+ * not lower the record again. Returns whether the shard was complete before. Throws TREE_AWAY and TREE_CLOSED.
  */
-export async function markIncomplete(tree: ClusterTree, shardId: string, versionMs: number): Promise<void> {
+export async function markIncomplete(
+  tree: ClusterTree,
+  shardId: string,
+  versionMs: number,
+): Promise<boolean> {
   const fromMs = versionMs - (versionMs % hourMs)
-  await changeNode(tree, pathOf(shardId), codec, (record) => ({
-    format: 1 as const,
-    fromMs: Math.min(fromMs, record?.fromMs ?? fromMs),
-    claimed: false,
-  }))
+  let wasComplete = false
+  await changeNode(tree, pathOf(shardId), codec, (record) => {
+    wasComplete ||= record === undefined
+    return { format: 1 as const, fromMs: Math.min(fromMs, record?.fromMs ?? fromMs), claimed: false }
+  })
+  return wasComplete
 }
 
 /** Call it before a comparison. Undefined if the shard is complete. Throws TREE_AWAY and TREE_CLOSED. */

@@ -8,7 +8,7 @@ import {
   type CopyRecord,
   markIncomplete,
   readCluster,
-  readCopyRecord,
+  readLatestCopyRecord,
 } from '@backpack/cluster-model'
 import { Sequence, sleep } from '@backpack/system'
 
@@ -38,19 +38,19 @@ export class CurrentModel {
     return this.#watch.hasCluster
   }
 
-  /** It is read after the call. Concurrent calls share that. Throws like readCopyRecord(). */
+  /** See readLatestCopyRecord(). Concurrent calls share one read. */
   readCopyRecord(): Promise<CopyRecord> {
     return (this.#nextRead ??= this.#reads.run(() => {
       this.#nextRead = undefined
-      return readCopyRecord(this.#tree)
+      return readLatestCopyRecord(this.#tree)
     }))
   }
 
   /** Resolves when every coordinator knows it. Calls that follow each other closely share that wait. Throws the errors of the tree. */
   async markIncomplete(shardId: string, versionMs: number): Promise<void> {
-    await markIncomplete(this.#tree, shardId, versionMs)
+    const isNew = await markIncomplete(this.#tree, shardId, versionMs)
     const [atMs, leaseMs, last] = [performance.now(), copyLeaseMsOf(this.#tree), this.#marks.get(shardId)]
-    const known = last !== undefined && atMs - last.atMs < 2 * leaseMs ? last.known : sleep(leaseMs)
+    const known = !isNew && last !== undefined && atMs - last.atMs < 2 * leaseMs ? last.known : sleep(leaseMs)
     this.#marks.set(shardId, { atMs, known })
     await known
   }
@@ -64,4 +64,11 @@ export class CurrentModel {
     }
     return this.#fresh
   }
+}
+
+/** Whether a bucket has this shard and another one. */
+export function sharesBuckets({ buckets }: Pick<ClusterSnapshot, 'buckets'>, shardId: string): boolean {
+  return [...buckets.values()].some(
+    ({ shards }) => shards.length > 1 && shards.some(({ id }) => id === shardId),
+  )
 }

@@ -19,6 +19,7 @@ import {
 import { ClusterError, leaseTarget } from '@backpack/protocol'
 import type { NodeClient } from '@backpack/store-client'
 import type { DaemonLog } from '@backpack/system'
+import { sharesBuckets } from '../current-model.js'
 
 export interface JoinContext {
   readonly tree: ClusterTree
@@ -54,7 +55,7 @@ export async function beginJoins(
     signal,
   }: { readonly joins: readonly Join[]; readonly planned: CopyRecord; readonly signal: AbortSignal },
 ): Promise<(succeeded: readonly Join[]) => Promise<void>> {
-  const { tree, log } = context
+  const { tree, watch, log } = context
   const begun = await changeCopyRecord(tree, (record) => {
     // A source may have ceased to be current.
     if (record.reducedIn === planned.reducedIn) return planJoining(record, joins)
@@ -62,7 +63,9 @@ export async function beginJoins(
   })
   if (copyLeaseMsOf(tree) > 0) await fence(context, new Set(joins.flatMap(({ sources }) => sources)), signal)
   // Before the first comparison, a write leaves a tombstone where a node has missed its fence.
-  const unfenced = joins.flatMap(({ shard, nodes }) => (shardCopiesOf(begun, shard) ? nodes : []))
+  const unfenced = joins.flatMap(({ shard, nodes }) =>
+    shardCopiesOf(begun, shard) && sharesBuckets(watch.snapshot, shard.id) ? nodes : [],
+  )
   await Promise.all(
     unfenced.map((node) => context.nodes.post(node, `${leaseTarget}?term=0&fence=all`, signal)),
   )

@@ -2,8 +2,7 @@
 // replaced that without seeing it. See docs/design/protocol.md#writes-to-different-shards.
 import { allNodesOf, copyEntryOf, type ServerNode, type Shard, shardCopiesOf } from '@backpack/cluster-model'
 import { msOfVersion } from '@backpack/protocol'
-import type { CurrentModel } from '../current-model.js'
-import { sharesBuckets } from '../repair/compare/compare-shards.js'
+import { type CurrentModel, sharesBuckets } from '../current-model.js'
 
 interface PlannedCopy {
   readonly shard: Shard

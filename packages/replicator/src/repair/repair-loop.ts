@@ -14,7 +14,7 @@ import {
 import { codeOf } from '@backpack/protocol'
 import { EpochRecords } from '../epochs/epoch-records.js'
 import { ShardEpochs } from '../epochs/shard-epochs.js'
-import { sharesBuckets } from './compare/compare-shards.js'
+import { sharesBuckets } from '../current-model.js'
 import { ExitedCoordinators } from './schedule/exited-coordinators.js'
 import { AdminRequests, type WaitingRepair } from './schedule/admin-requests.js'
 import type { RepairLimits } from './sync-replicas.js'

@@ -29,6 +29,8 @@ const aboutBuckets = /^\/-\/(?:names\?|history[/?]|stats$)/
 const sendsMax = 3
 /** A store's clock has whole milliseconds, so only a write that is planned this long after a fence counts as later. */
 const afterFenceMs = 2
+/** A smaller change of the offset is taken for a faster response. */
+const stepMsMin = 1_000
 const latestMs = 10 ** trailingDeadlineBytes - 1
 
 export interface StoreFencesOptions {
@@ -42,6 +44,8 @@ interface StoreClock {
   readonly clock: string
   /** The store's time minus performance.now(). A slow response makes it too low, so deadlines are early rather than late. */
   readonly offsetMs: number
+  /** When the offset last grew by a step, as after a suspension. It is wrong for earlier times. */
+  readonly steppedAtMs: number
 }
 
 interface FencedWrite<Result> {
@@ -65,7 +69,14 @@ export class StoreFences {
   noteStats({ url }: StoreNode, stats: unknown): void {
     const fences = statsSchema.safeParse(stats).data?.fences
     if (fences === undefined) return void this.#clocks.delete(url)
-    this.#clocks.set(url, { clock: fences.clock, offsetMs: fences.nowMs - performance.now() })
+    const [nowMs, last] = [performance.now(), this.#clocks.get(url)]
+    const offsetMs = fences.nowMs - nowMs
+    const hasStepped = last?.clock === fences.clock && offsetMs - last.offsetMs > stepMsMin
+    this.#clocks.set(url, {
+      clock: fences.clock,
+      offsetMs,
+      steppedAtMs: hasStepped ? nowMs : (last?.steppedAtMs ?? 0),
+    })
     if (fences.model > (this.#options.model?.() ?? fences.model)) this.#noteNewer(fences.model)
   }
 
@@ -106,7 +117,7 @@ export class StoreFences {
       if (known === undefined) throw notAStore(node, 200, 'no clock for fences')
       try {
         const deadline = { clock: known.clock, atMs: timeAt(known, deadlineMs) }
-        const since = sinceMs === undefined ? undefined : timeAt(known, sinceMs)
+        const since = sinceMs && (sinceMs < known.steppedAtMs ? 0 : timeAt(known, sinceMs))
         return await send({ model, deadline, expected, sinceMs: since }, sends === 1)
       } catch (error) {
         const code = codeOf(error) === 'NODE_REFUSED' ? detailOf(error, 'code') : undefined

@@ -79,6 +79,33 @@ describe.each([
     expect((await store.store.head(name))?.version).toBe(BigInt(`0x${second}`))
   })
 
+  test.for(['a fence of its name', 'a restart'])(
+    'a write from before %s is sent only after a recheck',
+    async (event) => {
+      const { store, node, clientWith } = await setUp()
+      const client = await clientWith(undefined)
+      const sinceMs = performance.now()
+      if (event === 'a restart') await store.restart()
+      await until(
+        () => client.fenceName(node, event === 'a restart' ? 'other' : name).then(Boolean),
+        'the store responds',
+      )
+      const rival = new Error('Another shard has a later write')
+      const beaten = { ...inTime(), sinceMs, recheck: () => Promise.reject(rival) }
+      const writes = [{}, {}, { isArriving: true }].map((way) => put(client, node, { fence: beaten, ...way }))
+      const plain = put(client, node, { fence: inTime() }, '/in-the-same-batch')
+      for (const result of await Promise.allSettled(writes))
+        expect(result).toEqual({ status: 'rejected', reason: rival })
+      expect([await store.read(name), (await plain).outcome]).toEqual([undefined, 'stored'])
+
+      const recheck = vi.fn(() => Promise.resolve())
+      expect(await put(client, node, { fence: { ...inTime(), sinceMs, recheck } })).toMatchObject({
+        outcome: 'stored',
+      })
+      expect(recheck).toHaveBeenCalledOnce()
+    },
+  )
+
   test('a write succeeds after the store has restarted, and after its clock has jumped', async () => {
     const { store, node, clientWith } = await setUp()
     const client = await clientWith(undefined)

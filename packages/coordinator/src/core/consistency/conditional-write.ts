@@ -28,7 +28,7 @@ export interface WritePlan {
   readonly version: string
   /** A node that has a newer version than this rejects the write. */
   readonly expected: string
-  /** From before the version was chosen, on the clock of performance.now(). */
+  /** From before the last lookup of the name, on the clock of performance.now(). */
   readonly sinceMs?: number
   /** Call it if the write is dropped before any node was contacted. */
   readonly noteUnsent: () => void
@@ -226,7 +226,7 @@ export class ConditionalWrite {
   }
 }
 
-/** Without a shard, the newest version may be a failed write that a later one has replaced there. The writers of one server see each other. */
+/** Without a shard, the newest version may have been replaced there by a write that a client has seen. The writers of one server see each other. */
 export function requireShardsForCondition({ context }: ConsistencyScope, lookup: NameLookup): void {
   if (context.tree.servers !== undefined) requireEveryShard(lookup)
 }

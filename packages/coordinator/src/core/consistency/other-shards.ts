@@ -13,8 +13,8 @@ import { queryNode } from '../nodes/node-health.js'
 import type { ConsistencyContext, ConsistencyScope } from './consistency-context.js'
 import { bucketOf, withShards } from './current-bucket.js'
 import { findIn, isAbsentFrom, type NameLookup } from './find-name.js'
-import { unread } from './name-query.js'
 import { queryShards } from './query-shards.js'
+import { againIfOvertaken, overtaken } from './reveal-version.js'
 import { writeConflict } from './write-conflict.js'
 
 export interface OtherShards extends Pick<NameLookup, 'newest' | 'unreachable'> {
@@ -34,7 +34,7 @@ export async function fenceOtherShards(
   const { context } = scope
   return withShards(scope, async (all) => {
     const shards = all.filter((shard) => shard.id !== shardId && !isAbsentFrom(context, shard, name, true))
-    return shards.length === 0 ? nothing : fenceIn(context, shards, name)
+    return shards.length === 0 ? nothing : againIfOvertaken(() => fenceIn(context, shards, name))
   })
 }
 
@@ -44,6 +44,7 @@ async function fenceIn(
   name: string,
 ): Promise<OtherShards> {
   const { currentCopies, health, nodes } = context
+  const { reducedIn } = currentCopies.record
   const { responses, unreachable, isComplete } = await queryShards(context, shards, (node) =>
     queryNode(health, node, () => nodes.fenceName(node, name)).catch(foundIfLost),
   )
@@ -56,11 +57,12 @@ async function fenceIn(
     else await currentCopies.recordHolders(shard, fenced)
   }
   if (!isComplete) await Promise.all(shards.map(recordMisses))
+  // Until the record changed, a replicator could copy that write to a sibling, even after its fence.
+  if (!isComplete && currentCopies.record.reducedIn !== reducedIn) throw overtaken()
   const present = responses.filter(({ result }) => result.outcome !== 'missing')
   if (present.length === 0) return { newest: undefined, unreachable, holders }
   const found = await findIn(context, shards, name, 'write')
-  const isRead = (node: ServerNode) =>
-    found.responses.some((each) => each.node === node && each.result !== unread)
+  const isRead = (node: ServerNode) => found.responses.some((each) => each.node === node)
   for (const { shard, node, result } of [...present, ...found.responses]) {
     const { outcome } = result
     if (outcome === 'found' || outcome === 'being written' || (outcome === 'on disk' && !isRead(node)))

@@ -53,6 +53,8 @@ export type BucketWrite = {
   | {
       readonly kind: 'unconditional'
       readonly newerThan: string | undefined
+      /** When that lookup began, on the clock of performance.now(). */
+      readonly sinceMs: number
       readonly review: UnconditionalWrite
     }
   /** An object with If-Match or If-None-Match, or one that a rewind restores. Its name is locked when the body has arrived. */

@@ -61,6 +61,8 @@ interface UploadOptions {
   readonly plan?: WritePlan | undefined
   /** Only for an unconditional write of an object in a bucket. */
   readonly review?: UnconditionalWrite | undefined
+  /** See WriteFence. A fetched copy has none, because its lookup was before the download. */
+  readonly sinceMs?: number | undefined
   /** See UploadRequest. */
   readonly recheck?: ((shardId: string, version: string) => Promise<void>) | undefined
 }
@@ -145,10 +147,8 @@ export async function writeReplicas(context: WriteContext, options: UploadOption
   const versions: string[] = []
   const { shard, plan, review, fixedVersion, recheck } = options
   await requireCurrentNode(context, shard, options.blob.name, plan)
-  let { newerThan } = options
+  let { newerThan, sinceMs } = options
   for (let tries = 1; ; tries++) {
-    // A version that is chosen after a fence exceeds the write that has set it. A fixed one does not, so it begins with a recheck.
-    const sinceMs = fixedVersion === undefined ? (plan?.sinceMs ?? performance.now()) : undefined
     const version = fixedVersion ?? plan?.version ?? (await context.versions.next(newerThan))
     const assumed = {
       expected: plan?.expected,
@@ -176,6 +176,8 @@ export async function writeReplicas(context: WriteContext, options: UploadOption
         : await review.versionToExceed({ shard, version, holders, nodes, newer })
     if (toExceed !== undefined && !isOutranked && tries < triesMax) {
       newerThan = toExceed
+      // Without a shard no recheck can succeed. But a version that is chosen after a fence exceeds the write that has set it.
+      if (isFenced) sinceMs = performance.now()
       continue
     }
     if (stored.length === 0 && !isOutranked) throw failureOf(outcomes, { shard, versions })
@@ -272,17 +274,26 @@ function etagOf({ checksum, arrival }: UploadedBlob, version: string): string {
 async function sendToNodes(
   context: WriteContext,
   nodes: readonly ServerNode[],
-  { blob, version, assumed, furtherMs, awaited }: SendOptions,
+  { blob, version, assumed: given, furtherMs, awaited }: SendOptions,
 ): Promise<NodeOutcome[]> {
   const startedAtMs = performance.now()
   const lateNodes = furtherMs === undefined || nodes.length === 1 ? undefined : new AbortController()
   // A late node is recorded as outdated, so a pause of this process must not count as its time.
   let deadline: ProgressDeadline | undefined
+  // Nor is a node late while a write that it has rejected is checked and sent again.
+  let isRechecked = false
+  const { expected, sinceMs, recheck } = given
+  const noteRecheck = () => {
+    isRechecked = sinceMs !== undefined
+    if (isRechecked) deadline?.stop()
+    return (recheck as () => Promise<unknown>)()
+  }
+  const assumed = { expected, sinceMs, recheck: recheck && noteRecheck }
   const outcomes = await Promise.all(
     nodes.map(async (node) => {
       const signal = awaited?.includes(node) === true ? undefined : lateNodes?.signal
       const outcome = await sendTo(context, node, { blob, version, assumed, signal })
-      if (lateNodes !== undefined && outcome.outcome !== 'failed') {
+      if (lateNodes !== undefined && outcome.outcome !== 'failed' && !isRechecked) {
         context.stragglers.noteInTime(node.id)
         deadline ??= new ProgressDeadline(
           performance.now() - Math.max(startedAtMs, blob.arrival?.wholeAtMs ?? 0) + (furtherMs ?? 0),

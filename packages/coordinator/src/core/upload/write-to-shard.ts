@@ -24,7 +24,8 @@ export function writeToShard(
       return writeReplicas(context, { shard, blob, copies, newerThan: orphanVersion })
     case 'unconditional': {
       const newerThan = orphanVersion ?? write.newerThan
-      return writeReplicas(context, { shard, blob, copies, newerThan, review: write.review, recheck })
+      const { review, sinceMs } = write
+      return writeReplicas(context, { shard, blob, copies, newerThan, review, sinceMs, recheck })
     }
     case 'fetched':
       return writeReplicas(context, { shard, blob, copies, fixedVersion: write.version, recheck })
@@ -32,7 +33,7 @@ export function writeToShard(
     case 'retag':
       // The guard has the intents of earlier attempts, and chooses a version above them.
       return write.guard.attempt(shard, (plan) =>
-        writeReplicas(context, { shard, blob, copies, plan, recheck }),
+        writeReplicas(context, { shard, blob, copies, plan, sinceMs: plan.sinceMs, recheck }),
       )
   }
 }

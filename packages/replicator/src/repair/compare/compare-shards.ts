@@ -58,12 +58,6 @@ export interface ShardComparison {
   readonly unreachable: readonly ServerNode[]
 }
 
-export function sharesBuckets({ buckets }: Pick<ClusterSnapshot, 'buckets'>, shardId: string): boolean {
-  return [...buckets.values()].some(
-    ({ shards }) => shards.length > 1 && shards.some(({ id }) => id === shardId),
-  )
-}
-
 /** `shard.nodes` must include those that are leaving. Never rejects because of a node. Throws the signal's reason. */
 export function compareShards(shard: Shard, options: ShardComparisonOptions): Promise<ShardComparison> {
   return new Comparison(options).run(shard)

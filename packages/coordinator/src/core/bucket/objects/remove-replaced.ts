@@ -7,6 +7,7 @@ import { findIn, findName, type NameLookup, type Needle } from '../../consistenc
 import { fenceOtherShards, type OtherShards } from '../../consistency/other-shards.js'
 import { writeConflict } from '../../consistency/write-conflict.js'
 import { deleteAt, queueDeletes } from '../../delete/handle-delete.js'
+import { nodesToQuery } from '../../nodes/node-health.js'
 import type { BucketWriteScope } from './bucket-scope.js'
 import { pointerIn } from './photo-of.js'
 
@@ -42,7 +43,8 @@ export async function removeOlderCopies(
   const version = versionBefore(winner.version)
   let hasMetNewer = false
   const drop = async (shard: Shard) => {
-    const queried = shard === own || holders.includes(shard) ? shard.nodes.filter(context.isUp) : []
+    const isReachable = (shard === own || holders.includes(shard)) && shard.nodes.some(context.isUp)
+    const queried = isReachable ? nodesToQuery(context, shard.nodes) : []
     const results = await Promise.all(queried.map((node) => deleteAt(context, node, path, version)))
     if (results.some((result) => result?.outcome === 'older')) hasMetNewer = true
     const left = shard.nodes.filter((node) => results[queried.indexOf(node)] === undefined)

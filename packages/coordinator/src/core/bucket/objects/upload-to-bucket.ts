@@ -17,7 +17,7 @@ import {
 import type { BucketWrite, PutReceipt } from '../../upload/upload-request.js'
 import { Upload } from '../../upload/upload.js'
 import { admitReceived, checkAnnounced } from './admit-image.js'
-import type { BucketWriteScope } from './bucket-scope.js'
+import { type BucketWriteScope, prefixOf } from './bucket-scope.js'
 import type { BodyOptions, PhotoBody } from './bucket.js'
 import { withAttributes } from './photo-of.js'
 
@@ -96,10 +96,9 @@ async function uploadAdmitted(
     if (write.kind !== 'internal') requireNotClosed(scope)
     return isWritable(context, bucket, id)
   }
-  const recheck =
-    write.kind === 'internal'
-      ? undefined
-      : (shardId: string, version: string) => requireNoRivalElsewhere(scope, { name, shardId, version })
+  const recheck = name.startsWith(prefixOf(scope, 'photo'))
+    ? (shardId: string, version: string) => requireNoRivalElsewhere(scope, { name, shardId, version })
+    : undefined
   const upload = new Upload(context, {
     name,
     write,

@@ -50,6 +50,7 @@ export async function writeObject(
   const name = storedNameOf(scope, object.name)
   const isMultipart = metadata !== undefined && pointerIn(metadata) !== undefined
   const isConditional = hasConditions(conditions)
+  const sinceMs = performance.now()
   const before = await (isConditional
     ? findName(scope, name, 'condition')
     : findName(scope, name, 'write', { leaseUse: 'renew' }))
@@ -73,7 +74,7 @@ export async function writeObject(
   }
   const receipt = await (isConditional
     ? writeConditionally(scope, { object, blob, before }, (lookup) => checkConditions(lookup, conditions))
-    : writeUnconditionally(scope, { object, blob, before }))
+    : writeUnconditionally(scope, { object, blob, before }, sinceMs))
   // If no store has responded to the lookup, only the write may have shown that the object needs an ACL.
   if (
     before.responses.length === 0 &&
@@ -108,6 +109,7 @@ function sizeOf({ newest }: NameLookup): number {
 async function writeUnconditionally(
   scope: BucketWriteScope,
   { object, blob, before }: PreparedWrite,
+  sinceMs: number,
 ): Promise<BucketReceipt> {
   // Even with a clock that was set back, the write must outrank a fetch that is in flight.
   const { origin } = bucketOf(scope)
@@ -118,6 +120,7 @@ async function writeUnconditionally(
     kind: 'unconditional',
     preferredShardId: object.preferredShardId ?? before.newest?.shard.id,
     newerThan: (erased ?? '') > (replaced ?? '') ? erased : replaced,
+    sinceMs,
     review,
   })
   releaseReplacedParts(scope, object.name, before)

@@ -2,7 +2,7 @@
 // new version. The others get it through the queue, like the copies of an upload.
 import type { ServerNode, Shard, Task } from '@backpack/cluster-model'
 import type { Requester } from '@backpack/http-server'
-import { type BlobAddress, checkName, ClusterError, pathOfName } from '@backpack/protocol'
+import { type BlobAddress, checkName, ClusterError, detailOf, pathOfName } from '@backpack/protocol'
 import type { ShardVersion, UndeleteReceipt } from '../../bucket/objects/undelete-types.js'
 import type { UnconditionalWrite } from '../../consistency/unconditional-write.js'
 import { WriteDeadline } from '../../consistency/write-deadline.js'
@@ -59,6 +59,7 @@ export async function restoreVersion(
   let version = wanted
   let toExceed: string | undefined
   for (let round = 0; round < roundsMax; round++) {
+    const sinceMs = performance.now()
     const look = await queryVersions(context, place)
     const { present = '' } = look
     const chosen = choose(look, version)
@@ -68,7 +69,6 @@ export async function restoreVersion(
     const holders = shard.nodes.filter(hasIt)
     if (holders.length < shard.nodes.length) await requireQueue(context)
     await prepare?.(chosen, look)
-    const sinceMs = performance.now()
     const newVersion = await context.versions.next(
       toExceed !== undefined && toExceed > present ? toExceed : present,
     )
@@ -78,8 +78,14 @@ export async function restoreVersion(
     const recheck = review && (() => review.recheck(shard.id, newVersion))
     const options = { version: chosen.version, newVersion, fence: deadline.fenceWith({ sinceMs, recheck }) }
     const undeleteAt = (node: ServerNode) =>
-      tryNode(context, node, () => context.nodes.undelete(node, path, options), 'a restore failed on a store')
+      tryNode(
+        context,
+        node,
+        () => context.nodes.undelete(node, path, options).catch(olderIfBeaten),
+        'a restore failed on a store',
+      )
     const results = await Promise.all(holders.map(undeleteAt))
+    if (results.some((result) => result?.outcome === 'stored')) version = chosen.version
     // The photo was written since. This undelete still came after that.
     if (results.some((result) => result?.outcome === 'older')) continue
     const nodes = holders.filter((_, at) => results[at]?.outcome === 'stored')
@@ -92,13 +98,18 @@ export async function restoreVersion(
       nodes,
       newer: undefined,
     })
-    version = chosen.version
     if (toExceed !== undefined) continue
     await queueCopies(context, { shard, path, version: newVersion, nodes })
     const { etag } = stored
     return { shardId: shard.id, version: newVersion, etag, sizeBytes: chosen.sizeBytes, nodes }
   }
   throw new ClusterError('NODES_AWAY', `The stores of ${where} could not restore the photo: try again`)
+}
+
+/** A write in another shard is no failure of the node. */
+function olderIfBeaten(error: unknown): { readonly outcome: 'older' } {
+  if (detailOf(error, 'toExceed') === undefined) throw error
+  return { outcome: 'older' }
 }
 
 /** Without `wanted`, it is the newest version that is older than the current one. */
