@@ -213,13 +213,14 @@ function startContext(
 }
 
 function startRepairs(
-  { repairEveryMs, keepTombstonesMs, repairLimits, log }: ResolvedOptions,
+  { repairEveryMs, keepTombstonesMs, repairLimits, clusterSecret, log }: ResolvedOptions,
   context: ReplicatorContext,
   { tree, watch, queue }: OpenCluster,
   closers: Closer[],
 ): void {
   if (repairEveryMs === 0) return
   const { copy, counters, jobs } = context
+  const signs = clusterSecret !== undefined
   const repairs = new RepairLoop({
     tree,
     watch,
@@ -233,7 +234,7 @@ function startRepairs(
     copyTask: (task, signal) => copyTask(copy, task, signal),
     copyBatch: (tasks, signal, onDone) => copyBatch(copy, tasks, signal, onDone),
     prepare: async (given, signal) => {
-      const shard = await learnUuids({ tree, watch, queue, nodes: copy.nodes, log }, given, signal)
+      const shard = await learnUuids({ tree, watch, queue, nodes: copy.nodes, signs, log }, given, signal)
       await copy.breakers.tryAgain(shard.nodes)
       return shard
     },

@@ -1,5 +1,6 @@
 // A write from before the record of current copies shows only in the queue. See docs/design/protocol.md#before-the-first-comparison.
 import type { ClusterSnapshot, Shard } from '../cluster-snapshot.js'
+import { markIncomplete } from '../incomplete-shards.js'
 import { lineageReportSchema } from '../judge-epochs.js'
 import type { ReplicationQueue } from '../queue/replication-queue.js'
 import type { ClusterTree } from '../tree/cluster-tree.js'
@@ -66,16 +67,19 @@ export async function recordLoss(
 
 /**
  * Call it before the new UUID of a store is published, because the store then serves, and its entry no longer counts. `lineage` is its
- * response to `GET /-/lineage`. Throws like recordLoss().
+ * response to `GET /-/lineage`. Returns true if it has no record of its epochs. The caller must then tell it that it was wiped, because
+ * no replicator will. Throws like recordLoss().
  */
 export async function recordOtherStore(
   context: { readonly tree: ClusterTree; readonly queue: Queue },
   { shards, setup }: Pick<ClusterSnapshot, 'shards' | 'setup'>,
   { nodeId, lineage }: { readonly nodeId: string; readonly lineage: unknown },
-): Promise<void> {
+): Promise<boolean> {
   const shard = [...shards.values()].find((each) => allNodesOf(each).some(({ id }) => id === nodeId))
   const epochs = await readIfValid(context.tree, `${treePaths.lineage}/${nodeId}`, epochRecordCodec)
   // A disk that was compared before has come back, or a replicator has filled this one already.
   const wasCompared = lineageReportSchema.safeParse(lineage).data?.node !== undefined
   await recordLoss(context, { shard, nodeId, isEmptied: epochs?.isReplaced !== true && !wasCompared, setup })
+  if (epochs?.run === undefined && shard !== undefined) await markIncomplete(context.tree, shard.id, 0)
+  return epochs?.run === undefined
 }

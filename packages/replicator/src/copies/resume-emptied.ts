@@ -1,10 +1,7 @@
 // Ends the wait of a shard whose stores were started without their data. See docs/design/protocol.md#lost-stores-and-the-owners-choice.
 import { changeCopyRecord, type ClusterTree, planRemounted, type ServerNode } from '@backpack/cluster-model'
-import type { NodeClient } from '@backpack/store-client'
-import * as z from 'zod'
+import { type NodeClient, queryUuid } from '@backpack/store-client'
 import type { ShardEpochs } from '../epochs/shard-epochs.js'
-
-const statsSchema = z.object({ uuid: z.string() })
 
 /** `node` is that of emptiedStoreOf(). Returns whether the shard has data again. Throws the errors of the tree and the node. */
 export async function resumeEmptied(
@@ -26,7 +23,7 @@ export async function resumeEmptied(
   if (!epochs.isIntact(node.id) || epochs.hasProblem(node.id)) return false
   const begun = epochs.begin()
   // The configuration may still have the UUID from before the loss, and a shard's only store may have no record of its epochs.
-  const { uuid } = statsSchema.safeParse(await nodes.getJson(node, '/-/stats', signal)).data ?? {}
+  const uuid = await queryUuid(nodes, node, signal)
   if (uuid !== node.storeUuid || !(await epochs.areUnchanged([node], begun, signal))) return false
   const { stores } = await changeCopyRecord(tree, (record) => planRemounted(record, node))
   return stores[node.id]?.emptiedWhile === undefined

@@ -1,6 +1,7 @@
-// A store with a new disk has a new UUID, and accepts only requests signed for that one. A repair is the first to write to it, so it
-// does not wait until a coordinator has noticed. The store proves with the cluster secret that it belongs to the cluster.
+// A store with a new disk has a new UUID, and is not used until that is published. A repair is the first to write to it, so it
+// does not wait until a coordinator has noticed. If there is a cluster secret, the store proves with it that it belongs to the cluster.
 import {
+  allNodesOf,
   type ClusterTree,
   type ClusterWatch,
   recordOtherStore,
@@ -11,7 +12,7 @@ import {
 } from '@backpack/cluster-model'
 import { codeOf, lineageTarget } from '@backpack/protocol'
 import { type DaemonLog, pollUntil, sleep } from '@backpack/system'
-import type { NodeClient } from '@backpack/store-client'
+import { type NodeClient, queryUuid, sendHistoryGap } from '@backpack/store-client'
 
 const knownMsMax = 5_000
 const recheckMs = 20
@@ -21,7 +22,9 @@ export interface LearnUuidsContext {
   readonly tree: ClusterTree
   readonly watch: Pick<ClusterWatch, 'snapshot'>
   readonly queue: Pick<ReplicationQueue, 'figures' | 'parked'>
-  readonly nodes: Pick<NodeClient, 'identify' | 'getJson'>
+  readonly nodes: Pick<NodeClient, 'identify' | 'getJson' | 'post'>
+  /** Whether there is a cluster secret. */
+  readonly signs: boolean
   readonly log: Pick<DaemonLog, 'info'>
 }
 
@@ -32,30 +35,37 @@ export async function learnUuids(
   signal: AbortSignal,
 ): Promise<Shard> {
   const { watch } = context
-  const learnt = await Promise.all(shard.nodes.map((node) => learnOne(context, node, signal)))
+  const all = allNodesOf(shard)
+  const learnt = await Promise.all(all.map((node) => learnOne(context, node, signal)))
   const isKnown = () =>
-    shard.nodes.every(({ id }, at) => {
+    all.every(({ id }, at) => {
       return learnt[at] === undefined || watch.snapshot.servers.get(id)?.storeUuid === learnt[at]
     })
   await pollUntil(() => isKnown() || signal.aborted, { everyMs: recheckMs, withinMs: knownMsMax })
-  return { ...shard, nodes: shard.nodes.map((node) => watch.snapshot.servers.get(node.id) ?? node) }
+  const present = (node: ServerNode) => watch.snapshot.servers.get(node.id) ?? node
+  return {
+    ...shard,
+    nodes: shard.nodes.map(present),
+    ...(shard.leaving && { leaving: shard.leaving.map(present) }),
+  }
 }
 
 /** Returns the new UUID if it is in the model now, or will soon be. */
 async function learnOne(
-  { tree, watch, queue, nodes, log }: LearnUuidsContext,
+  { tree, watch, queue, nodes, signs, log }: LearnUuidsContext,
   node: ServerNode,
   signal: AbortSignal,
 ): Promise<string | undefined> {
-  if (node.storeUuid === undefined) return undefined
+  if (node.storeUuid === undefined || (!signs && watch.snapshot.setup !== 'daemons')) return undefined
   try {
-    const uuid = await nodes.identify(node, signal)
+    const uuid = await (signs ? nodes.identify(node, signal) : queryUuid(nodes, node, signal))
     if (uuid === undefined || uuid === node.storeUuid) return undefined
     // Two servers are the same store, or one is a copy: a coordinator reports that.
     if ([...watch.snapshot.servers.values()].some(({ storeUuid }) => storeUuid === uuid)) return undefined
     if (watch.snapshot.setup === 'daemons') {
       const lineage = await nodes.getJson({ ...node, storeUuid: uuid }, lineageTarget, signal)
-      await recordOtherStore({ tree, queue }, watch.snapshot, { nodeId: node.id, lineage })
+      if (await recordOtherStore({ tree, queue }, watch.snapshot, { nodeId: node.id, lineage }))
+        await sendHistoryGap(nodes, { ...node, storeUuid: uuid }, 'wiped', signal)
     }
     await publish(tree, node.id, uuid)
     return uuid

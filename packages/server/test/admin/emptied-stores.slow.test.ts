@@ -77,6 +77,8 @@ test.for(sites)('a shard of %s does not serve until its disks are mounted', asyn
   await expect(photos.list()).rejects.toMatchObject({ code: 'NODES_AWAY' })
   await expect(photos.put('more', Buffer.from('new'))).rejects.toMatchObject({ code: 'NODES_AWAY' })
   await expect(coordinator.put('plain.jpg', Buffer.from('new'))).rejects.toMatchObject({ code: 'NODES_AWAY' })
+  const { url } = await coordinator.listen({ host: '127.0.0.1', port: 0 })
+  expect((await fetch(new URL('plain.jpg', url), { method: 'PUT', body: 'new' })).status).toBe(503)
   const status = (await run('status')).stdout.replaceAll(/\s+/g, ' ')
   expect(status).toMatch(/was started without its data.*If a disk is not mounted/)
 
@@ -116,6 +118,17 @@ async function startRestored() {
   return site
 }
 
+/** Resolves when a coordinator has published the UUIDs of the directories that the stores have now. */
+async function untilPublished({ cluster, coordinator }: Awaited<ReturnType<typeof start>>): Promise<void> {
+  await until(
+    () =>
+      [...cluster.stores].every(
+        ([id, { store }]) => coordinator.snapshot.servers.get(id)?.storeUuid === store.uuid,
+      ),
+    'the UUIDs are published',
+  )
+}
+
 const readEpochs = ({ tree }: LocalCluster, id: string) =>
   readIfValid(tree, `${treePaths.lineage}/${id}`, epochRecordCodec)
 
@@ -133,15 +146,39 @@ test('a restored store that has lost its disk again does not end the wait', asyn
   expect(await read()).toEqual(refused)
 })
 
+test('without a secret, empty stores serve nothing before a daemon has noticed them', async () => {
+  const { cluster, coordinator, photos, replicator } = await start(servers, { sizesEveryMs: 3_600_000 })
+  await replicator.close()
+  for (const store of cluster.stores.values()) await store.restartEmpty()
+  await expect(photos.get('replaced')).rejects.toMatchObject({ code: 'NODES_AWAY' })
+  await expect(coordinator.put('plain.jpg', Buffer.from('new'))).rejects.toMatchObject({
+    code: 'NO_NODE_TOOK_IT',
+  })
+})
+
+test('without a secret, a copy of a sibling can replace a disk', async () => {
+  const { cluster, read, run } = await start(servers)
+  const copy = temporaryDirectory()
+  await cluster.store('1').stop()
+  await cp(cluster.store('1').path, copy, { recursive: true })
+  await cluster.store('1').restart()
+  await cluster.store('2').restartIn(copy)
+  await until(
+    async () => (await readCluster(cluster.tree)).servers.get('2')?.storeUuid === undefined,
+    'it is used',
+  )
+  expect((await run('repair', '--watch')).code).toBe(0)
+  await cluster.store('1').stop()
+  expect(await read()).toEqual(['old', 'old', 'missing'])
+})
+
 test('an empty store that has taken a plain upload does not count as a backup', async () => {
   const site = await start(servers)
   const { cluster, read, run } = site
   await site.replicator.close()
   for (const store of cluster.stores.values()) await store.restartEmpty()
-  await until(
-    async () => (await read()).every((each) => each === 'NODES_AWAY'),
-    'a coordinator has noticed it',
-  )
+  await untilPublished(site)
+  expect(await read()).toEqual(refused)
   await cluster.put('1', 'plain.jpg', Buffer.from('photo'))
   await cluster.store('1').restart()
   await site.replicate()

@@ -13,12 +13,15 @@ type Servers = ReturnType<typeof sharedServers>
 const names = ['replaced', 'deleted', 'added']
 export const refused = names.map(() => 'NODES_AWAY')
 
-export async function start(servers: Servers, { stores = ['1', '2'], clusterSecret = '' } = {}) {
+export async function start(
+  servers: Servers,
+  { stores = ['1', '2'], clusterSecret = '', sizesEveryMs = 3_000 } = {},
+) {
   const secret = clusterSecret ? { clusterSecret } : {}
   const cluster = await LocalCluster.start({ ...servers, ...secret, shards: { '1': stores }, daemon: secret })
   const { tree, root } = cluster
   await addBucket(tree, { name: 'photos' })
-  const limits = { ...patientLimits, probeFailedEveryMs: 20 }
+  const limits = { ...patientLimits, probeFailedEveryMs: 20, sizesEveryMs }
   const open = () => coordinate(cluster, { ...secret, limits })
   const coordinator = await open()
   const replicate = () =>

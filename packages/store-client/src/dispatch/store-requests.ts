@@ -39,6 +39,8 @@ import { signingTimeFor } from './store-clocks.js'
 const targetPattern = /^\/[\u0021-\u007e]*$/
 
 const identityQuery = `${identityTarget}?`
+/** By these requests, daemons notice and recognise a store with another disk. */
+const anyDiskPattern = /^\/-\/(?:stats|lineage|identity)\b/
 const ownProtocol = String(protocolNumber)
 const noop = () => undefined
 const unbound: StoreIdentity = {}
@@ -201,7 +203,7 @@ export class StoreRequests {
       mayRepeat === 'freely' || (mayRepeat === 'rarely' && this.#announcesLength.has(node.url))
     exchange.send(
       secret === undefined
-        ? request
+        ? withUuidCheck(request, node)
         : signRequest(secret, request, storeUuid, this.#peerFor(exchange, { secret, storeUuid })),
       isRepeatable ? this.#allTransports : this.#undiciOnly,
     )
@@ -222,6 +224,13 @@ export class StoreRequests {
       [...this.#direct, ...this.#allTransports, this.#identities].map(async (each) => each.close()),
     )
   }
+}
+
+/** A separate store starts even without its disk. It must not serve until a daemon has recorded that, and published its new UUID. */
+function withUuidCheck(request: TransportRequest, node: StoreNode): TransportRequest {
+  const { method, path, headers, body } = request
+  if (node.storeUuid === undefined || hasFixedUuid(node) || anyDiskPattern.test(path)) return request
+  return { method, path, headers, body, peer: node }
 }
 
 function withFence(

@@ -1,7 +1,7 @@
 // A connection to a store for simple requests, one at a time. All data is read into the same buffer, or directly into its
 // destination, so that a response costs little more than its system calls.
 import { connect, type Socket } from 'node:net'
-import type { PeerProof } from './peer-proof.js'
+import { type PeerProof, PeerUnchecked } from './peer-proof.js'
 import { endOfHead, readResponseHead } from './response-head.js'
 import type { RequestController, TransportHandler, TransportRequest } from './transport.js'
 
@@ -53,8 +53,8 @@ export interface SocketConnectionContext {
   readonly port: number
   /** The connection is ready for another request. */
   readonly onFree: (connection: SocketConnection) => void
-  /** The response to this request needs a full HTTP client. */
-  readonly onUnsupported: (request: SocketRequest) => void
+  /** The response to this request needs a full HTTP client. `isForAll`: further requests to the peer should go there at once. */
+  readonly onUnsupported: (request: SocketRequest, isForAll: boolean) => void
   /** The connection broke. `unanswered`: the store closed it without sending a byte of the response, though it worked before. */
   readonly onClose: (connection: SocketConnection, unanswered: SocketRequest | undefined) => void
 }
@@ -234,7 +234,11 @@ export class SocketConnection {
 
   #onProofBytes(proof: PeerProof, request: SocketRequest, count: number): boolean {
     const result = proof.add(this.#memory.subarray(headRoomBytes, headRoomBytes + count))
-    if (result instanceof Error) this.fail(result)
+    if (result instanceof PeerUnchecked) {
+      this.#detach()
+      this.fail(result)
+      this.#context.onUnsupported(request, true)
+    } else if (result instanceof Error) this.fail(result)
     else if (result) {
       this.#proof = undefined
       request.handler.onProgress(true)
@@ -268,7 +272,7 @@ export class SocketConnection {
     if (head === undefined) {
       this.#detach()
       this.fail(new Error('The response is unusual'))
-      this.#context.onUnsupported(request)
+      this.#context.onUnsupported(request, request.hasBody)
       return undefined
     }
     this.#closes = head.closes

@@ -62,9 +62,9 @@ export class SocketTransport implements Transport {
       host,
       port,
       onFree: (it) => free.push(it),
-      onUnsupported: ({ hasBody, handler }) => {
-        // Otherwise every further body would be sent twice.
-        if (hasBody) this.#endpoints.set(connectionKeyOf(url, peer), undefined)
+      onUnsupported: ({ handler }, isForAll) => {
+        // Otherwise every further body would be sent twice, or every request would check the peer twice.
+        if (isForAll) this.#endpoints.set(connectionKeyOf(url, peer), undefined)
         handler.onUnsupported(new Error('The response needs a full HTTP client'))
       },
       onClose: (it, unanswered) => {

@@ -4,7 +4,7 @@ import type { buildConnector, Dispatcher } from 'undici'
 import newConnector from 'undici/lib/core/connect.js'
 import Pool from 'undici/lib/dispatcher/pool.js'
 import type { ResponseHeaders } from '../node-client.js'
-import { connectionKeyOf, type ExpectedPeer, PeerProof } from './peer-proof.js'
+import { connectionKeyOf, type ExpectedPeer, PeerProof, PeerUnchecked } from './peer-proof.js'
 import type {
   ConnectionLimits,
   RequestController,
@@ -92,7 +92,8 @@ export class UndiciTransport implements Transport {
         // undici must not read before the stream has noticed that its listener is gone.
         if (error === undefined) return process.nextTick(callback, null, socket)
         socket.destroy()
-        callback(error, null)
+        if (error instanceof PeerUnchecked) connect(options, callback)
+        else callback(error, null)
       }
       const onReadable = () => {
         const bytes = socket.read() as Buffer | null

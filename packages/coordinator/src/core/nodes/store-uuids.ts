@@ -5,7 +5,6 @@ import {
   type ClusterWatch,
   type EpochRecord,
   epochRecordCodec,
-  markIncomplete,
   readIfValid,
   recordOtherStore,
   type ReplicationQueue,
@@ -63,25 +62,23 @@ export class StoreUuids {
     if (twin !== undefined) {
       const message = 'two servers are one store: remove one, or the line "uuid" from store.json of a copy'
       this.#warnOnce(node, `twin ${twin.id}`, message, { other: twin.id })
-      return
+      // Without a secret, the copy of a sibling may serve, which it cannot while it has the UUID of its earlier disk.
+      const areSiblings = [...watch.snapshot.shards.values()].some((shard) =>
+        [node, twin].every((one) => shard.nodes.some(({ id }) => id === one.id)),
+      )
+      if (signs || node.storeUuid === undefined || !areSiblings) return
     }
     // Without a record of the store's epochs, the old UUID is the only sign that it has lost its data. That of a
     // local store is not replaced here.
     const isReplaced = node.storeUuid !== undefined && (node.localDirectory ?? node.machine) === undefined
     if (isReplaced) {
-      const shard = [...watch.snapshot.shards.values()].find((each) =>
-        each.nodes.some(({ id }) => id === node.id),
-      )
       // No replicator may have noticed it yet.
       const lineage = await nodes.getJson({ ...node, storeUuid }, lineageTarget, signal)
-      await recordOtherStore(this.#context, watch.snapshot, { nodeId: node.id, lineage })
-      if ((await readEpochRecord(tree, node))?.run === undefined) {
-        if (shard !== undefined) await markIncomplete(tree, shard.id, 0)
+      if (await recordOtherStore(this.#context, watch.snapshot, { nodeId: node.id, lineage }))
         await sendHistoryGap(nodes, { ...node, storeUuid }, 'wiped', signal)
-      }
     }
-    await setStoreUuid(tree, node.id, storeUuid)
-    this.#logged.delete(node.id)
+    await setStoreUuid(tree, node.id, twin === undefined ? storeUuid : undefined)
+    if (twin === undefined) this.#logged.delete(node.id)
   }
 
   #warnOnce({ id }: ServerNode, what: string, message: string, fields: object): void {

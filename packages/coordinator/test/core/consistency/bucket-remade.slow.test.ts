@@ -132,7 +132,9 @@ test.each([
     await tree.create('/lineage/11', epochRecordCodec.encode({ run }))
     await setStoreUuid(tree, '11', node.store.uuid!)
   }
-  if (isRecorded || sizesEveryMs === 20) await untilPublished()
-  await until(async () => (await status('GET')) === 200, 'the store lists nothing')
+  if (isRecorded || sizesEveryMs === 20) {
+    await untilPublished()
+    await until(async () => (await status('GET')) === 200, 'the store lists nothing')
+  } else expect(await status('GET')).toBe(503)
   expect(await status('DELETE')).toBe(503)
 })
