@@ -15,7 +15,13 @@ export {
   withBackupRecord,
 } from './backup-records.js'
 export { setStoreUuid } from './store-uuid.js'
-export { type EpochProblem, hasBeenFilled, judgeEpochs, lineageReportSchema } from './judge-epochs.js'
+export {
+  type EpochProblem,
+  hasBeenFilled,
+  hasOtherDisk,
+  judgeEpochs,
+  lineageReportSchema,
+} from './judge-epochs.js'
 export { claimIncomplete, markIncomplete, readIncomplete } from './incomplete-shards.js'
 export { hasKeptOrigin, objectAclsWords } from './kept-public.js'
 export { requestRepair, type RequestedRepair } from './request-repair.js'

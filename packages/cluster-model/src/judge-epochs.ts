@@ -6,6 +6,7 @@ import { type EpochRecord, unverifiedProblem } from './schema/znode-schemas.js'
 /** Parses the response of `GET /-/lineage`. */
 export const lineageReportSchema: z.ZodType<LineageReport> = z
   .object({
+    uuid: z.string().optional(),
     run: z.string(),
     earlierRuns: z.array(z.string()),
     changedAtMs: z.number(),
@@ -53,6 +54,11 @@ export function judgeEpochs(
   if (!earlierRuns.includes(known.run)) return beganEmpty ? 'emptied' : unverifiedProblem
   // The epoch began with less data than the previous one had: the disk was rolled back, or lost what was never synced.
   return openedWithChangeMs + fileTimesMs < (known.changedAtMs ?? 0) ? unverifiedProblem : undefined
+}
+
+/** Whether the store runs on another disk than the last healthy one, so that it is no backup of that. */
+export function hasOtherDisk(record: EpochRecord | undefined, report: LineageReport | undefined): boolean {
+  return record?.uuid !== undefined && record.uuid !== report?.uuid
 }
 
 /** Whether the store has had all photos of its shard at some time, and was at worst restored since. The owner may promote such a store. */

@@ -1,7 +1,7 @@
 // A write from before the record of current copies shows only in the queue. See docs/design/protocol.md#before-the-first-comparison.
 import type { ClusterSnapshot, Shard } from '../cluster-snapshot.js'
 import { markIncomplete } from '../incomplete-shards.js'
-import { lineageReportSchema } from '../judge-epochs.js'
+import { hasOtherDisk, lineageReportSchema } from '../judge-epochs.js'
 import type { ReplicationQueue } from '../queue/replication-queue.js'
 import type { ClusterTree } from '../tree/cluster-tree.js'
 import { epochRecordCodec, readIfValid } from '../znode-codec.js'
@@ -36,7 +36,7 @@ export async function noteQueuedMisses(
 interface Loss {
   readonly shard: Shard | undefined
   readonly nodeId: string
-  /** It has nothing left, and the owner has not given it up. */
+  /** It has nothing left of its disk, and the owner has not given it up. */
   readonly isEmptied: boolean
   /** A server does not open an empty disk, but a separate store does. */
   readonly setup: ClusterSnapshot['setup']
@@ -77,8 +77,9 @@ export async function recordOtherStore(
 ): Promise<boolean> {
   const shard = [...shards.values()].find((each) => allNodesOf(each).some(({ id }) => id === nodeId))
   const epochs = await readIfValid(context.tree, `${treePaths.lineage}/${nodeId}`, epochRecordCodec)
-  // A disk that was compared before has come back, or a replicator has filled this one already.
-  const wasCompared = lineageReportSchema.safeParse(lineage).data?.node !== undefined
+  const report = lineageReportSchema.safeParse(lineage).data
+  // The disk that was compared last has come back.
+  const wasCompared = report?.node !== undefined && !hasOtherDisk(epochs, report)
   await recordLoss(context, { shard, nodeId, isEmptied: epochs?.isReplaced !== true && !wasCompared, setup })
   if (epochs?.run === undefined && shard !== undefined) await markIncomplete(context.tree, shard.id, 0)
   return epochs?.run === undefined

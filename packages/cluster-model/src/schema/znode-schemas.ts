@@ -112,6 +112,8 @@ export const epochRecordSchema = z.looseObject({
   /** The last healthy epoch of the store, and its last change by then in ms since 1970. Missing before the first comparison. */
   run: z.string().optional(),
   changedAtMs: z.number().optional(),
+  /** The UUID that the store had in that epoch. */
+  uuid: z.string().optional(),
   /** Why the node must be compared. Missing if it is healthy. */
   problem: z.enum(['new', 'emptied', unverifiedProblem, 'misplaced']).optional(),
   /** When the problem was noticed, in ms since 1970. */

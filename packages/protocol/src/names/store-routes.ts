@@ -5,6 +5,8 @@ export const lineageTarget = '/-/lineage'
 
 /** The epoch history of a store. A replicator compares it with what it knows, and so notices a disk that was wiped or restored. */
 export interface LineageReport {
+  /** That of the store, which a backup keeps. Only `GET /-/lineage` reports it. */
+  readonly uuid?: string | undefined
   /** A random text for each time that the store was opened. */
   readonly run: string
   /** The runs before it in this directory, the newest first. Those before the store joined a cluster are missing. */

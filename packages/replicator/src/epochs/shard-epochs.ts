@@ -11,6 +11,7 @@ import {
   allNodesOf,
   type EpochProblem,
   type EpochRecord,
+  hasOtherDisk,
   judgeEpochs,
   type ServerNode,
   type Shard,
@@ -183,14 +184,15 @@ export class ShardEpochs {
     return this.#having(unverifiedProblem)
   }
 
-  /** Whether a node is running from a copy of an earlier disk. */
+  /** Whether a node is running from a copy of its last healthy disk. */
   hasBackup(): boolean {
     return [...this.#known.values()].some(
       ({ polled, judged, record }) =>
         isReport(polled) &&
         judged?.run === polled.run &&
         record?.problem === unverifiedProblem &&
-        polled.earlierRuns.length > 0,
+        polled.earlierRuns.length > 0 &&
+        !hasOtherDisk(record, polled),
     )
   }
 
@@ -228,11 +230,11 @@ export class ShardEpochs {
   }
 
   /** Returns false if the node could not be notified. */
-  async #markHealthy(known: KnownNode, { run, changedAtMs }: LineageReport): Promise<boolean> {
+  async #markHealthy(known: KnownNode, { run, changedAtMs, uuid }: LineageReport): Promise<boolean> {
     const about = { node: known.node.id, shard: this.#shardId, was: known.record?.problem }
     if (!(await this.#sendGap(known)) || !(await this.#sendVerdict(known, verifiedVerdict))) return false
     this.#context.log.info(about, 'a store is complete again')
-    await this.#record(known, { run, changedAtMs })
+    await this.#record(known, { run, changedAtMs, uuid })
     this.#context.onIntact?.()
     return true
   }
@@ -323,7 +325,7 @@ export class ShardEpochs {
       if (known.judged?.run !== report.run && (judge() ?? 'new') !== 'new')
         awaitsDisk = await this.#context.noteLost(
           id,
-          judge() === 'emptied' && known.record?.isReplaced !== true,
+          (judge() === 'emptied' || hasOtherDisk(known.record, report)) && known.record?.isReplaced !== true,
         )
     } catch {
       // Without the tree nobody leads a shard. This is retried with the next report.
@@ -338,8 +340,9 @@ export class ShardEpochs {
     if (judged === undefined) {
       const isDue =
         !known.isRecorded ||
+        record?.uuid !== report.uuid ||
         (performance.now() - known.recordedAtMs > recordEveryMs && record?.changedAtMs !== report.changedAtMs)
-      const next = { run: report.run, changedAtMs: report.changedAtMs }
+      const next = { run: report.run, changedAtMs: report.changedAtMs, uuid: report.uuid }
       if (record?.run !== report.run || record.problem !== undefined || isDue) await this.#record(known, next)
       else known.record = next
       return

@@ -146,6 +146,22 @@ test('a restored store that has lost its disk again does not end the wait', asyn
   expect(await read()).toEqual(refused)
 })
 
+test('a disk that was replaced earlier does not count as a backup', async () => {
+  const { cluster, photos, read, run, settle } = await start(servers)
+  const store = cluster.store('1')
+  const { path } = store
+  await store.restartEmpty()
+  await settle()
+  await photos.put('replaced', Buffer.from('new'))
+  await store.stop()
+  await cluster.store('2').restartEmpty()
+  await until(async () => (await readEpochs(cluster, '2'))?.problem === 'emptied', 'the loss is recorded')
+  await store.restartIn(path)
+  await until(async () => (await readEpochs(cluster, '1'))?.problem === 'put back', 'the disk is judged')
+  expect((await run('repair', '--watch')).code).toBe(1)
+  expect(await read()).toEqual(refused)
+})
+
 test('without a secret, empty stores serve nothing before a daemon has noticed them', async () => {
   const { cluster, coordinator, photos, replicator } = await start(servers, { sizesEveryMs: 3_600_000 })
   await replicator.close()

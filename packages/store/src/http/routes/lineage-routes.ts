@@ -70,7 +70,7 @@ export function registerLineageRoutes(
     const { wait = 0 } = parsedQuery(reportQuery, request)
     const waitMs = store.lineage.verdictAwaited === undefined ? wait : Math.min(wait, urgentWaitMs)
     if (waitMs > 0) await sleepUnlessAborted(waitMs, { signal: drainSignal, ref: false })
-    return lineageJsonOf(store.lineage.report())
+    return lineageJsonOf({ ...store.lineage.report(), uuid: store.uuid })
   })
 
   app.post(lineageTarget, async (request, reply) => {
