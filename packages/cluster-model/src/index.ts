@@ -279,6 +279,7 @@ export {
   planJoining,
   planLost,
   planMissedWrite,
+  planOriginals,
   planPromotion,
   planRemounted,
   planRemovals,

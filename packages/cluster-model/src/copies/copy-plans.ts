@@ -51,6 +51,18 @@ export function planEarlyMiss(record: CopyRecord, { shard, nodes: holders }: Sha
   return stores
 }
 
+/** The shard has data. Returns `record.stores` itself if it was compared, or has original stores already. */
+export function planOriginals(record: CopyRecord, shard: Shard): CopyEntries {
+  const entries = Object.values(record.stores).filter((entry) => entry.shard === shard.id)
+  if (entries.some(({ state, isOriginal }) => state !== 'new' || isOriginal)) return record.stores
+  const stores = { ...record.stores }
+  for (const node of shard.nodes) {
+    const entry = copyEntryOf(record, shard, node) ?? entryFor(shard, node, 'new', record.revision + 1)
+    stores[node.id] = { ...entry, isOriginal: true }
+  }
+  return stores
+}
+
 /** A comparison of these nodes begins. */
 export function planJoining(record: CopyRecord, groups: readonly ShardNodes[]): CopyEntries {
   const stores = { ...record.stores }
@@ -110,16 +122,18 @@ export function planLost(
  * it. Without any entry, the shard would count as new, and report every photo as missing.
  */
 export function planEmptied(record: CopyRecord, shard: Shard, nodeId: string): CopyEntries {
-  const entries = new Map(allNodesOf(shard).map((node) => [node.id, copyEntryOf(record, shard, node)]))
-  const entry = entries.get(nodeId)
-  if (entry === undefined || entry.state === 'new' || entry.emptiedWhile !== undefined) return record.stores
-  entries.delete(nodeId)
-  if ([...entries.values()].some((other) => other?.state === 'current' || other?.state === entry.state))
-    return record.stores
-  // A comparison with it that is still running proves nothing.
+  const all = allNodesOf(shard)
+  const node = all.find(({ id }) => id === nodeId)
+  const entry = node && copyEntryOf(record, shard, node)
+  if (node === undefined || entry === undefined || entry.emptiedWhile !== undefined) return record.stores
+  const standsIn = (other: ServerNode) =>
+    other !== node && rankOf(copyEntryOf(record, shard, other)) >= rankOf(entry)
+  if (rankOf(entry) === 0 || all.some(standsIn)) return record.stores
+  // A comparison with it that is still running proves nothing. The siblings of the last original must not count as outdated disks.
+  const isOriginal = entry.state === 'new'
   return {
-    ...planLost(record, [nodeId]),
-    [nodeId]: { ...entry, state: 'outdated', emptiedWhile: entry.state },
+    ...planLost(record, isOriginal ? all.map(({ id }) => id) : [nodeId]),
+    [nodeId]: { ...(isOriginal && uuidOf(node)), ...entry, state: 'outdated', emptiedWhile: entry.state },
   }
 }
 
@@ -190,6 +204,11 @@ export function planRemovals(record: CopyRecord, { shards }: Pick<ClusterSnapsho
     }
   }
   return stores
+}
+
+/** How much of its shard's data a store is known to have. */
+function rankOf(entry: CopyEntry | undefined): number {
+  return { current: 3, outdated: 2, new: entry?.isOriginal ? 1 : 0 }[entry?.state ?? 'new']
 }
 
 function currentStoresOf(record: CopyRecord, shard: Shard): string[] {

@@ -14,7 +14,7 @@ export interface CopyEntry {
   readonly shard: string
   /** The entry says nothing about another store that has got the same id. */
   readonly uuid?: string | undefined
-  /** 'new' means the same as no entry: the store has not been compared since it was added, wiped or restored. */
+  /** 'new' means the same as no entry, unless a field below is set: the store has not been compared since it was added, wiped or restored. */
   readonly state: 'current' | 'outdated' | 'new'
   /** The revision of the record in which the store got this state. */
   readonly revision: number
@@ -32,7 +32,9 @@ export interface CopyEntry {
    * Set if a separate store runs without its data, and no sibling had as much: the state that it had. The entry then counts
    * as outdated whatever the store's UUID is, so that the shard waits for that disk or for the owner.
    */
-  readonly emptiedWhile?: 'current' | 'outdated' | undefined
+  readonly emptiedWhile?: CopyEntry['state'] | undefined
+  /** Set if a separate store was in the shard when that was first seen with data, and has not been compared since. */
+  readonly isOriginal?: true | undefined
 }
 
 /** By server id. */
@@ -43,7 +45,7 @@ export interface CopyRecord {
   readonly format: 1 | 2
   /** Each change adds one. 0: there is no record. */
   readonly revision: number
-  /** The last revision in which a store ceased to be current, or its `lacksWritesOf` grew. */
+  /** The last revision in which a store ceased to be current or was emptied as an original, or its `lacksWritesOf` grew. */
   readonly reducedIn: number
   readonly stores: CopyEntries
 }
@@ -69,7 +71,8 @@ const plainCodec: ZnodeCodec<CopyRecord> = jsonCodec(
         lacksWritesOf: z.array(z.string()).optional(),
         isPromoted: z.literal(true).optional(),
         isUnmerged: z.literal(true).optional(),
-        emptiedWhile: z.enum(['current', 'outdated']).optional(),
+        emptiedWhile: z.enum(['current', 'outdated', 'new']).optional(),
+        isOriginal: z.literal(true).optional(),
       }),
     ),
   }),
@@ -139,7 +142,8 @@ export async function changeCopyRecord(tree: ClusterTree, plan: CopyPlan): Promi
         ([id, { state }]) => state === 'current' && stores[id]?.state !== 'current',
       ) ||
       Object.entries(stores).some(
-        ([id, { lacksWritesOf = [] }]) =>
+        ([id, { lacksWritesOf = [], emptiedWhile }]) =>
+          (emptiedWhile === 'new' && before.stores[id]?.emptiedWhile === undefined) ||
           lacksWritesOf.length > (before.stores[id]?.lacksWritesOf?.length ?? 0),
       )
     return { ...before, revision, reducedIn: isReduced ? revision : before.reducedIn, stores }

@@ -58,8 +58,11 @@ export function siblingsAheadOf(
   shard: Shard,
   node: ServerNode,
 ): ServerNode[] {
-  const { lacksWritesOf = [] } = copyEntryOf(record, shard, node) ?? {}
-  return shard.nodes.filter(({ id }) => lacksWritesOf.includes(id))
+  const { lacksWritesOf = [], isOriginal = false } = copyEntryOf(record, shard, node) ?? {}
+  return shard.nodes.filter(
+    (other) =>
+      lacksWritesOf.includes(other.id) || (!isOriginal && copyEntryOf(record, shard, other)?.isOriginal),
+  )
 }
 
 /** For a shard to which the record does not apply: the siblings without which the `present` nodes cannot serve. */

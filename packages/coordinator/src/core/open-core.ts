@@ -147,7 +147,8 @@ export async function openCore(options: ResolvedOptions, closers: Closer[]): Pro
   closers.push(() => spool.close())
   const writes = new WriteMeasurements()
   const sizes = new ShardSizes({ tree, watch, leadership, log })
-  const uuids = new StoreUuids({ tree, watch, queue, nodes, log, signs: clusterSecret !== undefined })
+  const signs = clusterSecret !== undefined
+  const uuids = new StoreUuids({ tree, watch, queue, nodes, currentCopies, log, signs })
   const meter = new TrafficMeter(watch)
   const dailyTraffic: DailyTraffic = new DailyTraffic({
     meter,

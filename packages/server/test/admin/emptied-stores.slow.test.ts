@@ -265,5 +265,5 @@ test('the second of two stores is not replaced before the first has been filled'
   const replace = async (id: string) => run('server', 'replace', id, `http://127.0.0.1:${await freePort()}`)
   expect((await replace('1')).code).toBe(0)
   const second = await replace('2')
-  expect([second.code, second.stderr]).toEqual([1, expect.stringContaining('--force')])
+  expect([second.code, second.stderr]).toEqual([1, expect.stringMatching(/not filled yet.*--force/s)])
 })

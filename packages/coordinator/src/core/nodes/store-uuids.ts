@@ -1,25 +1,32 @@
 // Keeps the UUIDs of the stores in the model, so that daemons and gateways can sign for one store alone. One coordinator, the
 // leader, writes them. A store with a new disk has a new UUID, and proves with the cluster secret that it belongs here.
 import {
+  changeCopyRecord,
   type ClusterTree,
   type ClusterWatch,
+  copyEntryOf,
+  type CopyRecord,
   type EpochRecord,
   epochRecordCodec,
+  planOriginals,
+  planRemounted,
   readIfValid,
   recordOtherStore,
   type ReplicationQueue,
   type ServerNode,
   setStoreUuid,
+  type Shard,
   treePaths,
 } from '@backpack/cluster-model'
 import { lineageTarget } from '@backpack/protocol'
 import type { DaemonLog } from '@backpack/system'
-import { type NodeClient, sendHistoryGap } from '@backpack/store-client'
+import { type NodeClient, queryUuid, sendHistoryGap } from '@backpack/store-client'
 import type { NodeFigures } from './measurements.js'
 
 export interface StoreUuidsContext {
   readonly tree: ClusterTree
   readonly watch: ClusterWatch
+  readonly currentCopies: { readonly record: CopyRecord }
   readonly queue: Pick<ReplicationQueue, 'figures' | 'parked'>
   readonly nodes: Pick<NodeClient, 'identify' | 'getJson' | 'post'>
   /** Whether there is a cluster secret. Without one, nobody can prove anything. */
@@ -38,7 +45,7 @@ export class StoreUuids {
 
   /** Never rejects. `responded` has the figures of the nodes by node id. */
   async publish(responded: ReadonlyMap<string, NodeFigures>, signal: AbortSignal): Promise<void> {
-    const { servers } = this.#context.watch.snapshot
+    const { servers, shards, setup } = this.#context.watch.snapshot
     for (const node of servers.values()) {
       const seen = responded.get(node.id)?.storeUuid
       if (seen === undefined || seen === node.storeUuid || signal.aborted) continue
@@ -49,6 +56,10 @@ export class StoreUuids {
         this.#warnOnce(node, `error ${seen}`, 'the UUID of a store was not published', { err })
       }
     }
+    for (const shard of setup === 'daemons' ? shards.values() : [])
+      await followOriginals(this.#context, shard, { responded, signal }).catch((err: unknown) =>
+        this.#context.log.info({ err, shard: shard.id }, 'the first stores of a shard were not recorded'),
+      )
   }
 
   async #publishOne(node: ServerNode, seen: string, signal: AbortSignal): Promise<void> {
@@ -86,6 +97,35 @@ export class StoreUuids {
     this.#logged.set(id, what)
     this.#context.log.warn({ server: id, ...fields }, message)
   }
+}
+
+/**
+ * Until a replicator has compared a shard, only their UUIDs show that its stores run without their disks. So this records the stores that
+ * have its first data, and ends the wait for one of them. Throws the errors of the tree and the stores.
+ */
+async function followOriginals(
+  { tree, nodes, currentCopies: { record } }: StoreUuidsContext,
+  shard: Shard,
+  {
+    responded,
+    signal,
+  }: { readonly responded: ReadonlyMap<string, NodeFigures>; readonly signal: AbortSignal },
+): Promise<void> {
+  const known = shard.nodes.filter(
+    ({ id, storeUuid }) => storeUuid !== undefined && responded.get(id)?.storeUuid === storeUuid,
+  )
+  const hasData = known.some(({ id }) => (responded.get(id)?.blobs ?? 0) > 0)
+  if (hasData && planOriginals(record, shard) !== record.stores) {
+    const epochs = await Promise.all(shard.nodes.map((node) => readEpochRecord(tree, node)))
+    if (epochs.every((each) => each?.run === undefined))
+      await changeCopyRecord(tree, (latest) => planOriginals(latest, shard))
+  }
+  const node = known.find((each) => copyEntryOf(record, shard, each)?.emptiedWhile === 'new')
+  if (node === undefined || planRemounted(record, node) === record.stores) return
+  // The response of this round may be older than the loss.
+  await changeCopyRecord(tree, async (latest) =>
+    (await queryUuid(nodes, node, signal)) === node.storeUuid ? planRemounted(latest, node) : latest.stores,
+  )
 }
 
 /** What replicators have recorded about the node, read from the tree now. */

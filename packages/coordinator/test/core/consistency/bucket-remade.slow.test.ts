@@ -124,7 +124,8 @@ test.each([
   // The coordinator would publish it only if it already leads in its first round.
   await setStoreUuid(tree, '11', node.store.uuid)
   await untilPublished()
-  expect(await status('PUT a', {}, 'a')).toBe(200)
+  // If a round saw the object, the shard would wait for its disk, and not even be listed.
+  if (sizesEveryMs > 20) expect(await status('PUT a', {}, 'a')).toBe(200)
   const { run } = node.store.lineage.report()
   await node.restartEmpty()
   if (isRecorded) {

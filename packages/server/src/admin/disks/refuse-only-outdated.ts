@@ -40,7 +40,8 @@ export async function refuseOnlyOutdated(
   const emptied = emptiedStoreOf(record, shard)
   if (!losesWrites && (emptied === undefined || kept.includes(emptied))) return
   const force = canForce ? ', or with `backpack-cluster server replace --force`' : ''
-  throw new CliError(`The stores that would stay in shard ${shard.id} have missed writes.`, {
+  const lack = kept.some(isOutdated) ? 'have missed writes' : 'are not filled yet'
+  throw new CliError(`The stores that would stay in shard ${shard.id} ${lack}.`, {
     advice: `Wait for \`${programFor(model)} repair --watch\`. If the current copy is lost, give up those writes with \`backpack-cluster server promote\`${force}.`,
   })
 }
