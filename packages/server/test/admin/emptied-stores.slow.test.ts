@@ -230,6 +230,10 @@ test('the store that a shard waits for cannot be dropped, and its disk is merged
   await settle()
   for (const { store } of disks) await store.stop()
   for (const { store, path } of disks) await store.restartIn(path)
+  // They lack whatever was written since the promotion.
+  expect((await run('repair', '--watch')).code).toBe(1)
+  expect(await read()).toEqual(refused)
+  expect((await run('server', 'promote', '--yes')).code).toBe(0)
   await settle()
   expect(await read()).toEqual(['old', 'old', 'missing'])
 })
