@@ -2,11 +2,13 @@
 import { jsonOf, send } from '@backpack/test-cluster/http-request'
 import { patternBytes } from '@backpack/test-cluster/pattern-bytes'
 import { dueTasks, type SmallCluster, smallCluster, untilSeen } from '@backpack/test-cluster/small-cluster'
+import { untilSettled } from '@backpack/test-cluster/until-settled'
 import { describe, expect, test } from 'vitest'
 import { sharedFixture } from '../../../helpers/shared-fixture.js'
 
 const emptyCluster = sharedFixture(() => smallCluster({ nodesPerShard: [1] }))
 
+const limits = { sizesEveryMs: 20 }
 const name = 'pets/../cat ?.jpg'
 const encoded = 'pets/..%2Fcat%20%3F.jpg'
 const path = '/pets/../cat%20%3F.jpg'
@@ -30,6 +32,13 @@ async function put({ port }: SmallCluster, body: string, headers = {}): Promise<
     headers: { 'X-Backpack-Shard': '1', 'X-Backpack-Copies': '2', ...headers },
   })
   expect(reply.status).toBe(200)
+}
+
+/** A store with a new disk is used once a round of the coordinator has published its UUID. */
+async function replaceDisk(cluster: SmallCluster, id: string): Promise<void> {
+  await cluster.node(id).restartEmpty()
+  await untilSettled(cluster, [id])
+  await untilSeen(cluster, id, 'up')
 }
 
 describe('an undelete', () => {
@@ -70,14 +79,13 @@ describe('an undelete', () => {
   })
 
   test('uses the node that has the photo, and queues a copy for the one that has lost it', async () => {
-    const cluster = await smallCluster()
+    const cluster = await smallCluster({ limits })
     for (const [holder, loser] of [
       ['11', '12'],
       ['12', '11'],
     ] as const) {
       await put(cluster, holder)
-      await cluster.node(loser).restartEmpty()
-      await untilSeen(cluster, loser, 'up')
+      await replaceDisk(cluster, loser)
       await send(cluster.port, 'DELETE', target)
       await dueTasks(cluster.queue)
       const { version, nodes } = jsonOf<Undeleted>(await send(cluster.port, 'POST', undelete))
@@ -90,12 +98,12 @@ describe('an undelete', () => {
   })
 
   test('finds a photo that exists only on a node that missed the delete', async () => {
-    const cluster = await smallCluster({ options: { copies: 2 } })
+    const cluster = await smallCluster({ limits, options: { copies: 2 } })
     await put(cluster, 'meow')
     await cluster.node('12').stop()
     await untilSeen(cluster, '12', 'down')
     await send(cluster.port, 'DELETE', target)
-    await cluster.node('11').restartEmpty()
+    await replaceDisk(cluster, '11')
     await cluster.node('11').store.delete(name, { version: BigInt(Date.now() + 60_000) << 16n })
     await cluster.node('12').restart()
     await untilSeen(cluster, '12', 'up')
@@ -160,6 +168,7 @@ describe('is refused and changes nothing', () => {
   test('without a queue, if not every node has the photo', async () => {
     const cluster = await smallCluster({
       options: { copies: 2 },
+      limits,
       wrapQueue: (queue) =>
         Object.assign(Object.create(queue) as typeof queue, {
           figures: async () => ({ ...(await queue.figures()), serversTaking: 0 }),
@@ -167,8 +176,7 @@ describe('is refused and changes nothing', () => {
     })
     await put(cluster, 'meow')
     await send(cluster.port, 'DELETE', target)
-    await cluster.node('12').restartEmpty()
-    await untilSeen(cluster, '12', 'up')
+    await replaceDisk(cluster, '12')
     const reply = await send(cluster.port, 'POST', undelete)
     expect([reply.status, jsonOf(reply)['code']]).toEqual([503, 'QUEUE_AWAY'])
     expect(await onNodes(cluster)).toEqual([undefined, undefined])
