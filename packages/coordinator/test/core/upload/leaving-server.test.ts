@@ -19,7 +19,11 @@ test.each(['has left', 'was replaced'])(
       () => leaving.port,
       (client, target) => {
         client.pipe(target)
-        target.on('data', (piece: Buffer) => void held.then(() => client.write(piece)))
+        target.on('data', (piece: Buffer) => {
+          // The upload is sent only after the response about the store's identity.
+          if (piece.includes('{"uuid":')) client.write(piece)
+          else void held.then(() => client.write(piece))
+        })
       },
     )
     const cluster = await smallCluster({ otherNodes: { 12: proxy.url } })
