@@ -5,7 +5,8 @@ import { startCommand } from '@backpack/test-cluster/run-command'
 import { untilSeen } from '@backpack/test-cluster/small-cluster'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { until } from '@backpack/test-cluster/until'
-import { cpSync, rmSync } from 'node:fs'
+import { cpSync, readdirSync, rmSync } from 'node:fs'
+import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { openCore, resolveOptions } from '../../../src/core/index.js'
 import { backpackCluster } from '../../../../server/test/admin/backpack-cluster.js'
@@ -99,7 +100,12 @@ async function start(plan: S3Plan = {}) {
           cpSync(backup, path, { recursive: true })
         })
     },
-    empty: (id: string) => whileStopped(id, (path) => rmSync(path, { recursive: true })),
+    /** It keeps its UUID. With another one, the store would not be used at all. */
+    empty: (id: string) =>
+      whileStopped(id, (path) => {
+        for (const name of readdirSync(path))
+          if (name !== 'store.json') rmSync(join(path, name), { recursive: true })
+      }),
     run: (...args: string[]) => backpackCluster([...args, '--file', s3.treeFile]),
   }
 }
