@@ -184,6 +184,15 @@ export class ShardEpochs {
     return this.#having(unverifiedProblem)
   }
 
+  /** Those of them that run from a copy of their last healthy disk. Another disk may have photos that its siblings never had. */
+  backups(): ReadonlySet<string> {
+    const isBackup = (id: string) => {
+      const { record, judged } = this.#known.get(id) as KnownNode
+      return !hasOtherDisk(record, judged)
+    }
+    return new Set([...this.unverified()].filter(isBackup))
+  }
+
   /** Whether a node is running from a copy of its last healthy disk. */
   hasBackup(): boolean {
     return [...this.#known.values()].some(

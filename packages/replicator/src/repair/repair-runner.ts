@@ -242,7 +242,7 @@ export class RepairRunner {
     this.#states.begin({ shardId: shard.id, progress, dryRun, mayWrite: mayGoOn })
     if (isRequested) await this.#states.writeNow(shard.id)
     const unverified = {
-      nodeIds: leadership.epochs.unverified(),
+      nodeIds: leadership.epochs.backups(),
       forget: (task: Task) => this.#forget(shard, task),
     }
     const synced = await syncReplicas({

@@ -2,7 +2,7 @@
 // @module-tag redis
 // @module-tag zookeeper
 import { addBucket, readCopyRecord } from '@backpack/cluster-model'
-import { LocalCluster } from '@backpack/test-cluster/local-cluster'
+import { LocalCluster, versionOf } from '@backpack/test-cluster/local-cluster'
 import { sharedServers } from '@backpack/test-cluster/shared-servers'
 import { coordinate, patientLimits } from '@backpack/test-cluster/small-cluster'
 import { until } from '@backpack/test-cluster/until'
@@ -89,4 +89,25 @@ test('the replacement of one disk needs no promotion, and a replicator fills it'
   )
   await cluster.store('2').stop()
   expect(await read()).toBe('photo')
+})
+
+test('a disk that turns up after a promotion keeps its old photos', async () => {
+  const { cluster, fill, mount, run } = await start(['1', '2'])
+  await fill()
+  await cluster.put('1', 'old.jpg', data, { version: versionOf(400 * 86_400_000) })
+  const { path } = cluster.store('1')
+  for (const id of ['1', '2']) await cluster.store(id).stop()
+  for (const id of ['1', '2']) await mount(id)
+  await cluster.replicate({
+    repairEveryMs: 1_000,
+    repairLimits: { lookEveryMs: 50, retryMsMin: 50, retryMsMax: 200 },
+  })
+  expect((await run('server', 'promote', '--yes')).code).toBe(0)
+  await until(async () => {
+    const stats = await cluster.nodes.getJson(cluster.store('2'), '/-/stats')
+    return (stats as { tombstonesSafeBeforeMs: number }).tombstonesSafeBeforeMs > 0
+  }, 'the new disks may drop old tombstones')
+  await mount('1', path)
+  expect((await run('repair', '--watch')).code).toBe(0)
+  for (const id of ['1', '2']) expect(await cluster.store(id).read('old.jpg')).toEqual(data)
 })

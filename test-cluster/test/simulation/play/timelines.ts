@@ -225,8 +225,10 @@ export const timelines = {
       ...after('arrival', 50, [
         fault('hang disk', a, [], 0, random.between(500, 1_500)),
         ...send(2, 'conditional put', 50, 700),
+        // A is current again when C1 learns that it has the upload.
+        ...random.pick([[], [fault('pause', c1, [], 100, 1_900)]]),
       ]),
-      ...send(2, 'get', 2_800),
+      ...send(2, 'get', 3_300),
     ],
   },
   // A conditional write overlooks such an upload. C1 then cannot read its intent: either it is gone, or ZooKeeper is.
@@ -244,7 +246,8 @@ export const timelines = {
         ]),
         [
           ...after('write', 50, [fault('kill', c2, [], 0, 100)]),
-          ...after('arrival', 50, [fault('lose majority', c1, [], 300, 1_200)]),
+          ...after('arrival', 50, [fault('lose majority', c1, [], 300, 1_200), ...send(1, 'get', 220, 450)]),
+          ...send(2, 'get', 1_200),
         ],
       ]),
       ...send(2, 'get', 3_200),
