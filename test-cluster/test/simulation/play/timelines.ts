@@ -214,13 +214,13 @@ export const timelines = {
       ]),
     ],
   },
-  // An upload is on its way to the disk of A while two conditional writes reach only B.
+  // An upload is on its way to the disk of A while two conditional writes reach only B, or wait for that disk.
   'delayed upload': {
     uncomparedShare: 0.7,
     round: ({ a, b }, random) => [
       ...send(2, 'get', 0),
       fault('refuse', c1, b, 50, 2_500),
-      fault('refuse', c2, a, 50, 2_500),
+      ...(random.chance(0.6) ? [fault('refuse', c2, a, 50, 2_500)] : []),
       ...send(1, 'put', 100),
       ...after('arrival', 50, [
         fault('hang disk', a, [], 0, random.between(500, 1_500)),
