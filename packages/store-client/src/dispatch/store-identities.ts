@@ -3,7 +3,7 @@
 import { parseJson } from '@backpack/system'
 import { storeUuidPattern, codeOf, type Secret } from '@backpack/protocol'
 import { errorIn } from '../node-responses.js'
-import type { NodeClient, StoreNode } from '../node-client.js'
+import type { StoreNode } from '../node-client.js'
 import { Exchange } from './exchange.js'
 import { WholeHandler, type WholeResponse } from './handlers.js'
 import { UndiciTransport } from '../transports/undici-transport.js'
@@ -85,15 +85,6 @@ export function unlessAborted<Result>(
     signal?.addEventListener('abort', onAbort, { once: true })
     void work.then(resolve, reject).finally(() => signal?.removeEventListener('abort', onAbort))
   })
-}
-
-/** The UUID that the store at the node's address reports now, without a proof. Throws NODE_AWAY and NODE_REFUSED. */
-export async function queryUuid(
-  nodes: Pick<NodeClient, 'getJson'>,
-  node: StoreNode,
-  signal: AbortSignal,
-): Promise<string | undefined> {
-  return statsSchema.safeParse(await nodes.getJson(node, statsRequest.path, signal)).data?.uuid
 }
 
 function uuidIn(stats: string): string | undefined {
