@@ -17,13 +17,13 @@ async function leasedCluster() {
     await busy.ask(line, {}, body)
     return held.targets.filter((target) => target === batchHeadTarget).length
   }
-  // Two lookups before the write, and one after it.
+  // One lookup for each shard before the write, and a fence for each node of the other shard after it.
   const untilLeased = () =>
-    until(async () => (await lookupsOf(`PUT new-${uploads++}`, 'new')) === 3, 'uploads use leases')
+    until(async () => (await lookupsOf(`PUT new-${uploads++}`, 'new')) === 4, 'uploads use leases')
   return { held, busy, keepBusy, lookupsOf, untilLeased }
 }
 
-test('uploads and first reads query one node of each shard, and a miss queries each node once', async () => {
+test('lookups of uploads and first reads query one node of each shard, and a miss queries each node once', async () => {
   const { busy, lookupsOf, untilLeased } = await leasedCluster()
   await busy.ask('PUT a', {}, 'old')
   await untilLeased()
