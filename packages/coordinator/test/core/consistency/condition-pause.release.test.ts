@@ -141,7 +141,8 @@ test('a conditional write is not acknowledged beside an unconditional one in ano
   const release = await holding
   await other.ask('PUT a', {}, 'plain')
   release()
-  expect([await late, (await other.ask('GET a')).text]).toEqual([503, 'plain'])
+  expect([await late, (await other.ask('GET a')).text]).toEqual([412, 'plain'])
+  expect(held.stores.get('11')!.store.lacks('-/b/photos/a')).toBe(true)
 })
 
 test('conditional writes go on with one node down, and wait for a write that only another node has', async () => {
