@@ -172,20 +172,23 @@ test('without a secret, empty stores serve nothing before a daemon has noticed t
   })
 })
 
-test('without a secret, a copy of a sibling can replace a disk', async () => {
-  const { cluster, read, run } = await start(servers)
+test('without a secret, a copy of a sibling can replace a disk, and is noticed when it is empty', async () => {
+  const site = await start(servers)
+  const { cluster, read, run } = site
   const copy = temporaryDirectory()
   await cluster.store('1').stop()
   await cp(cluster.store('1').path, copy, { recursive: true })
   await cluster.store('1').restart()
   await cluster.store('2').restartIn(copy)
-  await until(
-    async () => (await readCluster(cluster.tree)).servers.get('2')?.storeUuid === undefined,
-    'it is used',
-  )
+  await untilPublished(site)
   expect((await run('repair', '--watch')).code).toBe(0)
   await cluster.store('1').stop()
   expect(await read()).toEqual(['old', 'old', 'missing'])
+
+  await site.replicator.close()
+  for (const store of cluster.stores.values()) await store.restartEmpty()
+  await untilPublished(site)
+  expect(await read()).toEqual(refused)
 })
 
 test('an empty store that has taken a plain upload does not count as a backup', async () => {

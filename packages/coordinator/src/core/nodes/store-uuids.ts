@@ -48,9 +48,10 @@ export class StoreUuids {
     const { servers, shards, setup } = this.#context.watch.snapshot
     for (const node of servers.values()) {
       const seen = responded.get(node.id)?.storeUuid
-      if (seen === undefined || seen === node.storeUuid || signal.aborted) continue
+      if (seen === undefined || signal.aborted) continue
       try {
-        await this.#publishOne(node, seen, signal)
+        if (seen !== node.storeUuid) await this.#publishOne(node, seen, signal)
+        else if (this.#reportTwin(node, seen) === undefined) this.#logged.delete(node.id)
       } catch (err) {
         // The next round tries again.
         this.#warnOnce(node, `error ${seen}`, 'the UUID of a store was not published', { err })
@@ -67,17 +68,13 @@ export class StoreUuids {
     const storeUuid = signs ? await nodes.identify(node, signal) : seen
     // It has another secret, or none, which is allowed.
     if (storeUuid === undefined) return
-    const twin = [...watch.snapshot.servers.values()].find(
-      (other) => other.id !== node.id && other.storeUuid === storeUuid,
-    )
+    const twin = this.#reportTwin(node, storeUuid)
     if (twin !== undefined) {
-      const message = 'two servers are one store: remove one, or the line "uuid" from store.json of a copy'
-      this.#warnOnce(node, `twin ${twin.id}`, message, { other: twin.id })
-      // Without a secret, the copy of a sibling may serve, which it cannot while it has the UUID of its earlier disk.
+      // Without a secret, a copy may serve, so it needs its UUID to be told from an empty store. But a disk of another shard is a wrong one.
       const areSiblings = [...watch.snapshot.shards.values()].some((shard) =>
         [node, twin].every((one) => shard.nodes.some(({ id }) => id === one.id)),
       )
-      if (signs || node.storeUuid === undefined || !areSiblings) return
+      if (signs || (node.storeUuid !== undefined && !areSiblings)) return
     }
     // Without a record of the store's epochs, the old UUID is the only sign that it has lost its data. That of a
     // local store is not replaced here.
@@ -88,8 +85,17 @@ export class StoreUuids {
       if (await recordOtherStore(this.#context, watch.snapshot, { nodeId: node.id, lineage }))
         await sendHistoryGap(nodes, { ...node, storeUuid }, 'wiped', signal)
     }
-    await setStoreUuid(tree, node.id, twin === undefined ? storeUuid : undefined)
-    if (twin === undefined) this.#logged.delete(node.id)
+    await setStoreUuid(tree, node.id, storeUuid)
+  }
+
+  /** Logs and returns another server that has this UUID in the model. */
+  #reportTwin(node: ServerNode, storeUuid: string): ServerNode | undefined {
+    const twin = this.#context.watch.snapshot.servers
+      .values()
+      .find((other) => other.id !== node.id && other.storeUuid === storeUuid)
+    const message = 'two servers are one store: remove one, or the line "uuid" from store.json of a copy'
+    if (twin !== undefined) this.#warnOnce(node, `twin ${twin.id}`, message, { other: twin.id })
+    return twin
   }
 
   #warnOnce({ id }: ServerNode, what: string, message: string, fields: object): void {
