@@ -112,6 +112,28 @@ test('a disk that has missed writes serves only the unchanged names, while the q
   await server.stop()
 })
 
+test('an outdated disk serves an unchanged name only while the other shards respond', async () => {
+  const { directory, a, b, states, start } = await serverWithTwoDisks()
+  const others = [`${a}2`, `${b}2`]
+  for (const disk of others) mkdirSync(disk)
+  let server = await start(`--grow=${others.join()}`)
+  await expect.poll(states).toEqual(['current', 'current', 'current', 'current'])
+  await untilSettled(directory)
+  await server.stop()
+  unmount(b)
+  server = await start()
+  expect(await server.signed.status('DELETE', '/photos/deleted')).toBe(204)
+  await server.stop()
+
+  mount(b)
+  for (const disk of [a, ...others]) unmount(disk)
+  server = await start()
+  expect(await server.signed.get('/photos/unchanged')).toBe(503)
+  for (const disk of others) mount(disk)
+  await expect.poll(() => server.signed.get('/photos/unchanged')).toBe('old')
+  await server.stop()
+})
+
 test('a disk that has missed a write before the record of its shard began does not serve alone', async () => {
   const { directory, a, b, start } = await serverWithTwoDisks()
   const forgetRecord = async () => {

@@ -106,6 +106,28 @@ describe.each([
     },
   )
 
+  test('a write from before a fence is rechecked although the clock of the store has jumped since', async () => {
+    const { node, clientWith } = await setUp()
+    const client = await clientWith(undefined)
+    const sinceMs = performance.now()
+    await client.fenceName(node, name)
+    const { now } = Date
+    const clock = vi.spyOn(Date, 'now').mockImplementation(() => now() + 3_600_000)
+    onTestFinished(() => clock.mockRestore())
+    await client.getJson(node, '/-/stats')
+    const rival = new Error('Another shard has a later write')
+    const fence = { ...inTime(), sinceMs, recheck: () => Promise.reject(rival) }
+    await expect(put(client, node, { fence })).rejects.toBe(rival)
+  })
+
+  test('a write without a lookup of its own, such as a copy from an origin, begins with a recheck', async () => {
+    const { store, node, clientWith } = await setUp()
+    const rival = new Error('Another shard has a later write')
+    const fence = { ...inTime(), recheck: () => Promise.reject(rival) }
+    await expect(put(await clientWith(undefined), node, { fence })).rejects.toBe(rival)
+    expect(await store.read(name)).toBeUndefined()
+  })
+
   test('a write succeeds after the store has restarted, and after its clock has jumped', async () => {
     const { store, node, clientWith } = await setUp()
     const client = await clientWith(undefined)

@@ -115,7 +115,7 @@ function isWrite({ method, url }: IncomingMessage): boolean {
 /** 'late': changes are reported only once the tree is read, as after a pause. */
 type LinkState = 'connected' | 'late' | 'cut'
 
-class TreeLink {
+export class TreeLink {
   readonly tree: ClusterTree
   readonly #missed = new Set<() => void>()
   #state: LinkState = 'connected'

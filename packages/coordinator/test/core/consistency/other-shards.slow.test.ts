@@ -6,7 +6,7 @@ import { until } from '@backpack/test-cluster/until'
 import { untilSettled } from '@backpack/test-cluster/until-settled'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import type { CoordinatorLimits } from '../../../src/core/limits.js'
-import { heldCluster } from './held-cluster.js'
+import { heldCluster, TreeLink } from './held-cluster.js'
 
 const name = '-/b/photos/cat'
 
@@ -14,9 +14,11 @@ const name = '-/b/photos/cat'
 async function start(limits: Partial<CoordinatorLimits> = {}) {
   const site = await heldCluster({ 1: ['11', '12'], 2: ['21', '22'] })
   const { cluster, tree, stores, unreachable, open } = site
+  const replicatorLink = new TreeLink(tree)
   await cluster.replicate({
+    cluster: replicatorLink.tree,
     repairEveryMs: 2 ** 40,
-    limits: { pauseMsMin: 20, pauseMsMax: 100, probeEveryMs: 20 },
+    limits: { pauseMsMin: 20, pauseMsMax: 100, probeEveryMs: 20, attemptsMax: 2 },
     repairLimits: { lookEveryMs: 50, retryMsMin: 50, retryMsMax: 200 },
   })
   const [first, second] = [await open({ draw: 0, limits }), await open({ draw: 0.999 })]
@@ -27,6 +29,7 @@ async function start(limits: Partial<CoordinatorLimits> = {}) {
     ...site,
     first,
     second,
+    replicatorLink,
     version,
     storeFailedWrite: () => stores.get('11')!.store.put(name, Buffer.from('failed'), { version }),
     async uploadWithout11() {
@@ -170,4 +173,21 @@ test('a store that rejects an undelete while the other shard is unreachable stay
   release()
   await undeleting
   expect((await readCopyRecord(tree)).stores['12']?.state).toBe('current')
+})
+
+test('a replicator without ZooKeeper keeps the copies of such a bucket queued, and makes the others', async () => {
+  const { cluster, stores, targets, replicatorLink, storeFailedWrite } = await start()
+  await storeFailedWrite()
+  await stores.get('11')!.store.put('plain.jpg', Buffer.from('plain'))
+  replicatorLink.set('cut')
+  const task = { op: 'copy', shard: '1', version: undefined, from: ['11'], to: '12' } as const
+  await cluster.queue.push([`/${name}`, '/plain.jpg'].map((path) => ({ ...task, path })))
+  await until(
+    () => targets.filter((target) => target === `/${name}`).length > 6,
+    'it has tried several times',
+  )
+  await expect.poll(() => stores.get('12')!.read('plain.jpg')).toEqual(Buffer.from('plain'))
+  expect([await stores.get('12')!.read(name), await cluster.queue.parked(1)]).toEqual([undefined, []])
+  replicatorLink.set('connected')
+  await expect.poll(() => stores.get('12')!.read(name)).toEqual(Buffer.from('failed'))
 })

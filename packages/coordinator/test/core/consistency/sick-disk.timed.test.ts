@@ -1,5 +1,6 @@
 // One disk of two is slow or hangs, while its store still responds from memory.
 import { formatVersion } from '@backpack/protocol'
+import { coordinate, patientLimits } from '@backpack/test-cluster/small-cluster'
 import { until } from '@backpack/test-cluster/until'
 import { expect, test, vi } from 'vitest'
 import type { Core } from '../../../src/core/index.js'
@@ -59,6 +60,22 @@ test('a disk that hangs with the only newest version causes 503 for that name, a
   const waiting = request(hidden)
   diskOf('11').recover()
   expect(String((await waiting).body)).toBe('later')
+})
+
+test('a failed write on a disk that hangs is deleted by a later write in another shard', async () => {
+  const { cluster, diskOf } = await diskCluster([2, 2], limits)
+  const name = '-/b/photos/cat'
+  const toShard2 = await coordinate(cluster, { random: () => 0.999, limits: { ...patientLimits, ...limits } })
+  await cluster
+    .store('11')
+    .store.put(name, Buffer.from('failed'), { version: BigInt(Date.now() - 1_000) << 16n })
+  diskOf('11').hang()
+  expect(await toShard2.bucket('photos').put('cat', Buffer.from('later'))).toMatchObject({ shardId: '2' })
+
+  diskOf('11').recover()
+  await cluster.replicate()
+  await cluster.drained()
+  expect(await cluster.store('11').read(name)).toBeUndefined()
 })
 
 test('a listing does not overlook a disk that is found to hang while the listing waits for it', async () => {
