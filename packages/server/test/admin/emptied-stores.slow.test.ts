@@ -71,20 +71,26 @@ async function startUnmounted(options: Parameters<typeof start>[1]) {
 }
 
 test.for(sites)('a shard of %s does not serve until its disks are mounted', async ([, options]) => {
-  const { coordinator, disks, photos, read, run } = await startUnmounted(options)
+  const site = await startUnmounted(options)
+  const { coordinator, disks, photos, read, run } = site
   expect((await run('repair', '--watch')).code).toBe(1)
   expect(await read()).toEqual(refused)
   await expect(photos.list()).rejects.toMatchObject({ code: 'NODES_AWAY' })
   await expect(photos.put('more', Buffer.from('new'))).rejects.toMatchObject({ code: 'NODES_AWAY' })
   await expect(coordinator.put('plain.jpg', Buffer.from('new'))).rejects.toMatchObject({ code: 'NODES_AWAY' })
   const { url } = await coordinator.listen({ host: '127.0.0.1', port: 0 })
-  expect((await fetch(new URL('plain.jpg', url), { method: 'PUT', body: 'new' })).status).toBe(503)
+  const plain = async (method: string, path: string) =>
+    (await fetch(new URL(`/${path}`, url), { method, body: method === 'PUT' ? 'new' : null })).status
+  expect(await plain('PUT', 'plain.jpg')).toBe(503)
+  await untilPublished(site)
+  for (const method of ['GET', 'HEAD', 'DELETE']) expect(await plain(method, '1:plain.jpg'), method).toBe(503)
   const status = (await run('status')).stdout.replaceAll(/\s+/g, ' ')
   expect(status).toMatch(/was started without its data.*If a disk is not mounted/)
 
   for (const { store, path } of disks) await store.restartIn(path)
   await until(() => photos.put('added', Buffer.from('new')).then(Boolean), 'the shard takes a write')
   expect(await read()).toEqual(['old', 'old', 'new'])
+  expect(await plain('GET', '1:plain.jpg')).toBe(404)
 })
 
 test.for(sites)(

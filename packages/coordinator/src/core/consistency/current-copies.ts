@@ -116,6 +116,11 @@ export class CurrentCopies {
   /** Whether no node of the shard is current, so that even all of them together must not respond for it. */
   readonly awaitsOwner = (shard: Shard): boolean => this.of(shard)?.current.length === 0
 
+  /** Throws NODES_AWAY. While a shard waits, a name that all its nodes lack may be on a disk that is not mounted. */
+  requireNotAwaitingOwner(shard: Shard): void {
+    if (this.awaitsOwner(shard)) throw noCurrentCopy(shard, this.of(shard))
+  }
+
   /** Whether a write that misses the node must change the record. */
   isRequired(shard: Shard, { id }: ServerNode): boolean {
     const entry = this.#record.stores[id]
@@ -195,7 +200,7 @@ export class CurrentCopies {
     // The first change may have begun before this write, and have been followed by a comparison. The second has not.
     for (let changes = 0; changes < 2 && !this.#isRecorded(shard, holders); changes++)
       await this.#share(key, () => this.#change(shard, holders))
-    if (this.awaitsOwner(shard)) throw noCurrentCopy(shard, this.of(shard))
+    this.requireNotAwaitingOwner(shard)
     const remainingMs = this.#reducedAtMs + this.#leaseMs - performance.now()
     if (remainingMs > 0) await sleep(remainingMs)
   }

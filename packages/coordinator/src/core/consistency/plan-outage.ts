@@ -71,7 +71,7 @@ export function noCurrentCopy({ id }: Shard, copies: ShardCopies | undefined): C
   const place = waitsFor.length === 0 ? other : `the machine ${waitsFor.join(' or ')}`
   const message =
     copies?.current.length === 0
-      ? `The last current copy of shard ${id} was wiped or restored. Waiting for the owner to promote a copy`
+      ? `The last current copy of shard ${id} is empty or was restored. Waiting for its disk, or for the owner to promote a copy`
       : `No current copy of shard ${id} is available. Waiting for ${place}`
   return new ClusterError('NODES_AWAY', message, { waitsFor })
 }

@@ -54,7 +54,10 @@ export async function handleDelete(
   if (shard === undefined) return { outcome: 'missing' }
   const path = pathOfName(name)
   const present = await findPresent(context, shard.nodes, path)
-  if (present === undefined) return { outcome: 'missing' }
+  if (present === undefined) {
+    context.currentCopies.requireNotAwaitingOwner(shard)
+    return { outcome: 'missing' }
+  }
   // A node that did not respond may have a blob that is newer than the tombstone.
   if (present.deleted && present.allResponded) return { outcome: 'deleted', version: present.version }
   return {

@@ -78,6 +78,7 @@ export async function inspectReplicas(
     return states
   }
   const unreachable = states.filter((state) => 'unreachable' in state).length
+  if (deletedVersion === '') context.currentCopies.requireNotAwaitingOwner(shard)
   if (deletedVersion !== '' || unreachable === 0) throw blobMissing()
   throw new ClusterError('NODES_AWAY', `${unreachable} of ${states.length} stores do not answer`)
 }

@@ -28,7 +28,17 @@ import { moveLast, orderNodes } from '../nodes/node-order.js'
 
 export type ReadContext = Pick<
   CoreContext,
-  'watch' | 'model' | 'nodes' | 'reads' | 'health' | 'isUp' | 'rechecks' | 'leases' | 'readRepair' | 'log'
+  | 'watch'
+  | 'model'
+  | 'currentCopies'
+  | 'nodes'
+  | 'reads'
+  | 'health'
+  | 'isUp'
+  | 'rechecks'
+  | 'leases'
+  | 'readRepair'
+  | 'log'
 >
 
 export interface ShardBlob {
@@ -64,8 +74,8 @@ const missing = { outcome: 'missing' } as const
 /**
  * Tries one node after the other, and returns the first result that is neither 'missing' nor a failure. So a tombstone is final: a
  * node that still has the blob missed the delete. Nodes that lacked the blob or had a damaged copy get a read repair.
- * Throws NODES_AWAY if some failed and the others do not have the blob; `details.damaged` is true if all that failed have a damaged
- * copy. An error of `attempt` counts as a failure of the node if it has a code, and is thrown otherwise.
+ * Throws NODES_AWAY if no node has the blob, but some have failed or the shard waits for a disk. `details.damaged` is true if all that failed
+ * have a damaged copy. An error of `attempt` counts as a failure of the node if it has a code, and is thrown otherwise.
  */
 export async function readReplicas<Result extends AttemptResult>(
   context: ReadContext,
@@ -112,8 +122,9 @@ export async function readReplicas<Result extends AttemptResult>(
       return result as Exclude<Result, Failure>
     }
   }
-  if (failures === undefined) return missing
-  throw unavailable(shard, failures)
+  if (failures !== undefined) throw unavailable(shard, failures)
+  if (namespaceInName(name) === undefined) context.currentCopies.requireNotAwaitingOwner(shard)
+  return missing
 }
 
 /** Empty if the node has none. Throws the errors of the node. */
