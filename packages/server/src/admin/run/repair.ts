@@ -47,18 +47,45 @@ async function repair(server: Server, args: RepairArguments, signal: AbortSignal
   const model = await readCluster(tree)
   const shards = shardsToRepair(model, args)
   for (const shard of shards) await requireLeader(tree, shard, signal)
-  const requested: RequestedShard[] = []
-  for (const shard of shards)
-    requested.push({ shard, ...(await requestRepair(tree, { shard, node, dryRun })) })
-  const views = await follow(tree, requested, { ...args, isHere }, signal)
+  const run = async (ids: readonly string[]) => {
+    const requested: RequestedShard[] = []
+    for (const shard of ids)
+      requested.push({ shard, ...(await requestRepair(tree, { shard, node, dryRun })) })
+    return follow(tree, requested, { ...args, isHere }, signal)
+  }
+  const waits = !dryRun && (args.watch || isHere)
+  const untilAllCurrent = () => untilCurrent(tree, { shardIds: shards, nodeId: node }, signal)
+  let views = await run(shards)
+  const uncompared = views.flatMap(({ shard, result }) => (result?.equal ? [] : shard))
+  // The shards are repaired at the same time, and a restored store cannot be compared with other shards until its own repair has ended.
+  if (
+    waits &&
+    uncompared.length > 0 &&
+    shards.length > 1 &&
+    views.every(({ result }) => result?.nodesEqual)
+  ) {
+    // The report comes before that error.
+    await untilAllCurrent().catch(() => signal.throwIfAborted())
+    const again = await run(uncompared)
+    views = views.map((view) => withRepetition(view, again))
+  }
   const exitCode = report(views, args, model)
-  if (exitCode === exitCodes.done && !dryRun && (args.watch || isHere))
-    await untilCurrent(tree, { shardIds: shards, nodeId: node }, signal)
+  if (exitCode === exitCodes.done && waits) await untilAllCurrent()
   const buckets = [...model.buckets.values()].flatMap((bucket) =>
     bucket.shards.some(({ id }) => shards.includes(id)) ? bucket.name : [],
   )
   if (buckets.length === 0 || views.some(({ finished }) => !finished)) return exitCode
   return (await verifyParts(await server.core(), buckets, args, signal)) ? exitCode : exitCodes.failed
+}
+
+/** The outcome of the shard's second repair, if it had one, with the changes of both. */
+function withRepetition(first: ShardRepairView, again: readonly ShardRepairView[]): ShardRepairView {
+  const second = again.find(({ shard }) => shard === first.shard)
+  if (second?.result === undefined) return second ?? first
+  const result = { ...second.result }
+  for (const count of ['copied', 'deleted', 'superseded'] as const)
+    result[count] = (result[count] ?? 0) + (first.result?.[count] ?? 0)
+  return { ...second, result }
 }
 
 /** Prints only problems. A repair needs no cluster secret, so without one it warns instead of failing. */
