@@ -93,7 +93,14 @@ export { type FormFile, isForm, openForm } from './receive/form-file.js'
 export { UploadMoved } from './receive/upload-counters.js'
 
 // Alarms. `backpack-cluster status` evaluates them itself if no coordinator responds.
-export { type Alarm, type AlarmCode, alarmKinds, type Severity, sortAlarms } from './alarms/alarm.js'
+export {
+  type Alarm,
+  type AlarmCode,
+  alarmKinds,
+  keyOf,
+  type Severity,
+  sortAlarms,
+} from './alarms/alarm.js'
 export { type FailedEvent, failedEventsMax } from './events/failed-events.js'
 export { postAlert } from './alerts/post-alert.js'
 export { stopAlertBodyOf } from './alerts/alert-body.js'

@@ -55,7 +55,7 @@ export function keyOf({
   target,
   rewindToMs,
   message,
-}: RaisedAlarm): string {
+}: Omit<RaisedAlarm, 'code'> & { readonly code: string }): string {
   // There can be several of these at once, which differ only in their message.
   const subject = code === 'MODEL_PROBLEM' || code === 'ZOOKEEPER_SERVER_AWAY' ? message : (target ?? '')
   return JSON.stringify([code, shard, node, bucket, machine, job, rewindToMs, subject])

@@ -1,6 +1,6 @@
 // Queries the coordinators for the cluster's problems, so that `status` reports the same as they do.
 import type { ClusterSnapshot } from '@backpack/cluster-model'
-import { alarmSchema, type ShownRepair, sortAlarms } from '@backpack/coordinator/core'
+import { alarmSchema, keyOf, type ShownRepair, sortAlarms } from '@backpack/coordinator/core'
 import * as z from 'zod'
 import { workSchema } from '../../directory/opening-report.js'
 import { coordinatorUrls } from '../coordinator-urls.js'
@@ -71,12 +71,14 @@ export interface ShownCondition {
   readonly repairs: ReadonlyMap<string, ShownRepair>
 }
 
-/** The first response, with the alarms that the other coordinators have about themselves. Undefined if no coordinator responds. */
+type Response = ShownCondition & { readonly url: string }
+
+/** The first response, with the alarms that only other coordinators have. Undefined if no coordinator responds. */
 export async function queryCondition(
   snapshot: ClusterSnapshot,
   signal: AbortSignal,
 ): Promise<ShownCondition | undefined> {
-  const responses: ShownCondition[] = []
+  const responses: Response[] = []
   const urls = coordinatorUrls(snapshot)
   await Promise.allSettled(
     urls.map(async (url) =>
@@ -85,12 +87,7 @@ export async function queryCondition(
   )
   const [first, ...others] = responses
   if (first === undefined) return undefined
-  const alarms = [...first.alarms]
-  for (const alarm of others.flatMap((each) => each.alarms)) {
-    const isSame = ({ code, machine, job }: ShownAlarm) =>
-      code === alarm.code && (machine ?? alarm.machine) === alarm.machine && job === alarm.job
-    if (alarm.machine !== undefined && !alarms.some(isSame)) alarms.push(alarm)
-  }
+  const alarms = snapshot.setup === 'daemons' ? alarmsOfDaemons(responses) : alarmsOfMembers(first, others)
   const sumOf = (name: 'hits' | 'misses') =>
     responses.reduce((sum, { variantRequests }) => sum + (variantRequests?.[name] ?? 0), 0)
   return {
@@ -101,11 +98,34 @@ export async function queryCondition(
   }
 }
 
-async function queryOne(request: JsonRequest, hasOthers: boolean): Promise<ShownCondition> {
+/** A member knows the alarms of the others, except for those that they have just raised about themselves. */
+function alarmsOfMembers(first: Response, others: readonly Response[]): ShownAlarm[] {
+  const alarms = [...first.alarms]
+  for (const alarm of others.flatMap((each) => each.alarms)) {
+    const isSame = ({ code, machine, job }: ShownAlarm) =>
+      code === alarm.code && (machine ?? alarm.machine) === alarm.machine && job === alarm.job
+    if (alarm.machine !== undefined && !alarms.some(isSame)) alarms.push(alarm)
+  }
+  return alarms
+}
+
+/** Separate coordinators do not know each other's alarms. One that not all of them have names its coordinators. */
+function alarmsOfDaemons(responses: readonly Response[]): ShownAlarm[] {
+  const all = responses.flatMap(({ url, alarms }) => alarms.map((alarm) => ({ url, alarm })))
+  return [...Map.groupBy(all, ({ alarm }) => keyOf(alarm)).values()].flatMap((same) => {
+    const urls = new Set(same.map(({ url }) => url))
+    const own = same.filter(({ url }) => url === same[0]?.url).map(({ alarm }) => alarm)
+    if (urls.size === responses.length) return own
+    const where = `On ${[...urls].sort().join(' and ')}: `
+    return own.map((alarm) => (alarm.machine ? alarm : { ...alarm, message: where + alarm.message }))
+  })
+}
+
+async function queryOne(request: JsonRequest, hasOthers: boolean): Promise<Response> {
   const { shards, imageProblems, ...rest } = await requestJson(conditionSchema, request)
   const ofShards = new Map(shards.map((shard) => [shard.id, shard.underReplicated]))
   const repairs = new Map(shards.flatMap(({ id, repair }) => (repair === null ? [] : [[id, repair]])))
   const where = hasOthers ? `On ${request.url}: ` : ''
   const located = imageProblems.map((problem) => ({ ...problem, message: where + problem.message }))
-  return { ...rest, ofShards, repairs, imageProblems: located }
+  return { ...rest, url: request.url, ofShards, repairs, imageProblems: located }
 }
