@@ -68,7 +68,8 @@ export function noCurrentCopy({ id }: Shard, copies: ShardCopies | undefined): C
   const remote = current.filter(({ localDirectory }) => localDirectory === undefined)
   const waitsFor = [...new Set(remote.map(({ host }) => host))]
   const other = copies === undefined ? 'another copy' : 'its disk'
-  const place = waitsFor.length === 0 ? other : `the machine ${waitsFor.join(' or ')}`
+  const awaited = remote.some(({ machine }) => machine) ? 'the machine' : 'its store on'
+  const place = waitsFor.length === 0 ? other : `${awaited} ${waitsFor.join(' or ')}`
   const message =
     copies?.current.length === 0
       ? `The last current copy of shard ${id} is empty or was restored. Waiting for its disk, or for the owner to promote a copy`
