@@ -122,7 +122,7 @@ test.each([
   const untilPublished = () =>
     until(() => coordinator.snapshot.servers.get('11')?.storeUuid === node.store.uuid, 'the UUID is known')
   // The coordinator would publish it only if it already leads in its first round.
-  await setStoreUuid(tree, '11', node.store.uuid)
+  await setStoreUuid(tree, '11', node.store.uuid!)
   await untilPublished()
   // If a round saw the object, the shard would wait for its disk, and not even be listed.
   if (sizesEveryMs > 20) expect(await status('PUT a', {}, 'a')).toBe(200)
@@ -131,7 +131,7 @@ test.each([
   if (isRecorded) {
     if ((await tree.children('/lineage')) === undefined) await tree.create('/lineage', Buffer.alloc(0))
     await tree.create('/lineage/11', epochRecordCodec.encode({ run }))
-    await setStoreUuid(tree, '11', node.store.uuid)
+    await setStoreUuid(tree, '11', node.store.uuid!)
   }
   if (isRecorded || sizesEveryMs === 20) {
     await untilPublished()
