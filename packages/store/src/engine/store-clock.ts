@@ -100,6 +100,11 @@ export class StoreClock {
     void this.#job?.runNow()
   }
 
+  /** Whether `passedMs` leaves out the time for which the store was stopped, because no coordinator has confirmed it yet. */
+  get isAwaited(): boolean {
+    return this.#aheadMs > 0 && this.#usesSavedTime
+  }
+
   get needsConfirmation(): boolean {
     return this.#aheadMs !== 0 || performance.now() - this.#confirmedAtMs > confirmEveryMs
   }

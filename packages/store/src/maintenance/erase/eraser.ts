@@ -41,9 +41,11 @@ export class Eraser {
   }
 
   async #run(): Promise<'skipped' | void> {
-    const { deletionTimes, volumes, keyMap, retention } = this.#context
-    // The periods may have grown while the store was stopped. The promised time leaves room to wait for one interval.
-    if (retention.isAwaited && performance.now() - this.#startedAtMs < this.#everyMs) {
+    const { deletionTimes, volumes, keyMap, retention, clock } = this.#context
+    // While the store was stopped, the periods may have grown, and erasure records may have become due. A pass that came too early would
+    // postpone those by hours. The promised time leaves room to wait for one interval.
+    const isAwaited = retention.isAwaited || (this.#rules.ofRecords !== undefined && clock.isAwaited)
+    if (isAwaited && performance.now() - this.#startedAtMs < this.#everyMs) {
       this.#job.runWithin(firstPassAfterMs)
       return 'skipped'
     }

@@ -151,3 +151,31 @@ test('a needle that is erased while the volume is being read is not reported as 
   expect(reads).toBeGreaterThan(1)
   expect(report).toMatchObject({ damage: [], problems: [], erasedNeedles: 1, needles: 1, tombstones: 1 })
 })
+
+test('an erasure that became due while the store was stopped follows as soon as the cluster confirms the time', async () => {
+  const path = temporaryDirectory()
+  const setting = {
+    format: 3,
+    origin: 'a'.repeat(16),
+    revision: 1,
+    yields: false,
+    emptied: {},
+    erasureMs: day,
+  } as const
+  const stoppedAtMs = Date.now() - 2 * day
+  const version = BigInt(stoppedAtMs) << 16n
+  const first = await openStore({ path })
+  await first.clock.confirm(stoppedAtMs)
+  await first.put('-/b/photos/a', secret, { version: version - 1n })
+  await first.put('-/e/photos/b/a', Buffer.alloc(0), { version })
+  await first.delete('-/b/photos/a', { version })
+  await first.close()
+
+  const store = await openStore({ path })
+  await store.retention.offer(setting)
+  const offeredAtMs = performance.now()
+  await until(() => performance.now() > offeredAtMs + 1_500, 'the first pass was due')
+  expect(isGone(path)).toBe(false)
+  await store.clock.confirm(Date.now())
+  await until(() => isGone(path), 'the photo is erased')
+})
