@@ -6,7 +6,7 @@ import { runHosted } from '@backpack/test-cluster/command-host'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { TestServer } from '@backpack/test-cluster/test-server'
 import { untilSettled } from '@backpack/test-cluster/until-settled'
-import { mkdirSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs'
+import { mkdirSync, readdirSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import pMap from 'p-map'
 import sharp from 'sharp'
@@ -20,8 +20,14 @@ import { keyVariables } from '../start/started.js'
 const secret = 'only user 1 has this'
 const preload = join(import.meta.dirname, '../../../../test-cluster/src/helpers/shifted-clock.cjs')
 const saying = (code: number, text: string) => ({ code, stderr: expect.stringContaining(text) as unknown })
+/** It skips the locks, which a running server creates and removes at any time. */
 const filesWith = (text: string | Buffer, ...directories: string[]) =>
-  directories.flatMap(filesBelow).filter((path) => readFileSync(path).includes(text))
+  directories
+    .flatMap((directory) => readdirSync(directory, { recursive: true, withFileTypes: true }))
+    .flatMap((entry) =>
+      entry.isFile() && !entry.name.includes('.lock') ? join(entry.parentPath, entry.name) : [],
+    )
+    .filter((path) => readFileSync(path).includes(text))
 const textsOf = (server: TestServer, ...names: string[]) =>
   Promise.all(names.map(async (name) => (await server.read(name))?.toString()))
 
